@@ -183,3 +183,8 @@ impl Error {
 pub fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> Error {
     move |error| Error::Usage(format!("invalid value for {what}: {}", error.0))
 }
+
+/// Fails with an [`Error::Usage`].
+pub(crate) fn reject<T>(why: impl Into<String>) -> Result<T, Error> {
+    Err(Error::Usage(why.into()))
+}

@@ -18,10 +18,16 @@
 pub mod abi_files;
 pub mod account_keys;
 pub mod amounts;
+pub mod backup;
+pub mod chain_settings;
 pub mod contract;
 pub mod contract_output;
 mod error;
+pub mod folders;
+pub mod genesis;
+pub mod ledger;
 pub mod links;
+pub mod node;
 pub mod private;
 pub mod proof;
 pub mod query;
@@ -29,8 +35,11 @@ pub mod receipts;
 mod sdk;
 mod session;
 pub mod statement;
+pub mod support;
 mod trust;
 pub mod tx;
+pub mod validator;
+pub mod webhooks;
 
 pub use error::{Error, bad};
 pub use session::{Session, User, access};

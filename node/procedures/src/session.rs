@@ -3,12 +3,14 @@
 use crate::error::Error;
 use crate::trust::Trust;
 use quorate_input::{FileKind, pem};
+use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
 use quorate_rpc_client::types::state::StateCall;
 use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
 use quorate_types::ChainId;
 use quorate_types::proof::LightClient;
+use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -16,6 +18,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 pub trait User: Send + Sync {
     /// Reports what the procedure is doing.
     fn progress(&self, _text: &str) {}
+
+    /// Starts to display long work on a ledger. The display can stop the work, and is dropped when the work ends.
+    fn meter(&self) -> Result<Box<dyn Progress>, Error> {
+        Ok(Box::new(|_, _, _| ControlFlow::Continue(())))
+    }
 
     /// Reports a risk that does not stop the procedure.
     fn warn(&self, _warning: &str) {}

@@ -1,38 +1,18 @@
 //! `quorate backup`.
 
-use super::ledger::{Meter, bytes, explain, genesis_state};
-use super::start_node::raise_file_limit;
+use super::progress::bytes;
+use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use flate2::Compression;
-use flate2::bufread::MultiGzDecoder;
-use flate2::write::GzEncoder;
 use quorate_config::ConfigFile;
-use quorate_evm::EvmExecutor;
-use quorate_genesis::{HotKeys, member};
-use quorate_ledger::GenesisState;
-use quorate_ledger::tools::{
-    ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup_with_executor,
-};
-use quorate_platform::ErrorContext;
-use quorate_platform::files::folder_of;
-use quorate_platform::interruption::{Temporary, create_file, uninterrupted};
-use quorate_platform::leftovers::remove_abandoned;
+use quorate_ledger::tools::Backup;
 use quorate_platform::output::{Output, quoted, table};
-use quorate_platform::ownership::OwnerGuard;
+use quorate_procedures::backup;
+use quorate_procedures::ledger::is_piped;
 use quorate_types::proof::Pin;
 use serde_json::json;
-use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use tempfile::TempDir;
 
-/// The first byte of a gzip stream.
-const GZIP: u8 = 0x1f;
-/// The entries of a data directory that make up a ledger, in the order in which a restore moves them into
-/// place. The state store comes last, because it can be rebuilt from the others.
-const LEDGER: [&str; 3] = ["chain", "journal/chain", "state"];
 /// Everything in a node directory that a backup does not contain, apart from the vault.
 const LEFT_OUT: &str = "keys, vote log, validator descriptor, genesis files, settings, tokens, TLS files, peers/,\n\
                         blocks before the snapshot, the index of lists and history, webhooks and their cursors,\n\
@@ -92,44 +72,40 @@ pub(crate) struct Source {
 }
 
 pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliError> {
-    let (path, backup, last) = match command {
+    let (user, mut notes) = (&Terminal::new(output), Vec::new());
+    let (path, backup) = match command {
         BackupCommand::Create { home, to } => {
             let genesis = quoted(&home.join("genesis.json"));
-            let next = format!("quorate backup verify --from {} --genesis {genesis}", quoted(to));
-            (to, create(home, to, output)?, ("next", next))
+            let vault =
+                "not included, and neither is its key. Save its records with `quorate private export --all`";
+            notes.push(("left out", LEFT_OUT.to_owned()));
+            notes.extend(has_vault(home).then(|| ("vault", vault.to_owned())));
+            notes.push(("next", format!("quorate backup verify --from {} --genesis {genesis}", quoted(to))));
+            (to, backup::create(home, to, user)?)
         }
-        BackupCommand::Verify { source, genesis, scratch } => {
+        BackupCommand::Verify { source: Source { from, trust }, genesis, scratch } => {
             let scratch = scratch.clone().unwrap_or_else(std::env::temp_dir);
-            let (backup, _) = source.restore(&genesis_state(genesis)?, &scratch, output)?;
-            (
-                &source.from,
-                backup,
-                (
-                    "verdict",
-                    "valid: the backup was restored, and its state matches the commit certificate".to_owned(),
-                ),
-            )
+            let verdict = "valid: the backup was restored, and its state matches the commit certificate";
+            notes.push(("verdict", verdict.to_owned()));
+            (from, backup::verify(from, *trust, genesis, &scratch, user)?)
         }
-        BackupCommand::Restore { source, home } => {
-            (&source.from, restore(source, home, output)?, ("next", after_restore(home)))
+        BackupCommand::Restore { source: Source { from, trust }, home } => {
+            let restored = backup::restore(from, *trust, home, user)?;
+            let vault = "not restored. It fetches missing records from the other members' vaults";
+            notes.extend(has_vault(home).then(|| ("vault", vault.to_owned())));
+            notes.push(("next", backup::after_restore(home)));
+            (from, restored)
         }
     };
     let Backup { base, tip, timestamp_ms, epoch } = backup;
     let blocks = tip.0 - base.map_or(0, |base| base.height.0);
-    let mut rows = vec![
+    let snapshot = base.map(|base| format!("at height {}, {}", base.height, bytes(base.bytes)));
+    let rows = vec![
         ("backup", path.display().to_string()),
-        (
-            "snapshot",
-            base.map_or_else(
-                || "none yet".to_owned(),
-                |base| format!("at height {}, {}", base.height, bytes(base.bytes)),
-            ),
-        ),
+        ("snapshot", snapshot.unwrap_or_else(|| "none yet".to_owned())),
         ("blocks", format!("{blocks}, up to height {tip} of {}, in epoch {epoch}", timestamp_ms.utc())),
     ];
-    rows.extend(matches!(command, BackupCommand::Create { .. }).then(|| ("left out", LEFT_OUT.to_owned())));
-    rows.extend(vault_note(command).map(|note| ("vault", note.to_owned())).into_iter().chain([last]));
-    let text = table(&rows);
+    let text = table(&[rows, notes].concat());
     if matches!(command, BackupCommand::Create { .. }) && is_piped(path) {
         output.progress(text.trim_end());
         return Ok(());
@@ -141,169 +117,6 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
     Ok(output.answer(&text, &json)?)
 }
 
-/// Returns a note that the backup or restore does not cover the node's private data vault, if the node has
-/// one.
-fn vault_note(command: &BackupCommand) -> Option<&'static str> {
-    let (home, note) = match command {
-        BackupCommand::Create { home, .. } => (
-            home,
-            "not included, and neither is its key. Save its records with `quorate private export --all`",
-        ),
-        BackupCommand::Restore { home, .. } => {
-            (home, "not restored. It fetches missing records from the other members' vaults")
-        }
-        BackupCommand::Verify { .. } => return None,
-    };
-    ConfigFile::load(home).ok()?.vault.map(|_| note)
-}
-
-/// Returns the next step after a restore, which depends on the keys in the node directory.
-fn after_restore(home: &Path) -> String {
-    let consensus_keys = HotKeys::found(home).unwrap_or_default();
-    let has_signer = ConfigFile::load(home).is_ok_and(|settings| settings.signer.is_some());
-    let is_observer = consensus_keys.is_empty()
-        && !member::card_path(home).exists()
-        && HotKeys::network_keys(home).is_ok_and(|keys| !keys.is_empty());
-    // A failed `validator renew` leaves a key that the chain never had.
-    let named = member::load_card(&member::card_path(home)).ok().map(|card| card.validator.consensus);
-    let can_vote = |keys: &HotKeys| {
-        !keys.is_lost()
-            && (named == Some(keys.consensus().public()) || quorate_signer::VoteJournal::was_taken_up(keys))
-    };
-    if has_signer || is_observer {
-        "start the node".to_owned()
-    } else if consensus_keys.iter().any(can_vote) {
-        "start the node. Its consensus key and vote log are in place, so it needs new keys only if\n\
-         you restored these two from a copy as well"
-            .to_owned()
-    } else {
-        format!(
-            "this directory has no consensus key with a vote log. If the node is a validator, rotate its \
-             keys:\n  \
-             quorate validator renew --home {} --identity FILE --key ACCOUNT_KEY --rpc ANOTHER_NODE\n\
-             then start the node",
-            quoted(home)
-        )
-    }
-}
-
-fn is_piped(path: &Path) -> bool {
-    path.as_os_str() == "-"
-}
-
-fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
-    let (genesis, mut meter) = (genesis_state(&home.join("genesis.json"))?, Meter::new(output)?);
-    // The backup keeps the journal segments above the snapshot open.
-    raise_file_limit();
-    let mut write = |sink: &mut dyn Write| {
-        let mut packed = GzEncoder::new(BufWriter::new(sink), Compression::fast());
-        let made = create_backup(&home.join("data"), &genesis, &mut packed, &mut meter);
-        meter.clear();
-        let made = made.and_then(|made| Ok(packed.finish()?.flush().map(|()| made)?));
-        made.map_err(|error| match error {
-            BackupError::Io(error) => CliError::file("write", to)(error),
-            BackupError::Tool(error) => explain(*error),
-            other => CliError::LedgerDamaged(format!(
-                "{other}. Run `quorate ledger verify` to check the ledger for damage"
-            )),
-        })
-    };
-    if is_piped(to) {
-        if io::stdout().is_terminal() {
-            return Err(CliError::Usage(
-                "cannot write a binary backup to a terminal. Give --to a file name, or redirect standard \
-                 output"
-                    .to_owned(),
-            ));
-        }
-        return write(&mut io::stdout().lock());
-    }
-    create_file(to, 0o600, |file| write(file))
-}
-
-fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliError> {
-    let (genesis, data) = (genesis_state(&home.join("genesis.json"))?, home.join("data"));
-    // A restore that was killed between two of its last steps has left both a ledger and a temporary directory.
-    remove_abandoned(&data);
-    if LEDGER[1..].iter().any(|part| data.join(part).exists()) {
-        let why = "this directory already contains a ledger. To replace it, stop the node and move \
-                   journal/chain and state elsewhere. Leave all other files in place, especially the vote \
-                   log in journal/votes";
-        return Err(CliError::in_file(&data, why.to_owned()));
-    }
-    {
-        // A new directory gets its owner at once, so that it is right for the next attempt if this one is killed.
-        let _owner = OwnerGuard::new(data.clone());
-        fs::create_dir_all(data.join("journal")).map_err(CliError::file("create", &data))?;
-    }
-    let _owner = OwnerGuard::new(data.clone());
-    let (backup, scratch) = source.restore(&genesis, &data, output)?;
-    uninterrupted(|| {
-        for part in LEDGER {
-            let to = data.join(part);
-            let moved = fs::rename(scratch.directory.path().join(part), &to);
-            moved
-                .and_then(|()| File::open(folder_of(&to))?.sync_all())
-                .map_err(CliError::file("create", &to))?;
-        }
-        Ok(backup)
-    })
-}
-
-/// A temporary data directory, which is removed when it is dropped or when a signal ends the process.
-/// After a kill, the next command that writes beside it removes it.
-struct Scratch {
-    directory: TempDir,
-    _registered: Temporary,
-}
-
-impl Source {
-    /// Opens the backup for reading, whether or not it is still compressed.
-    fn open(&self) -> Result<Box<dyn Read>, CliError> {
-        let raw: Box<dyn Read> = match is_piped(&self.from) {
-            true => Box::new(io::stdin()),
-            false => Box::new(File::open(&self.from).map_err(CliError::file("open", &self.from))?),
-        };
-        let mut raw = BufReader::new(raw);
-        match raw.fill_buf().map_err(CliError::file("read", &self.from))? {
-            [GZIP, ..] => Ok(Box::new(BufReader::new(MultiGzDecoder::new(raw)))),
-            start if start.starts_with(ARCHIVE_MAGIC) => Err(CliError::in_file(
-                &self.from,
-                "this is a block archive, not a backup. Load it with `quorate ledger import`".to_owned(),
-            )),
-            _ => Ok(Box::new(raw)),
-        }
-    }
-
-    /// Restores the backup into a temporary data directory inside `within`, which is removed when the result
-    /// is dropped.
-    fn restore(
-        &self,
-        genesis: &GenesisState,
-        within: &Path,
-        output: Output,
-    ) -> Result<(Backup, Scratch), CliError> {
-        let (source, mut meter) = (self.open()?, Meter::new(output)?);
-        let (registered, directory) = Temporary::directory(within, "restoring-")?;
-        let scratch = Scratch { directory, _registered: registered };
-        let (data, executor) = (scratch.directory.path(), Arc::new(EvmExecutor::default()));
-        let restored = restore_backup_with_executor(data, genesis, source, self.trust, executor, &mut meter);
-        meter.clear();
-        let why = match restored {
-            Ok(backup) => return Ok((backup, scratch)),
-            Err(BackupError::Tool(error))
-                if matches!(*error, ToolError::Ledger(_) | ToolError::Interrupted) =>
-            {
-                return Err(explain(*error));
-            }
-            Err(BackupError::Io(error)) if error.kind() == ErrorKind::UnexpectedEof => {
-                "the backup is truncated".to_owned()
-            }
-            Err(error) => error.to_string(),
-        };
-        Err(CliError::in_file(
-            &self.from,
-            format!("{why}. Nothing was restored. You can use a backup of this chain from any member"),
-        ))
-    }
+fn has_vault(home: &Path) -> bool {
+    ConfigFile::load(home).is_ok_and(|settings| settings.vault.is_some())
 }

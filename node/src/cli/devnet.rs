@@ -1,6 +1,6 @@
 //! `quorate devnet`.
 
-use super::validator::contract_settings::mode_parser;
+use super::parsing::mode_parser;
 use crate::error::CliError;
 use clap::Args;
 use quorate_devnet::{DevnetError, Options, parse_bandwidth, parse_delay};

@@ -3,21 +3,18 @@
 mod arguments;
 mod relay;
 
-use super::ledger::bytes;
+use super::account_keys::Unlocking;
+use super::progress::bytes;
 use crate::error::CliError;
-use arguments::{FolderArgs, Network, load_key};
+use arguments::{FolderArgs, Network};
 use clap::{Args, Subcommand};
 use quorate_devnet::program;
-use quorate_files::{Report, Writers};
-use quorate_platform::files::{check_out, write_out};
-use quorate_platform::output::{Output, command_line, table};
+use quorate_files::Report;
+use quorate_platform::output::{Output, quoted, table};
 use quorate_procedures::proof::explanation::file_in_words;
-use quorate_rpc_client::types::Call;
-use quorate_rpc_client::types::folder::{FileAt, FolderPath};
-use quorate_rpc_client::{ClientError, SavedProof};
-use quorate_types::state::{ACCOUNT_KEYS_MAX, Roles};
+use quorate_rpc_client::types::folder::FolderPath;
+use quorate_types::AccountId;
 use quorate_types::text::shown;
-use quorate_types::{AccountId, PublicKey};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -110,7 +107,7 @@ pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), CliError
 }
 
 fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Result<(), CliError> {
-    let folder = folder.open(false, None, (!age_to.is_empty()).then_some(output))?;
+    let folder = folder.open(false, None, !age_to.is_empty(), output)?;
     (!age_to.is_empty()).then(|| folder.set_recipients(age_to)).transpose()?;
     let recipients = folder.recipients()?;
     let lines: Vec<_> = recipients.iter().map(|one| shown(one)).collect();
@@ -118,52 +115,20 @@ fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Resu
     Ok(output.answer(&text, &json!({ "recipients": recipients }))?)
 }
 
-fn init(
-    InitArgs { key: key_file, writers, threshold, age_to, network }: &InitArgs,
-    output: Output,
-) -> Result<(), CliError> {
-    let key = load_key(key_file)?;
-    let keys = writers.iter().map(|writer| PublicKey(writer.0)).chain([key.public()]).collect();
-    let mut writers = Writers { keys, threshold: *threshold, organisation: None };
-    let count = writers.keys.len();
-    if count > ACCOUNT_KEYS_MAX || usize::from(*threshold) > count {
-        let what = format!(
-            "cannot create a folder with {count} writers and --threshold {threshold}. A folder can have at \
-             most {ACCOUNT_KEYS_MAX} writers, and the threshold cannot exceed their number"
-        );
-        return Err(CliError::Usage(what));
-    }
-    let trusted = network.trusted()?;
-    let founder = network.first(|node| match node.status()?.chain_id {
-        chain if chain == trusted.chain() => Ok(node.account(key.public().into())?),
-        chain => Err(CliError::Usage(format!(
-            "the node runs chain {chain}, but --genesis describes chain {}. Check --rpc and --genesis",
-            trusted.chain()
-        ))),
-    })?;
-    network.check_consent(output, None, &[key.public()])?;
-    writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
-    let folder = writers.found_encrypted(age_to, &key, network.nodes()?, trusted, network.patience)?;
-    let (address, rpc, genesis) =
-        (folder.to_string(), network.rpc.join(","), network.trust.genesis().unwrap_or(Path::new("")));
-    let words: [&Path; 8] = [
-        "--folder".as_ref(),
-        address.as_ref(),
-        "--key".as_ref(),
-        key_file,
-        "--genesis".as_ref(),
-        genesis,
-        "--rpc".as_ref(),
-        rpc.as_ref(),
-    ];
+fn init(args: &InitArgs, output: Output) -> Result<(), CliError> {
+    let InitArgs { key: key_file, writers, threshold, age_to, network } = args;
+    let key = Unlocking::default().secret(key_file)?;
+    let (folder, writers) = network.nodes(output)?.create(&key, writers, *threshold, age_to)?;
+    let (rpc, genesis) =
+        (quoted(&network.rpc.join(",")), quoted(network.trust.genesis().unwrap_or(Path::new(""))));
     let rows = [
-        ("folder", address.clone()),
-        ("writers", format!("{count}, of whom {threshold} must sign each change")),
+        ("folder", folder.to_string()),
+        ("writers", format!("{}, of whom {threshold} must sign each change", writers.keys.len())),
     ];
     let secrecy = match age_to.len() {
         0 => {
             "Every node can read the folder's files, and archive nodes keep them permanently. To encrypt them, \
-              run `quorate files encrypt`."
+             run `quorate files encrypt`."
         }
         _ => "The folder is encrypted, so each member must add --age with its identity file.",
     };
@@ -171,34 +136,17 @@ fn init(
         "{}\n{secrecy}\n\
          Each member mounts the folder with its own key. On Windows and macOS, or for browsers, use `files \
          serve` instead of `files mount shared`:\n\n  \
-         {} files mount shared {}",
+         {} files mount shared --folder {folder} --key {} --genesis {genesis} --rpc {rpc}",
         table(&rows),
         program(),
-        command_line(&words)
+        quoted(key_file)
     );
     Ok(output.answer(&text, &json!({ "folder": folder, "writers": writers.keys, "threshold": threshold }))?)
 }
 
-fn evidence(
-    EvidenceArgs { path, out, folder, network }: &EvidenceArgs,
-    output: Output,
-) -> Result<(), CliError> {
-    let params = json!({ "folder": folder, "path": path });
-    // Never overwrite a proof, because it may be the only evidence of an older version of the file.
-    check_out(out, |_| false)?;
-    let trusted = network.trusted()?;
-    let (saved, verified) = network.first(|node| {
-        let saved: SavedProof = node.save_proof(FileAt::METHOD, params.clone())?;
-        let verified = saved.verify(trusted.clone()).map_err(ClientError::from)?;
-        Ok((saved, verified))
-    })?;
-    if verified.value.is_null() {
-        return Err(CliError::Usage(format!(
-            "the shared folder has no {path}. Give the path from the folder's root. To prove that the file \
-             does not exist, run: quorate proof save file folder=… path=…"
-        )));
-    }
-    write_out(out, format!("{:#}\n", json!(saved)).as_bytes(), |_| false)?;
+fn evidence(args: &EvidenceArgs, output: Output) -> Result<(), CliError> {
+    let EvidenceArgs { path, out, folder, network } = args;
+    let verified = network.nodes(output)?.save_evidence(*folder, path, out)?;
     let next = format!(
         "Saved to {0}. Verify it with: quorate proof verify {0} --genesis genesis.json --file YOUR_COPY",
         out.display()
@@ -208,7 +156,7 @@ fn evidence(
 }
 
 fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
-    let folder = args.folder.open(false, None, args.repair.then_some(output))?;
+    let folder = args.folder.open(false, None, args.repair, output)?;
     if args.repair {
         output.progress(&format!(
             "cleaned up {} unfinished uploads and removals",

@@ -1,34 +1,32 @@
 //! `quorate genesis`.
 
-mod succeed;
-
-use super::amounts::{Unit, Units, WrittenAmount};
-use super::parameter_checks;
-use super::validator::contract_settings::{self, chain_id_parser, missing_chain_id, mode_parser};
+use super::parsing::{chain_id_parser, mode_parser};
+use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
-use quorate_governance::disaster_recovery::Inputs;
-use quorate_input::FileKind;
-use quorate_platform::ErrorContext;
+use quorate_genesis::{Genesis, GenesisAccount, Predecessor};
+use quorate_governance::Rows;
+use quorate_governance::disaster_recovery::SealPolicy;
 use quorate_platform::clock::now;
-use quorate_platform::files::read_json;
-use quorate_platform::interruption::create_file;
-use quorate_platform::output::Output;
-use quorate_platform::output::table;
-use quorate_types::contracts::{ContractMode, ContractSettings};
-use quorate_types::crypto::KeyKind;
+use quorate_platform::interruption;
+use quorate_platform::output::{Output, table};
+use quorate_procedures::amounts::{Unit, Units, WrittenAmount};
+use quorate_procedures::chain_settings::differences;
+use quorate_procedures::genesis::{self, Found, succeed, warnings};
+use quorate_procedures::links::name;
+use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{RIGHTS, Right};
-use quorate_types::ids::Address;
 use quorate_types::parameters::{LIMITS, ParameterLimits, Parameters};
 use quorate_types::state::Roles;
-use quorate_types::validator::Card;
-use quorate_types::{AccountId, Amount, PublicKey, TimestampMs};
+use quorate_types::{Amount, Height, TimestampMs};
 use serde_json::{Value, json};
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
-use succeed::{Found, SucceedArgs};
+
+const COMPLETE: &str = "the successor includes every block that the old chain committed, and the old chain \
+                        can commit no more";
+const START: &str = "compare the chain id with all other members. Then copy genesis.json, genesis.state \
+                     and\ngenesis.history into the new node directory, and run: quorate node --home NEW";
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum GenesisCommand {
@@ -107,6 +105,40 @@ pub(crate) struct MergeArgs {
     out: PathBuf,
 }
 
+#[derive(Debug, Args)]
+pub(crate) struct SucceedArgs {
+    /// The surviving validators' final signed statements (*.seal) and the new validators' descriptors. You
+    /// can also list block archives and directories of stopped nodes as additional sources of blocks.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// Your stopped node's directory on the old chain, or a directory with only the old genesis.json. The
+    /// command adds any missing committed blocks to the ledger in it.
+    #[arg(long, value_name = "DIR")]
+    old: PathBuf,
+    /// The number of final signed statements that may be dishonest or made from a backup. Each one raises the
+    /// number of required statements by one.
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    liars: u16,
+    /// Continue with too few final signed statements, although committed blocks may be lost. The genesis
+    /// document records this permanently.
+    #[arg(long)]
+    too_few_seals: bool,
+    /// A JSON file with the chain parameters to change. All others keep their values from the old chain.
+    #[arg(long, value_name = "FILE")]
+    parameters: Option<PathBuf>,
+    /// The display name of the new chain [default: the old chain's name].
+    #[arg(long)]
+    name: Option<String>,
+    /// The genesis time in milliseconds since 1970 UTC, which must be after the old chain's last block
+    /// [default: now].
+    #[arg(long, value_name = "MS")]
+    timestamp_ms: Option<u64>,
+    /// The genesis document to write, such as genesis.json. The command also writes genesis.state and
+    /// genesis.history next to it. Existing files are never overwritten.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
 /// An initial account on the command line, in the form `ADDRESS=AMOUNT[,ROLE...]`.
 #[derive(Clone, Debug)]
 struct AccountArg(GenesisAccount);
@@ -139,19 +171,28 @@ impl FromStr for AccountArg {
 }
 
 pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliError> {
+    let user = &Terminal::new(output);
     match command {
-        GenesisCommand::Merge(args) => merge(args, output),
+        GenesisCommand::Merge(args) => {
+            let accounts: Vec<_> = args.accounts.into_iter().map(|account| account.0).collect();
+            let protocol = genesis::protocol(args.rules, args.contracts, args.evm_chain_id, &accounts)?;
+            let (parameters, out) = (args.parameters.as_deref(), &args.out);
+            let time = args.timestamp_ms.map_or_else(now, TimestampMs);
+            interruption::listen()?;
+            let genesis = genesis::merge(&args.cards, accounts, parameters, protocol, &args.name, time, out)?;
+            report(&genesis, None, true, out, output)
+        }
         GenesisCommand::Succeed(args) => {
-            let (genesis, found) = succeed::make(&args, output)?;
-            report(&genesis, Some(&found), &args.out, output)
+            let policy = SealPolicy::new(args.liars, args.too_few_seals);
+            let (changes, name) = (args.parameters.as_deref(), args.name.as_deref());
+            let time = args.timestamp_ms.map(TimestampMs);
+            let (genesis, found) =
+                succeed(&args.files, &args.old, policy, changes, name, time, &args.out, user)?;
+            report(&genesis, Some(&found), true, &args.out, output)
         }
         GenesisCommand::Check { file, cards, old } => {
-            let (genesis, remains) = (Genesis::load(&file)?, Inputs::sort(&cards)?);
-            if !remains.cards.is_empty() {
-                made_of(&genesis, &remains.cards)?;
-            }
-            let found = succeed::check(&genesis, &file, &remains, old.as_deref(), output)?;
-            report(&genesis, found.as_ref(), &file, output)
+            let (genesis, found) = genesis::check(&file, &cards, old.as_deref(), user)?;
+            report(&genesis, found.as_ref(), false, &file, output)
         }
         GenesisCommand::Parameters => parameters(output),
         GenesisCommand::Rights => rights(output),
@@ -196,104 +237,14 @@ fn rights(output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json!({ "rights": list.collect::<Vec<_>>() }))?)
 }
 
-fn load_cards(paths: &[PathBuf]) -> Result<Vec<Card>, CliError> {
-    Ok(paths.iter().map(|path| member::load_card(path)).collect::<Result<_, _>>()?)
-}
-
-/// Fails unless the genesis document contains exactly these validator descriptors (signed names, addresses
-/// and public keys).
-fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
-    let only_in = |one: &[Card], other: &[Card], what| {
-        let seats = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
-        let seats = seats.map(|seat| format!("{}, identity key {}", &*seat.name, seat.identity));
-        let seats = seats.collect::<Vec<_>>().join("; ");
-        if seats.is_empty() { seats } else { format!(". {what}: {seats}") }
-    };
-    let foreign = only_in(genesis.members(), cards, "It contains validators that you did not supply");
-    let lacking = only_in(cards, genesis.members(), "It lacks validators that you supplied");
-    if foreign.is_empty() && lacking.is_empty() {
-        return Ok(());
-    }
-    Err(CliError::Usage(format!(
-        "the genesis document does not match these validator descriptors{foreign}{lacking}. Ask those \
-         members which descriptors are correct"
-    )))
-}
-
-/// Returns the protocol version and the contract settings of a new chain.
-///
-/// Without any option that needs protocol version 3, the result is version 2, so that members with different
-/// releases get the same chain id.
-fn protocol(args: &MergeArgs) -> Result<(u16, ContractSettings), CliError> {
-    let rules = args.rules.unwrap_or(if args.contracts.is_some() { 3 } else { 2 });
-    let settings = ContractSettings::new(args.contracts.unwrap_or_default(), args.evm_chain_id.unwrap_or(0));
-    // Before version 3, an id with a key prefix is an ordinary Ed25519 key, for which nobody has the secret.
-    let needs_version_3 = |AccountArg(account): &&AccountArg| {
-        account.roles.has(Roles::DEPLOYER) || KeyKind::of(PublicKey(account.address.0)) != KeyKind::Ed25519
-    };
-    if rules < 3 && args.contracts.is_some() {
-        return Err(CliError::Usage(format!(
-            "--contracts needs protocol version 3, but version {rules} was given. Omit --protocol-version"
-        )));
-    }
-    if let Some(AccountArg(account)) = args.accounts.iter().find(needs_version_3).filter(|_| rules < 3) {
-        return Err(CliError::Usage(format!(
-            "the account {} has the role deployer or a key that is not Ed25519, which needs protocol version 3. Add \
-             --protocol-version 3",
-            account_text(account.address)
-        )));
-    }
-    if settings.is_enabled() && args.evm_chain_id.is_none() {
-        return Err(missing_chain_id());
-    }
-    Ok((rules, settings))
-}
-
-/// Returns a wallet's Ethereum address, or the Bech32m address of any other account.
-fn account_text(account: AccountId) -> String {
-    account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
-}
-
-fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
-    let (rules, contracts) = protocol(&args)?;
-    let cards = load_cards(&args.cards)?;
-    let accounts = args.accounts.into_iter().map(|account| account.0).collect();
-    let parameters = args
-        .parameters
-        .as_deref()
-        .map(|path| read_json(path, FileKind::PARAMETERS))
-        .transpose()?
-        .unwrap_or_default();
-    let time = args.timestamp_ms.map_or_else(now, TimestampMs);
-    let genesis = match rules {
-        3 => Genesis::merge_with_contracts(cards, accounts, parameters, contracts, &args.name, time)?,
-        _ => Genesis::merge(cards, accounts, parameters, &args.name, time)?.by_rules(rules)?,
-    };
-    parameter_checks::check_new_chain(
-        &genesis,
-        genesis.parameters(),
-        "Correct it in the file given by --parameters",
-    )?;
-    let document = genesis.to_json()?;
-    create_file(&args.out, 0o666, |file| {
-        file.write_all(document.as_bytes()).map_err(CliError::file("write", &args.out))
-    })?;
-    report(&genesis, None, &args.out, output)
-}
-
-/// Returns the parameters that differ from their defaults, with their values. It omits `open`, which the
-/// report always shows.
-fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, CliError> {
-    let fields = |of: &Parameters| serde_json::to_value(of).map_err(GenesisError::from);
-    let (ours, usual) = (fields(parameters)?, fields(&Parameters::default())?);
-    let fields = ours.as_object().into_iter().flatten();
-    Ok(fields
-        .filter(|(name, value)| *name != "open" && usual.get(name) != Some(value))
-        .map(|(name, value)| (name.clone(), value.clone()))
-        .collect())
-}
-
-fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output) -> Result<(), CliError> {
+/// Prints a genesis document. `is_new` is set if this command has created it, so that the members have yet to check it.
+fn report(
+    genesis: &Genesis,
+    found: Option<&Found>,
+    is_new: bool,
+    path: &Path,
+    output: Output,
+) -> Result<(), CliError> {
     let quorum = genesis.validator_set().quorum();
     let supply: u128 = genesis.accounts().iter().map(|account| account.balance.0).sum();
     let (accounts, supply) =
@@ -314,15 +265,8 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
     let unit = Unit::native();
     rows.push(("accounts", format!("{accounts}, holding {} in total", unit.count(Amount(supply)))));
     for account in genesis.accounts() {
-        rows.push((
-            "",
-            format!(
-                "{} holds {}: {}",
-                account_text(account.address),
-                unit.count(account.balance),
-                account.roles
-            ),
-        ));
+        let (owner, balance) = (name(account.address), unit.count(account.balance));
+        rows.push(("", format!("{owner} holds {balance}: {}", account.roles)));
     }
     let open = if genesis.parameters().open {
         "yes, anyone can get an account"
@@ -337,8 +281,8 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
             (settings.evm_chain_id != 0).then(|| ("EVM chain id", settings.evm_chain_id.to_string())),
         );
     }
-    for (name, value) in changed(genesis.parameters())? {
-        rows.push(("parameter", format!("{name} is {value}")));
+    for (name, [_, value]) in differences(&json!(Parameters::default()), &json!(genesis.parameters())) {
+        rows.extend((name != "open").then(|| ("parameter", format!("{name} is {value}"))));
     }
     rows.push(("document", path.display().to_string()));
     let seats = genesis.members().iter().map(|card| {
@@ -355,52 +299,82 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
         json["contracts"] = json!(settings);
     }
     if let Some((old, found)) = genesis.predecessor().zip(found) {
-        rows.extend(found.rows(old, path));
+        rows.extend(successor_rows(found, is_new, old, path));
         json["predecessor"] = json!(old);
         json["changed_parameters"] = json!(found.changed_parameters);
         json["complete"] = json!(old.is_complete());
         json["inherited_accounts"] = json!(accounts);
         json["checked"] = json!({ "seals": found.is_derived, "history": found.has_history });
     }
-    warn(genesis, output);
+    warnings(genesis).iter().for_each(|warning| output.progress(&format!("warning: {warning}")));
     Ok(output.answer(&table(&rows), &json)?)
 }
 
-fn warn(genesis: &Genesis, output: Output) {
-    let quorum = genesis.validator_set().quorum();
-    if genesis.predecessor().is_none()
-        && !genesis.accounts().iter().any(|account| account.roles.has(Roles::ADMIN))
-    {
-        output.progress(
-            "warning: no account is an admin, so appointing one later will need a governance proposal. To \
-             name one now, create the document with --account ADDRESS=AMOUNT,admin",
-        );
-    }
-    if genesis.timestamp_ms() > now() {
-        let begins = genesis.timestamp_ms().utc();
-        output.progress(&format!(
-            "warning: the genesis time {begins} is in the future. The nodes commit no blocks until then"
-        ));
-    }
-    if (2..4).contains(&quorum.n()) {
-        output.progress(&format!(
-            "warning: a network of {} validators cannot tolerate a faulty validator. That needs at least \
-             four",
-            quorum.n()
-        ));
-    }
-    let contracts = genesis.contracts().unwrap_or_default();
-    let about_contracts =
-        contract_settings::warnings(ContractSettings::default(), contracts, genesis.parameters());
-    for warning in parameter_checks::warnings(genesis.parameters()).into_iter().chain(about_contracts) {
-        output.progress(&format!("warning: {warning}"));
-    }
+/// Returns the table rows about the chain that a disaster recovery has replaced, for the report on the
+/// genesis document in `path`.
+fn successor_rows(found: &Found, is_new: bool, old: &Predecessor, path: &Path) -> Rows {
+    let names: Vec<&str> = old.sealed_by.iter().map(|name| &**name).collect();
+    let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
+    let (state, history) = (path.with_extension("state"), path.with_extension("history"));
+    let verdict = if old.is_complete() {
+        ("complete", COMPLETE.to_owned())
+    } else {
+        ("INCOMPLETE", missing(old.height))
+    };
+    let whole = if found.has_history {
+        "verified"
+    } else {
+        "is missing, so the explorer will not show the old chain's blocks"
+    };
+    let checked = if found.is_derived {
+        "against the final signed statements and the old ledger"
+    } else {
+        "NOT against the final signed statements, so its claims about the old chain are unverified"
+    };
+    let check = format!("quorate genesis check {} *.seal *.card.json --old HOME", path.display());
+    let next = match (is_new, found.is_derived) {
+        (true, _) => format!("send the files to all members. Each of them runs:\n  {check}\n{START}"),
+        (false, true) => START.to_owned(),
+        (false, false) => {
+            format!("to verify those claims, add the statements and your old ledger:\n  {check}")
+        }
+    };
+    let changed = found.changed_parameters.iter();
+    let mut rows: Vec<_> = changed
+        .map(|(name, [old, new])| ("CHANGED", format!("{name} was {old}, and is now {new}")))
+        .collect();
+    rows.extend([
+        ("succeeds", format!("{}, chain {}", &*old.name, old.chain)),
+        ("last block", format!("{}, {}", old.height, old.block)),
+        ("statements", format!("from {names} ({} needed with --liars {})", old.seals_needed, old.liars)),
+        verdict,
+        ("state", format!("{}, {} entries, root {}", state.display(), old.entries, old.result.state_root)),
+        ("history", format!("{} {whole}", history.display())),
+        ("checked", checked.to_owned()),
+        ("next", next),
+    ]);
+    rows
 }
 
-#[test]
-fn every_released_label_belongs_to_a_row_of_the_permissions_table() {
-    let labels = RIGHTS.iter().flat_map(|right| right.who.iter().map(|who| who.words()).chain([right.what]));
-    let translated: std::collections::BTreeSet<_> =
-        labels.filter(|label| released(label) != *label).collect();
-    assert_eq!(translated.len(), include_str!("genesis/released_labels.tsv").lines().count());
+fn missing(last: Height) -> String {
+    format!(
+        "too few final signed statements. Blocks above {last} may have been committed, and are not \
+         included.\n\
+         Ask clients for receipts above height {last}. If lost keys are found, destroy them, because they \
+         could continue the old chain"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_released_label_belongs_to_a_row_of_the_permissions_table() {
+        let labels =
+            RIGHTS.iter().flat_map(|right| right.who.iter().map(|who| who.words()).chain([right.what]));
+        let translated: std::collections::BTreeSet<_> =
+            labels.filter(|label| released(label) != *label).collect();
+        assert_eq!(translated.len(), include_str!("genesis/released_labels.tsv").lines().count());
+    }
 }

@@ -3,13 +3,12 @@
 use super::account_keys::{self, AccountKeyCommand};
 use crate::error::CliError;
 use clap::Subcommand;
-use quorate_genesis::{GenesisError, HotKeys, KeyFile, KeyFileError, KeyKind, member, vote_record};
+use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::folder_of;
-use quorate_platform::interruption::all_or_nothing;
-use quorate_platform::output::Output;
-use quorate_platform::output::table;
+use quorate_platform::interruption;
+use quorate_platform::output::{Output, table};
+use quorate_procedures::node::{create_observer, create_validator};
 use quorate_supervisor::sign_renewal;
 use quorate_types::OrganisationId;
 use serde_json::{Map, Value, json};
@@ -64,15 +63,16 @@ pub(crate) enum KeysCommand {
 
 pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError> {
     match command {
-        KeysCommand::New { home, observer: true, .. } => {
-            let network = create(&[KeyKind::Network.path(home)], || member::create_observer(home))?;
-            Ok(output
-                .answer(&table(&[("network key", network.to_string())]), &json!({ "network": network }))?)
-        }
-        KeysCommand::New { home, name, address, organisation, .. } => {
-            let (name, address) =
-                (name.as_deref().unwrap_or_default(), address.as_deref().unwrap_or_default());
-            create(&validator_paths(home), || member::create(home, name, address, *organisation))?;
+        KeysCommand::New { home, name, address, organisation, observer } => {
+            interruption::listen()?;
+            // The parser requires the name and the address of a validator.
+            let (false, Some(name), Some(address)) = (*observer, name, address) else {
+                let key = create_observer(home)?;
+                return Ok(
+                    output.answer(&table(&[("network key", key.to_string())]), &json!({ "network": key }))?
+                );
+            };
+            create_validator(home, name, address, *organisation)?;
             show(home, output)?;
             output.progress(
                 "\nSend the validator descriptor (card.json) to the other members, and confirm the public \
@@ -91,27 +91,6 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError>
         }
         KeysCommand::AccountKey(command) => account_keys::run(command, output),
     }
-}
-
-/// Returns the paths that the creation of a validator's keys can leave behind.
-fn validator_paths(home: &Path) -> Vec<PathBuf> {
-    let mut paths = vec![member::card_path(home), folder_of(&vote_record::path(home)).to_owned()];
-    for kind in [KeyKind::Identity, KeyKind::Consensus, KeyKind::Network] {
-        paths.extend([kind.path(home), kind.path(home).with_extension("new")]);
-    }
-    paths
-}
-
-/// Creates keys completely or not at all, because a partial set would block the next attempt.
-fn create<T>(paths: &[PathBuf], work: impl FnOnce() -> Result<T, GenesisError>) -> Result<T, CliError> {
-    // Any other error means that nothing was written, or that the keys belong to a concurrent run.
-    let is_failed_write = |error: &CliError| match error {
-        CliError::Genesis(GenesisError::Key(error)) => {
-            matches!(error, KeyFileError::VoteJournal(_) | KeyFileError::VoteRecordOther { .. })
-        }
-        error => matches!(error, CliError::Genesis(GenesisError::File { .. })),
-    };
-    all_or_nothing(paths, || work().map_err(CliError::from), is_failed_write)
 }
 
 fn show(home: &Path, output: Output) -> Result<(), CliError> {

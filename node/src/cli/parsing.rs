@@ -1,6 +1,9 @@
-//! Adjustments to the argument parser that `quorate` and `quorate supervise` share.
+//! Value parsers and adjustments to the argument parser that several commands share.
 
-use clap::builder::Resettable;
+use clap::builder::{
+    PossibleValue, PossibleValuesParser, RangedU64ValueParser, Resettable, TypedValueParser,
+};
+use quorate_types::contracts::{ContractMode, EVM_CHAIN_ID_MAX};
 
 /// Makes the parser treat an empty environment variable as unset, because shells and service files often use
 /// an empty value for that.
@@ -22,4 +25,23 @@ pub(crate) fn gist(error: &clap::Error) -> String {
         .unwrap_or_default()
         .trim_start_matches("error: ")
         .to_owned()
+}
+
+/// Returns the parser of the option `--contracts`.
+pub(crate) fn mode_parser() -> impl TypedValueParser<Value = ContractMode> {
+    let modes = [
+        PossibleValue::new("open").help("Every account can call and create contracts"),
+        PossibleValue::new("deployers").help("Only accounts with the role deployer can create contracts"),
+        PossibleValue::new("off").help("Contracts can be neither called nor created"),
+    ];
+    PossibleValuesParser::new(modes).map(|mode| match mode.as_str() {
+        "open" => ContractMode::Open,
+        "deployers" => ContractMode::Deployers,
+        _ => ContractMode::Off,
+    })
+}
+
+/// Returns the parser of the option `--evm-chain-id`.
+pub(crate) fn chain_id_parser() -> RangedU64ValueParser {
+    RangedU64ValueParser::new().range(1..=EVM_CHAIN_ID_MAX)
 }

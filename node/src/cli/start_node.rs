@@ -4,17 +4,16 @@ use super::allocator::purge_at_once;
 use crate::error::CliError;
 use crate::version::COMMIT;
 use clap::Args;
-use quorate_config::{ConfigFile, NodeConfig};
+use quorate_config::ConfigFile;
 use quorate_engine::Options;
 use quorate_engine::process::run_until;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
-use quorate_platform::leftovers::remove_abandoned;
 use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
+use quorate_procedures::node::load_config;
 use quorate_types::proof::Pin;
-use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use std::io::Read;
+use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use tokio::runtime::Builder;
@@ -176,56 +175,6 @@ pub(crate) struct NodeArgs {
     stop_on_stdin_eof: bool,
 }
 
-/// The number of file descriptors that are reserved for the journals, the state store, the log and the async
-/// runtimes.
-const LEDGER_FILES_MAX: usize = 96;
-/// The number of file descriptors that are reserved for index files, all of which stay open. Each of the ledger's three
-/// indexes has about eight per merge level, and reaches eight levels after a year of constant load. A rebuild of one
-/// takes up to 32. The index of lists and history has up to 64, and a few more that are being written. Its rebuild
-/// reads up to 64 of the previous index.
-const INDEX_FILES: usize = 3 * 8 * 8 + 32 + 72 + 64;
-/// The number of connections that are reserved per peer, because a peer may reconnect before its old
-/// connection is closed.
-const CONNECTIONS_PER_PEER: usize = 2;
-/// The number of other organisations' private data vaults for whose connections a node with a vault keeps
-/// file descriptors free.
-const VAULT_PEERS: usize = 32;
-/// The minimum number of client connections, however low the limit on open files is.
-const CLIENTS_MIN: usize = 16;
-
-/// `OPEN_MAX` on macOS, which may reject a higher soft limit even if the hard limit is unlimited.
-const MACOS_FILES_MAX: u64 = 10_240;
-
-/// Returns the soft limit on open files to request on macOS. It never lowers the current one.
-fn macos_file_limit(limit: Rlimit) -> Option<u64> {
-    let allowed = limit.maximum.unwrap_or(u64::MAX).min(MACOS_FILES_MAX);
-    limit.current.map(|current| current.max(allowed))
-}
-
-/// Raises the limit on open files as far as the system allows, and returns the resulting limit.
-pub(super) fn raise_file_limit() -> usize {
-    let limit = getrlimit(Resource::Nofile);
-    let wanted = if cfg!(target_os = "macos") { macos_file_limit(limit) } else { limit.maximum };
-    // If this fails, the node runs with the lower limit.
-    let _ = setrlimit(Resource::Nofile, Rlimit { current: wanted, maximum: limit.maximum });
-    let files = getrlimit(Resource::Nofile).current;
-    files.and_then(|files| usize::try_from(files).ok()).unwrap_or(usize::MAX)
-}
-
-/// Returns how many of `files` file descriptors are left for client connections after the ledger, the
-/// indexes and the peers.
-fn clients_share(files: usize, peers: usize) -> usize {
-    let left = files.saturating_sub(LEDGER_FILES_MAX + INDEX_FILES + CONNECTIONS_PER_PEER * peers);
-    if left < CLIENTS_MIN {
-        tracing::warn!(
-            files,
-            "the limit on open files is low, so the API accepts only a few connections at a time. Raise it \
-             with ulimit -n"
-        );
-    }
-    left.max(CLIENTS_MIN)
-}
-
 /// Converts the command-line options and environment variables into settings.
 pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     let mut settings = ConfigFile::default();
@@ -292,7 +241,6 @@ fn intended_variable(name: &str) -> Option<String> {
 /// Runs a node until a shutdown signal arrives or the node fails.
 pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
-    let files = raise_file_limit();
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
@@ -300,22 +248,11 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (log, _written) = Log::start(&settings).map_err(CliError::other)?;
     warn_of_misspelt_variables();
     let _owner = OwnerGuard::new(home.join("data"));
-    remove_abandoned(&home.join("data"));
-    let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
+    let mut config = load_config(&home, clean.as_deref(), &settings)?;
     if !config.memory.huge_pages {
         quorate_platform::memory::avoid_huge_pages();
     }
-    // Opening the ledger can take long, so a missing key is reported first. A supervised node runs without its vault.
-    if let Some(vault) = config.vault.as_ref().filter(|_| clean.is_none()) {
-        vault.load_key()?;
-    }
     config.peer_watcher.take_if(|_| has_peer_option);
-    let vaults = if config.vault.is_some() { VAULT_PEERS } else { 0 };
-    let share = clients_share(files, config.genesis.members().len() + config.configured.len() + vaults);
-    let share = if config.ethereum.is_some() { share / 2 } else { share };
-    for server in std::iter::once(&mut config.rpc).chain(&mut config.ethereum) {
-        server.connections_max = server.connections_max.min(share);
-    }
     let options = Options::default().dedicated_process().build(COMMIT).on_set_log(log.setter());
     let runtime = Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(CliError::system("cannot start the async runtime"))?;
@@ -342,8 +279,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
 fn stdin_end() -> Result<oneshot::Receiver<()>, CliError> {
     let (sender, receiver) = oneshot::channel();
     let wait = move || {
-        let mut buffer = [0; 256];
-        while std::io::stdin().read(&mut buffer).is_ok_and(|bytes| bytes > 0) {}
+        let _ = io::copy(&mut io::stdin(), &mut io::sink());
         // The receiver is gone when the node is stopping anyway.
         let _ = sender.send(());
     };
@@ -364,20 +300,5 @@ mod tests {
         {
             assert_eq!(intended_variable(other), None);
         }
-    }
-
-    #[test]
-    fn the_file_limit_on_macos_is_raised_to_open_max_at_most() {
-        let wanted = |current, maximum| macos_file_limit(Rlimit { current: Some(current), maximum });
-        assert_eq!(wanted(256, None), Some(MACOS_FILES_MAX));
-        assert_eq!(wanted(256, Some(1_000)), Some(1_000));
-        assert_eq!(wanted(MACOS_FILES_MAX + 1, None), Some(MACOS_FILES_MAX + 1));
-    }
-
-    #[test]
-    fn clients_have_what_ledger_and_peers_leave() {
-        assert_eq!(clients_share(1_024, 4), 560);
-        assert_eq!(clients_share(64, 100), CLIENTS_MIN);
-        assert!(clients_share(usize::MAX, 4) > 1 << 20);
     }
 }

@@ -11,8 +11,8 @@ use quorate_input::duration::ambiguity_warning;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::replace;
-use quorate_platform::output::{Output, quoted, table};
+use quorate_platform::output::{Output, table};
+use quorate_procedures::node::own_url;
 use quorate_rpc_client::{Access, Client};
 use quorate_supervisor::{
     Directory, Identity, Options, Sandbox, Supervisor, User, run_launcher, run_maintenance,
@@ -21,14 +21,11 @@ use quorate_types::validator::KEYS_KEPT_MS;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The timeout for requests to the node, so that a hung node cannot delay its own proactive recovery.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-/// The interval at which `--now` polls the progress of the proactive recovery that it has requested.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Run a validator with scheduled proactive recovery.
 ///
@@ -179,7 +176,7 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         );
     }
     if args.now {
-        recover_now(&folder, output)?;
+        folder.recover_now(|stage| output.progress(stage))?;
     }
     let (Notice { supervised, waits, .. }, runs) = (Notice::read(&folder.clean())?, folder.lock()?.is_none());
     let (mut rows, mut json) = (supervised.rows(now()), json!(supervised));
@@ -189,41 +186,14 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json)?)
 }
 
-fn recover_now(folder: &Directory, output: Output) -> Result<(), CliError> {
-    replace(&folder.request(), b"")?;
-    let mut told = None;
-    while folder.lock()?.is_none() {
-        let (has_begun, notice) = (!folder.request().exists(), Notice::read(&folder.clean())?);
-        let stage = notice.supervised.stage.map(|name| match notice.waits {
-            Some(what) => format!("{name}: {what}"),
-            None => format!("{name} ..."),
-        });
-        match &stage {
-            None if has_begun => return Ok(()),
-            Some(name) if stage != told => output.progress(name),
-            _ => {}
-        }
-        told = stage;
-        std::thread::sleep(LOOK_EVERY);
-    }
-    let dir = quoted(folder.path());
-    Err(CliError::Usage(format!(
-        "the supervisor of {dir} is not running. Check its log. The requested recovery begins when the \
-         supervisor is started"
-    )))
-}
-
 fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
-    let refuse = |why: &str| Err(CliError::Usage(why.to_owned()));
     let identity =
         args.sign_with.clone().map(Identity::Command).or(args.identity.clone().map(Identity::File));
     let (Some(Period { every, warning }), Some(identity), Some(key), [program, arguments @ ..]) =
         (args.every, identity, &args.key, &args.node[..])
     else {
-        return refuse(
-            "--every, --key, either --identity or --sign-with, and the node's command after -- are all \
-             required",
-        );
+        let why = "--every, --key, either --identity or --sign-with, and the node's command after -- are all required";
+        return Err(CliError::Usage(why.to_owned()));
     };
     let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
     let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
@@ -231,19 +201,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let cell = Sandbox::new(home.clone(), args.user, args.root.as_deref().map(found).transpose()?);
     let folder =
         Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
-    let Some(_lock) = folder.lock()? else {
-        return refuse(&format!("another supervisor is already running in {}", quoted(folder.path())));
-    };
-    cell.prepare(&folder)?;
-    let node_options = flags(node);
-    let taken = folder.adopt(in_path(program.as_ref())?, &cell, &node_options)?;
-    let settings = ConfigFile::load(&folder.clean())?.overridden_by(node_options);
-    if settings.signer.is_some() {
-        return refuse(
-            "cannot supervise a node that uses a remote signer, because the supervisor cannot rotate the \
-             signer's keys. Run `quorate validator renew` on the signer's machine instead",
-        );
-    }
+    let (_lock, taken, settings) = folder.prepare(&cell, program.as_ref(), flags(node))?;
     let _log = Log::start(&settings).map_err(CliError::other)?;
     if let Some(warning) = warning {
         tracing::warn!("{warning}");
@@ -271,23 +229,4 @@ fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, CliError> {
         without_empty(NodeArgs::augment_args(clap::Command::new("node"))).try_get_matches_from(arguments);
     read.and_then(|matches| NodeArgs::from_arg_matches(&matches))
         .map_err(|error| CliError::Usage(format!("the node's command after -- is invalid: {}", gist(&error))))
-}
-
-/// Finds a program in `PATH`, as a shell does. Symbolic links are not resolved, because an upgrade may point
-/// them elsewhere.
-fn in_path(program: &Path) -> Result<PathBuf, CliError> {
-    let folders = std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
-    let found =
-        std::env::split_paths(&folders).map(|folder| folder.join(program)).find(|path| path.is_file());
-    std::path::absolute(found.as_deref().unwrap_or(program)).map_err(CliError::file("find", program))
-}
-
-fn own_url(settings: &ConfigFile) -> String {
-    let mut address = settings.rpc_listen();
-    match address.ip() {
-        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => address.set_ip(Ipv4Addr::LOCALHOST.into()),
-        IpAddr::V6(Ipv6Addr::UNSPECIFIED) => address.set_ip(Ipv6Addr::LOCALHOST.into()),
-        _ => {}
-    }
-    format!("{}://{address}", if settings.tls_certificate.is_some() { "https" } else { "http" })
 }

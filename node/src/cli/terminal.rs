@@ -1,6 +1,8 @@
 //! The user at the terminal, who sees progress and warnings and answers questions.
 
+use super::progress::Meter;
 use crate::error::CliError;
+use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_procedures::User;
@@ -27,6 +29,10 @@ impl Terminal {
 impl User for Terminal {
     fn progress(&self, text: &str) {
         self.output.progress(text);
+    }
+
+    fn meter(&self) -> Result<Box<dyn Progress>, CliError> {
+        Ok(Box::new(Meter::new(self.output)?))
     }
 
     fn warn(&self, warning: &str) {

@@ -1,9 +1,11 @@
 //! `quorate token`.
 
+use super::terminal::Terminal;
 use crate::error::CliError;
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use quorate_config::api_tokens::{self, TokenEntry};
 use quorate_platform::output::Output;
+use quorate_procedures::node::add_token;
 use quorate_rpc::{Collections, PrivateAccess, PrivateRight};
 use serde_json::json;
 use std::path::PathBuf;
@@ -34,8 +36,9 @@ pub(crate) enum TokenCommand {
         /// The ids of the collections to which the private rights apply, or `all` for every present and future one.
         #[arg(long, value_name = "ID", value_delimiter = ',', requires = "private")]
         collection: Vec<String>,
-        #[command(flatten)]
-        home: Home,
+        /// The node directory.
+        #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+        home: PathBuf,
     },
     /// Revoke an API token.
     ///
@@ -45,66 +48,31 @@ pub(crate) enum TokenCommand {
     Remove {
         /// The name of the token.
         name: String,
-        #[command(flatten)]
-        home: Home,
+        /// The node directory.
+        #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+        home: PathBuf,
     },
     /// List the API tokens and their permissions, without their secrets.
     List {
-        #[command(flatten)]
-        home: Home,
+        /// The node directory.
+        #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+        home: PathBuf,
     },
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct Home {
-    /// The node directory.
-    #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
-    home: PathBuf,
-}
-
-/// Returns a note on what a new API token means for the calls that involve no private data, on a node that
-/// has tokens with rights to private data.
-const fn public_effect(was_open: bool, has_public_permission: bool) -> Option<&'static str> {
-    match (was_open, has_public_permission) {
-        (true, true) => Some(
-            "the node now requires a token for all calls, including the explorer and /metrics, because this token has \
-             --read or --submit. Tokens with only private rights can no longer make public calls",
-        ),
-        (true, false) => {
-            Some("the node's public calls stay open to everyone. Only private calls need this token")
-        }
-        (false, false) => Some(
-            "this token allows only private calls. To also read the chain and commit records with it, create it with \
-             --read --submit",
-        ),
-        (false, true) => None,
-    }
 }
 
 pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError> {
     match command {
         TokenCommand::Add { name, read, submit, private, collection, home } => {
-            if !read && !submit && private.is_empty() {
-                return Err(CliError::Usage(
-                    "the token needs a permission. Pass --read, --submit or both, or --private with --collection".to_owned(),
-                ));
-            }
-            let was_open = api_tokens::is_open(&home.home)?;
-            let secret = if private.is_empty() {
-                api_tokens::add(&home.home, name, *read, *submit)?
-            } else {
-                let collections = Collections::try_from(collection.clone()).map_err(CliError::Usage)?;
-                let access = PrivateAccess::new(collections, private.iter().copied());
-                api_tokens::add_private(&home.home, name, *read, *submit, access)?
-            };
-            if api_tokens::entries(&home.home)?.iter().any(|entry| entry.private.is_some()) {
-                public_effect(was_open, *read || *submit).into_iter().for_each(|note| output.progress(note));
-            }
+            let collections = (!private.is_empty()).then(|| Collections::try_from(collection.clone()));
+            let collections = collections.transpose().map_err(CliError::Usage)?;
+            let access =
+                collections.map(|collections| PrivateAccess::new(collections, private.iter().copied()));
+            let secret = add_token(home, name, *read, *submit, access, &Terminal::new(output))?;
             Ok(output.answer(&secret, &json!({ "name": name, "token": secret }))?)
         }
         TokenCommand::Remove { name, home } => {
-            api_tokens::remove(&home.home, name)?;
-            if api_tokens::list(&home.home)?.is_empty() && !api_tokens::is_open(&home.home)? {
+            api_tokens::remove(home, name)?;
+            if api_tokens::list(home)?.is_empty() && !api_tokens::is_open(home)? {
                 output.progress(
                     "that was the last token, so the node now rejects every client. To serve all clients, remove tokens.toml \
                      and restart the node",
@@ -113,7 +81,7 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
             Ok(output.answer("removed", &json!({ "removed": name }))?)
         }
         TokenCommand::List { home } => {
-            let all = api_tokens::entries(&home.home)?;
+            let all = api_tokens::entries(home)?;
             let line = |TokenEntry { token, private, .. }: &TokenEntry| {
                 let may = [(token.read, "read"), (token.submit, "submit")];
                 let may = may.into_iter().filter(|(may, _)| *may).map(|(_, what)| what.to_owned());

@@ -13,10 +13,12 @@ use crate::processes::Errand;
 use crate::sandbox::Sandbox;
 use quorate_config::{ConfigFile, clean_copy_name, load_genesis};
 use quorate_platform::ErrorContext;
+use quorate_platform::output::quoted;
 use quorate_platform::ownership::OwnerGuard;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
 use std::io::{self, ErrorKind, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -40,6 +42,31 @@ struct Launch {
 }
 
 impl Directory {
+    /// Locks a supervisor's directory, and stores the clean copies that it lacks. `options` has the settings from the node's command
+    /// line. Returns the lock, the new copies, and the settings with which the node will run.
+    pub fn prepare(
+        &self,
+        sandbox: &Sandbox,
+        program: &Path,
+        options: ConfigFile,
+    ) -> Result<(File, Changed, ConfigFile), SupervisorError> {
+        let Some(lock) = self.lock()? else {
+            return Err(SupervisorError::Invalid(format!(
+                "another supervisor is already running in {}",
+                quoted(self.path())
+            )));
+        };
+        sandbox.prepare(self)?;
+        let taken = self.adopt(in_path(program)?, sandbox, &options)?;
+        let settings = ConfigFile::load(&self.clean())?.overridden_by(options);
+        if settings.signer.is_some() {
+            let why = "cannot supervise a node that uses a remote signer, because the supervisor cannot rotate the \
+                       signer's keys. Run `quorate validator renew` on the signer's machine instead";
+            return Err(SupervisorError::Invalid(why.to_owned()));
+        }
+        Ok((lock, taken, settings))
+    }
+
     /// Records the paths of the files of which the supervisor keeps clean (trusted) copies, and records how
     /// the node is started. `options` has the settings from the node's command line. The first call copies
     /// all files as clean, and later calls copy only files that no setting has named before.
@@ -98,6 +125,15 @@ impl Directory {
         }
         staged.commit()
     }
+}
+
+/// Finds a program in `PATH`, as a shell does. Symbolic links are not resolved, because an upgrade may point
+/// them elsewhere.
+fn in_path(program: &Path) -> Result<PathBuf, SupervisorError> {
+    let folders = std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
+    let found =
+        std::env::split_paths(&folders).map(|folder| folder.join(program)).find(|path| path.is_file());
+    std::path::absolute(found.as_deref().unwrap_or(program)).map_err(SupervisorError::file("find", program))
 }
 
 impl Launch {

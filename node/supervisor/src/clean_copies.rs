@@ -10,9 +10,7 @@
 //! | `now` | exists while a recovery has been requested |
 
 use crate::error::SupervisorError;
-use quorate_config::ConfigError;
-use quorate_config::ConfigFile;
-use quorate_config::{api_tokens, webhooks};
+use quorate_config::{ConfigError, ConfigFile, Notice, api_tokens, webhooks};
 use quorate_platform::ErrorContext;
 use quorate_platform::PlatformError;
 use quorate_platform::files::{read_if_there, replace};
@@ -26,8 +24,11 @@ use std::fs::{self, DirBuilder, File, Permissions};
 use std::io::{self, ErrorKind, Read};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use tempfile::TempDir;
 
+/// The interval at which the progress of a requested recovery is polled.
+const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// The file name of the node's executable among the supervisor's trusted copies.
 pub(crate) const PROGRAM: &str = "quorate";
 /// The files whose trusted copies in the supervisor's directory an operator may replace with `--accept`.
@@ -176,6 +177,31 @@ impl Directory {
     /// not begun.
     pub fn request(&self) -> PathBuf {
         self.path.join("now")
+    }
+
+    /// Makes a running supervisor start a recovery, and passes each of its stages to `report` until it ends.
+    pub fn recover_now(&self, report: impl Fn(&str)) -> Result<(), SupervisorError> {
+        replace(&self.request(), b"")?;
+        let mut told = None;
+        while self.lock()?.is_none() {
+            let (has_begun, notice) = (!self.request().exists(), Notice::read(&self.clean())?);
+            let stage = notice.supervised.stage.map(|name| match notice.waits {
+                Some(what) => format!("{name}: {what}"),
+                None => format!("{name} ..."),
+            });
+            match &stage {
+                None if has_begun => return Ok(()),
+                Some(name) if stage != told => report(name),
+                _ => {}
+            }
+            told = stage;
+            std::thread::sleep(LOOK_EVERY);
+        }
+        let dir = quoted(self.path());
+        Err(SupervisorError::Invalid(format!(
+            "the supervisor of {dir} is not running. Check its log. The requested recovery begins when the \
+             supervisor is started"
+        )))
     }
 
     pub(crate) fn read<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, SupervisorError> {

@@ -6,13 +6,14 @@ use crate::cli::terminal;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::ConfigFile;
-use quorate_files::{Age, FileError, Relay, dav, fuse, nfs};
+use quorate_files::{Age, FileError, Relay, dav, nfs};
 use quorate_input::FileKind;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
-use quorate_platform::output::{Output, quoted, table};
+use quorate_platform::output::{Output, table};
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
+use quorate_procedures::folders;
 use serde_json::json;
 use std::net::{SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
@@ -93,7 +94,7 @@ impl RelayArgs {
             FileError::Encrypted(why) => CliError::Usage(format!("--age: {why}")),
             error => error.into(),
         })?;
-        let relay = Relay::new(self.folder.open(self.strict, age, Some(output))?);
+        let relay = Relay::new(self.folder.open(self.strict, age, true, output)?);
         // A relay runs until it is stopped, so its warnings cannot wait for the end.
         terminal::conclude(None, output);
         let rights = match relay.folder().may_write_files() {
@@ -110,24 +111,6 @@ impl RelayArgs {
     }
 }
 
-/// Creates the mount point if it is missing. Fails if it is not empty, because the mount would hide its
-/// content.
-fn prepare(place: &Path) -> Result<(), CliError> {
-    match place.read_dir().map(|mut names| names.next().is_none()) {
-        Ok(true) => Ok(()),
-        Ok(false) => Err(CliError::Usage(format!(
-            "cannot mount on {}, because it is not empty. Choose an empty directory",
-            place.display()
-        ))),
-        Err(error) if error.kind() == std::io::ErrorKind::NotConnected => Err(CliError::Usage(format!(
-            "the directory is still mounted by a process that has exited. Unmount it first with: \
-             fusermount3 -u {}",
-            quoted(place)
-        ))),
-        Err(_) => std::fs::create_dir_all(place).map_err(CliError::file("create the directory", place)),
-    }
-}
-
 pub(super) fn mount(
     MountArgs { place, write_behind, relay: args }: &MountArgs,
     output: Output,
@@ -140,16 +123,9 @@ pub(super) fn mount(
         ));
     }
     args.run(output, |runtime, relay, rights| {
-        prepare(place)?;
         let signals = runtime.block_on(async { stop_signals() })?;
         let relay = relay.with_write_behind(*write_behind);
-        let mounted = fuse::mount(relay.clone(), place).map_err(|error| {
-            CliError::Usage(format!(
-                "cannot mount {}: {error}. Mounting needs /dev/fuse and fusermount3 (on Debian: apt-get \
-                 install fuse3). `quorate files serve` needs neither",
-                place.display()
-            ))
-        })?;
+        let mounted = folders::mount(relay.clone(), place)?;
         let text = format!("ready: {} is the folder, {rights}; Ctrl-C unmounts it", place.display());
         output.answer(&text, &json!({ "folder": args.folder.folder, "mounted": place.to_string_lossy() }))?;
         runtime.block_on(async {

@@ -1,43 +1,22 @@
-//! The loop that `join`, `remove` and `renew` share. It checks the quorum, signs the validator set change and
-//! submits it, and repeats until the change has taken effect.
+//! `quorate validator join`, `remove`, `renew` and `seal`, which change the validator set or a validator's keys.
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::Args;
-use quorate_consensus::roll_call::Reply;
-use quorate_governance::Reachability;
-use quorate_governance::{ChainState, describe_quorum};
+use quorate_governance::describe_quorum;
 use quorate_keys::OpenKey;
-use quorate_platform::output::Output;
-use quorate_procedures::{Session, tx};
-use quorate_rpc_client::Client;
-use quorate_rpc_client::types::At;
-use quorate_rpc_client::types::block::Commit;
-use quorate_types::validator::{PRESENCE_MS, Validator};
-use quorate_types::{Instruction, PublicKey, ValidatorSet};
+use quorate_platform::interruption;
+use quorate_platform::output::{Output, command_line, quoted, table};
+use quorate_procedures::Session;
+use quorate_procedures::validator::{self, Changed};
 use serde_json::{Value, json};
 use std::path::PathBuf;
-use std::thread::sleep;
-use std::time::{Duration, Instant};
-
-/// The interval at which the node is polled.
-pub(super) const ASK_EVERY: Duration = Duration::from_millis(50);
-/// How long the command waits for unreachable validators before it fails. A node that has just started is
-/// dialled within this time.
-pub(super) const LOOK_FOR: Duration = Duration::from_secs(10);
-/// How long the command keeps submitting the validator set change. This allows for replacing an expired
-/// signature twice.
-const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);
-/// How long a node that has already responded may be unreachable before the command fails.
-const RESTART_PATIENCE: Duration = Duration::from_secs(300);
-/// The interval between two messages about what the command is waiting for.
-const TELL_EVERY: Duration = Duration::from_secs(2);
 
 /// The options that select the account that submits a validator set change, and the node that receives it.
 #[derive(Debug, Args)]
-pub(super) struct Sender {
+struct Sender {
     /// The key file of any account on the chain, which submits the transaction.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
@@ -45,167 +24,179 @@ pub(super) struct Sender {
     node: NodeAddress,
 }
 
+#[derive(Debug, Args)]
+pub(crate) struct JoinArgs {
+    /// The approval files (*.yes) of a quorum of the members.
+    #[arg(required = true, value_name = "FILE")]
+    approvals: Vec<PathBuf>,
+    /// The new validator's node directory, with its keys. Its node must be running, and --rpc must point to
+    /// it.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// The existing validator that the new one replaces [default: the one named in the approvals].
+    #[arg(long = "for", value_name = "NAME")]
+    replaces: Option<String>,
+    /// Continue although this validator is not connected to the new node. It then does not count towards the
+    /// quorum that the new set needs.
+    #[arg(long, value_name = "NAME")]
+    without: Vec<String>,
+    #[command(flatten)]
+    sender: Sender,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct RemoveArgs {
+    /// The name of the validator to remove.
+    name: String,
+    /// The approval files (*.yes) of a quorum of the members.
+    #[arg(required = true, value_name = "FILE")]
+    approvals: Vec<PathBuf>,
+    #[command(flatten)]
+    sender: Sender,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct RenewArgs {
+    /// The directory with the validator's keys. After a disk loss, use a new directory that contains
+    /// genesis.json. The command creates the new keys there, and signs the change with your identity key.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// Your identity key file [default: HOME/keys/identity.json].
+    #[arg(long, value_name = "FILE")]
+    identity: Option<PathBuf>,
+    /// A new peer-to-peer address for the validator [default: its current address].
+    #[arg(long, value_name = "HOST:PORT")]
+    address: Option<String>,
+    #[command(flatten)]
+    sender: Sender,
+}
+
 impl Sender {
-    /// Opens the account's key, waits until the node has caught up, and queries the chain's state.
-    pub(super) fn begin(&self, output: Output) -> Result<(OpenKey, ChainState), CliError> {
-        let (key, node) = (Unlocking::default().open(&self.key)?, self.node.client()?);
-        // A wrong address fails at once. Only a node that has responded is waited for.
-        node.status()?;
-        let mut began = Instant::now();
-        // After a restart, the node needs time to connect again.
-        wait(output, || match node.status().inspect_err(|_| began = Instant::now())? {
-            status if !status.catching_up && (status.peers > 0 || status.voting) => Ok(None),
-            status if status.peers > 0 => {
-                Ok(Some(format!("the node to catch up, currently at height {}", status.height)))
-            }
-            _ if began.elapsed() < LOOK_FOR => Ok(Some("the node to connect to a peer".to_owned())),
-            _ => Err(CliError::Usage(
-                "the node has no peers, because no validator accepts its connections. Members admit a new \
-                 validator with `quorate validator approve`, which also prints the node's start options. \
-                 Run `quorate why` to see the connection errors"
-                    .to_owned(),
-            )),
-        })?;
-        Ok((key, patiently(output, || Ok(ChainState::ask(&node)?))?))
+    fn open(&self, output: Output) -> Result<(OpenKey, Session), CliError> {
+        let key = Unlocking::default().open(&self.key)?;
+        Ok((key, Session::new(self.node.client()?, None).reporting(Terminal::new(output))))
     }
 }
 
-/// Repeats a query while the node is unreachable, so that a command survives a restart of the node.
-pub(super) fn patiently<T>(
-    output: Output,
-    mut query: impl FnMut() -> Result<T, CliError>,
-) -> Result<T, CliError> {
-    let (began, mut told) = (Instant::now(), false);
-    loop {
-        match query() {
-            Err(CliError::Client(error)) if error.is_transient() && began.elapsed() < RESTART_PATIENCE => {
-                if !std::mem::replace(&mut told, true) {
-                    output.progress(&format!("waiting for the node to respond again: {error}"));
-                }
-                sleep(5 * ASK_EVERY);
-            }
-            done => return done,
-        }
-    }
+pub(super) fn join(args: &JoinArgs, output: Output) -> Result<(), CliError> {
+    let JoinArgs { approvals, home, replaces, without, sender } = args;
+    let (key, session) = sender.open(output)?;
+    let changed = validator::join(&session, &key, home, approvals, replaces.as_deref(), without)?;
+    let set = &changed.after.set;
+    let left = changed.before.validators().iter().find(|seat| set.seat_of(seat.identity).is_none());
+    let leaver = left
+        .map(|seat| format!("The old node of {} can now be shut down. ", &*seat.name))
+        .unwrap_or_default();
+    let next = format!(
+        "{leaver}Move keys/identity.json to offline storage. `quorate validator status` shows the new \
+         validator set."
+    );
+    let json = json!({ "seat": set.index_of(changed.validator.consensus) });
+    report(&changed, "has joined the validator set and is voting", &next, json, output)
 }
 
-/// Polls `lacks` until it no longer names a missing condition, and prints that condition if the wait takes a
-/// while.
-pub(super) fn wait(
-    output: Output,
-    mut lacks: impl FnMut() -> Result<Option<String>, CliError>,
-) -> Result<(), CliError> {
-    let (mut told, mut at) = (String::new(), Instant::now());
-    while let Some(what) = patiently(output, &mut lacks)? {
-        if what != told && at.elapsed() >= TELL_EVERY {
-            output.progress(&format!("waiting for {what}"));
-            (told, at) = (what, Instant::now());
-        }
-        sleep(ASK_EVERY);
-    }
-    Ok(())
+pub(super) fn remove(args: &RemoveArgs, output: Output) -> Result<(), CliError> {
+    let (key, session) = args.sender.open(output)?;
+    let changed = validator::remove(&session, &key, &args.name, &args.approvals)?;
+    let name = &*changed.validator.name;
+    let next = format!(
+        "{name} can now be shut down. A running node erases its consensus key automatically. If `quorate \
+         keys show` still lists one for that node, destroy its keys/ directory."
+    );
+    report(&changed, "has left the validator set", &next, json!({}), output)
 }
 
-/// A change of one validator that a command wants to commit: an addition, a removal or a key rotation.
-pub(super) trait Change {
-    /// Checks whether the change has been committed, by this command or by anyone else.
-    fn is_made(&self, chain: &ChainState) -> bool;
-
-    /// Returns the validator set whose quorum must be reachable after the change. For a key rotation, this is
-    /// the current set, because the new keys may not exist yet.
-    fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError>;
-
-    /// Returns whether a validator of the new set can be expected to vote, given the node's view of its
-    /// peers.
-    fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply;
-
-    /// Returns the identity key of the validator that the change concerns.
-    fn member(&self) -> PublicKey;
-
-    /// Builds the instruction with fresh signatures.
-    fn sign(&mut self, chain: &ChainState) -> Result<Instruction, CliError>;
-}
-
-/// Submits the change, and returns the chain's state once the new validator set has committed a block. From
-/// then on, the previous set is no longer needed (R46).
-pub(super) fn make(
-    change: &mut impl Change,
-    key: &OpenKey,
-    node: &Client,
-    output: Output,
-) -> Result<ChainState, CliError> {
-    let (began, mut looking) = (Instant::now(), Instant::now());
-    let chain = loop {
-        let asked = Instant::now();
-        let (heard, chain) = patiently(output, || {
-            let chain = ChainState::ask(node)?;
-            Ok((Reachability::ask(&chain)?, chain))
-        })?;
-        // A node that has restarted meanwhile needs time to connect again.
-        if asked.elapsed() >= 5 * ASK_EVERY {
-            looking += asked.elapsed();
-        }
-        if change.is_made(&chain) {
-            break chain;
-        }
-        let next = patiently(output, || change.next(&chain))?;
-        match heard.check(&chain.set, &next, |seat| change.reply(&heard, seat)) {
-            Ok(()) => {
-                let others = next.validators().iter().filter(|seat| seat.identity != change.member());
-                for seat in others.filter(|seat| heard.reply(seat) == Reply::Down) {
-                    output.progress(&format!("continuing although {}", heard.why_not(seat)));
-                }
-            }
-            Err(why) if looking.elapsed() >= LOOK_FOR => return Err(CliError::Usage(why)),
-            Err(_) => {
-                sleep(5 * ASK_EVERY);
-                continue;
-            }
-        }
-        let instruction = patiently(output, || change.sign(&chain))?;
-        let session = Session::new(node.clone(), None).reporting(Terminal::new(output));
-        if let Err(error) = tx::commit(&session, key.public().into(), std::slice::from_ref(key), instruction)
-        {
-            let is_overtaken = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
-            if !(is_overtaken || error.may_pass()) || began.elapsed() >= SEND_FOR {
-                return Err(error);
-            }
-            output
-                .progress("the change is not committed yet. Checking the validators and submitting it again");
-            sleep(5 * ASK_EVERY);
-        }
-        looking = Instant::now();
+pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), CliError> {
+    let RenewArgs { home, identity, address, sender } = args;
+    let (key, session) = sender.open(output)?;
+    interruption::listen()?;
+    let (changed, node) = validator::renew(&session, &key, home, identity.as_deref(), address.as_deref())?;
+    let mut json = json!({ "start_with": node.start_with });
+    let next = if let Some(options) = &node.start_with {
+        format!(
+            "Start the node with this command. It votes once it has caught up:\n  quorate node --home {} {}",
+            quoted(home),
+            command_line(options)
+        )
+    } else {
+        json["old_keys_erased"] = json!(node.not_erased.is_none());
+        let state = match node.not_erased {
+            None => "The node votes with the new keys and has erased the old ones.".to_owned(),
+            Some(why) => format!(
+                "Warning: the old keys are NOT erased: {why}. Destroy that file and its source, such as a mounted secret."
+            ),
+        };
+        format!("{state} Return the identity key to offline storage.")
     };
-    wait(output, || {
-        let is_open = chain.pin.epoch.0 == 0
-            || node.ask(&Commit { height: At::Latest })?.commit.epoch >= chain.pin.epoch;
-        let what = "the first block after the change. The change itself is committed. Do not stop any \
-                    node, and run `quorate why` to see which validators are missing";
-        Ok((!is_open).then(|| what.to_owned()))
-    })?;
-    patiently(output, || Ok(ChainState::ask(node)?))
+    report(&changed, "has new keys", &next, json, output)
 }
 
 /// Prints that the validator set change is complete, and the next steps.
-pub(super) fn report(
-    chain: &ChainState,
+fn report(
+    changed: &Changed,
     done: &str,
     next: &str,
     mut json: Value,
     output: Output,
 ) -> Result<(), CliError> {
-    let (pin, size) = (chain.pin, chain.set.quorum());
-    for (name, value) in [
-        ("epoch", json!(pin.epoch)),
-        ("trust", json!(pin)),
-        ("validators", json!(size.n())),
-        ("quorum", json!(size.q())),
-        ("next", json!(next)),
-    ] {
-        json[name] = value;
+    let (name, set, pin) = (&*changed.validator.name, &changed.after.set, changed.after.pin);
+    json["validator"] = json!(name);
+    json["epoch"] = json!(pin.epoch);
+    json["trust"] = json!(pin);
+    json["validators"] = json!(set.quorum().n());
+    json["quorum"] = json!(set.quorum().q());
+    json["next"] = json!(next);
+    let text = format!("{name} {done}. In epoch {} a quorum is {}.\n{next}", pin.epoch, describe_quorum(set));
+    Ok(output.answer(&text, &json)?)
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SealArgs {
+    /// The validator's node directory. The node must be stopped.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// The remote signer's directory, if that holds the consensus key and the vote log [default: HOME].
+    #[arg(long, value_name = "DIR")]
+    keys: Option<PathBuf>,
+    /// The file for the final signed statement. It contains no secrets, and all members need it.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
+pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> Result<(), CliError> {
+    let (seal, tip, left) = validator::seal(home, keys.as_ref().unwrap_or(home), out)?;
+    for why in &left {
+        output.progress(&format!("warning: one consensus key could not sign a statement: {why}"));
     }
-    Ok(output.answer(
-        &format!("{done} In epoch {} a quorum is {}.\n{next}", pin.epoch, describe_quorum(&chain.set)),
-        &json,
-    )?)
+    let (set, quorum) = (&tip.validators, tip.validators.quorum());
+    let keys: Vec<_> = seal.words.iter().map(|word| word.key).collect();
+    let seat = set.validators().iter().find(|seat| keys.contains(&seat.consensus));
+    let prepared =
+        seal.words.iter().filter_map(|word| Some(word.view_change.claims.payload.prepared?.height)).max();
+    let needed = quorum.n() - quorum.q() + 1;
+    let name = seat.map_or("NAME", |seat| &*seat.name);
+    let organisation = seat.map(|seat| format!(" --organisation {}", seat.organisation)).unwrap_or_default();
+    let signer = seat.map_or("a key that is not in the validator set", |_| name);
+    let highest = prepared.unwrap_or_default().max(tip.height);
+    let next = format!(
+        "destroy every copy of that key, keep this directory, and create keys for the new \
+         chain:\n  \
+         quorate keys new --home NEW --name {} --address HOST:PORT{organisation}\n\
+         send this file and the new descriptor to all members. With at least {needed} statements, \
+         one member runs:\n  \
+         quorate genesis succeed *.seal *.card.json --old HOME --out genesis.json",
+        quoted(name)
+    );
+    let rows = [
+        ("signer", format!("{signer} in epoch {} of chain {}", tip.epoch, seal.chain)),
+        ("height", format!("{} committed, {highest} prepared", tip.height)),
+        ("erased", keys.iter().map(|key| format!("consensus key {key}")).collect::<Vec<_>>().join("\n")),
+        ("file", out.display().to_string()),
+        ("next", next),
+    ];
+    let json = json!({
+        "chain_id": seal.chain, "epoch": tip.epoch, "name": seat.map(|seat| &seat.name), "height": tip.height,
+        "prepared_height": prepared, "erased": keys, "not_sealed": left, "seals_needed": needed, "seal": out,
+    });
+    Ok(output.answer(&table(&rows), &json)?)
 }

@@ -1,26 +1,8 @@
 //! `quorate validator`, which handles governance proposals that members sign with their identity keys.
-//!
-//! | File | Purpose |
-//! | --- | --- |
-//! | `approve.rs` `apply.rs` `join.rs` `remove.rs` `renew.rs` `status.rs` `seal.rs` | a command each |
-//! | `approval.rs` `decided.rs` | approval files, and which validators have approved |
-//! | `change.rs` | submitting a validator set change until it is committed |
 
-mod apply;
-mod approval;
-mod approve;
 mod change;
-pub(super) mod contract_settings;
-mod decided;
-mod join;
-mod old_keys;
-mod remove;
-mod renew;
-mod review;
-mod seal;
+mod proposal;
 mod status;
-
-pub(super) use approve::changed_parameters;
 
 use super::node_address::NodeAddress;
 use crate::error::CliError;
@@ -45,24 +27,24 @@ pub(crate) enum ValidatorCommand {
     /// contract settings or an admin expires early when any proposal of these kinds is applied. When you approve a new
     /// validator, the node in --home starts to accept its connections.
     #[command(visible_aliases = ["propose", "vote"])]
-    Approve(approve::ApproveArgs),
+    Approve(proposal::ApproveArgs),
     /// Join the validator set with a quorum's approvals.
     ///
     /// The new validator runs this command against its own node, and needs an account on the chain for --key.
     /// The command exits when the node votes. You can safely run it again.
     #[command(visible_alias = "add")]
-    Join(join::JoinArgs),
+    Join(change::JoinArgs),
     /// Remove a validator with a quorum's approvals.
     ///
     /// The command exits when the remaining validators have committed a block, so that the removed node can
     /// be shut down.
-    Remove(remove::RemoveArgs),
+    Remove(change::RemoveArgs),
     /// Rotate your validator's consensus and network keys.
     ///
     /// This works while the node runs, and also after its disk was lost. It needs your identity key, but no
     /// approval from other members. A validator can rotate its keys at most once in ten minutes.
     #[command(visible_alias = "rotate-keys")]
-    Renew(renew::RenewArgs),
+    Renew(change::RenewArgs),
     /// Review the approvals of a governance proposal, or submit it.
     ///
     /// Without --key, the command shows the proposal, who has approved it and who has not. With --key, it
@@ -70,7 +52,7 @@ pub(crate) enum ValidatorCommand {
     /// `remove`.
     ///
     /// The command refuses a proposal that a validator's release does not support, and names that validator.
-    Apply(apply::ApplyArgs),
+    Apply(proposal::ApplyArgs),
     /// Write a final signed statement and erase the consensus key.
     ///
     /// This cannot be undone. Use it only for disaster recovery, when the chain has permanently lost its
@@ -78,17 +60,17 @@ pub(crate) enum ValidatorCommand {
     /// creates a new chain from the survivors' statements. Running the command again writes the same
     /// statement.
     #[command(visible_alias = "final-statement")]
-    Seal(seal::SealArgs),
+    Seal(change::SealArgs),
 }
 
 pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), CliError> {
     match command {
         ValidatorCommand::Status(node) => status::run(node, output),
-        ValidatorCommand::Approve(args) => approve::run(args, output),
-        ValidatorCommand::Join(args) => join::run(args, output),
-        ValidatorCommand::Remove(args) => remove::run(args, output),
-        ValidatorCommand::Renew(args) => renew::run(args, output),
-        ValidatorCommand::Seal(args) => seal::run(args, output),
-        ValidatorCommand::Apply(args) => apply::run(args, output),
+        ValidatorCommand::Approve(args) => proposal::approve(args, output),
+        ValidatorCommand::Join(args) => change::join(args, output),
+        ValidatorCommand::Remove(args) => change::remove(args, output),
+        ValidatorCommand::Renew(args) => change::renew(args, output),
+        ValidatorCommand::Seal(args) => change::seal(args, output),
+        ValidatorCommand::Apply(args) => proposal::apply(args, output),
     }
 }

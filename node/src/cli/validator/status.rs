@@ -2,8 +2,7 @@
 
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
-use quorate_governance::Reachability;
-use quorate_governance::{ChainState, describe_quorum, validator_address, validator_names};
+use quorate_governance::{ChainState, Reachability, describe_quorum, validator_address, validator_names};
 use quorate_platform::clock::now;
 use quorate_platform::output::{Output, command_line, table};
 use quorate_procedures::query::age;

@@ -51,13 +51,6 @@ impl Meter {
         Ok(Self { kind, stage: None, stop: stop_flag()? })
     }
 
-    /// Removes the progress bar before the result is printed.
-    pub(crate) fn clear(&self) {
-        if let Kind::Bar(bar) = &self.kind {
-            bar.finish_and_clear();
-        }
-    }
-
     fn begin(bar: &ProgressBar, stage: Stage, total: u64) {
         let (name, unit) = words(stage);
         let template = match (total, unit) {
@@ -72,6 +65,15 @@ impl Meter {
         bar.reset();
         bar.set_message(name);
         if total == 0 { bar.enable_steady_tick(TICK_EVERY) } else { bar.disable_steady_tick() }
+    }
+}
+
+impl Drop for Meter {
+    /// Removes the progress bar before the result is printed.
+    fn drop(&mut self) {
+        if let Kind::Bar(bar) = &self.kind {
+            bar.finish_and_clear();
+        }
     }
 }
 
@@ -94,11 +96,16 @@ const fn words(stage: Stage) -> (&'static str, Unit) {
     }
 }
 
+/// Formats a number of bytes for display, such as `1.50 MiB`.
+pub(crate) fn bytes(count: u64) -> String {
+    indicatif::BinaryBytes(count).to_string()
+}
+
 /// Formats one progress line.
 fn line(stage: Stage, done: u64, total: u64) -> String {
     let (name, unit) = words(stage);
     let say = |count| match unit {
-        Unit::Bytes => super::reporting::bytes(count),
+        Unit::Bytes => bytes(count),
         Unit::Blocks => format!("{count} blocks"),
         Unit::Entries => count.to_string(),
     };

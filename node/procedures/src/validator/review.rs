@@ -2,15 +2,14 @@
 //!
 //! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
 
-use super::contract_settings;
-use crate::cli::parameter_checks::slow_blocks;
-use crate::error::CliError;
+use crate::chain_settings::{contract_warnings, missing_chain_id, slow_blocks};
+use crate::error::{Error, reject};
 use quorate_genesis::{GenesisError, member};
 use quorate_governance::{ChainState, Reachability, can_decode, describe_quorum, validator_names};
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::state::Account;
 use quorate_types::AccountId;
-use quorate_types::contracts::ContractSettings;
+use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::decision::Decision;
 use quorate_types::execution::{RULES_LATEST, check_parameters};
 use quorate_types::parameters::Parameters;
@@ -24,7 +23,7 @@ use quorate_types::validator::{SeatChange, Validator};
 /// Fails if the proposal is invalid on the chain as it is now, would change no setting, or has parameter
 /// values that could prevent a vote to change them back. An irreversible protocol upgrade only causes a
 /// warning.
-pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
+pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
     match decision {
         Decision::Parameters(parameters, rules) => review_parameters(parameters, rules, chain),
         Decision::Seat(change) => review_validator_change(change, chain),
@@ -35,7 +34,7 @@ pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<S
 
 /// Explains why new approvals are of no use for a governance proposal, if that is so. It skips validator set changes, whose
 /// own commands check them.
-pub(super) fn why_obsolete(decision: Decision<'_>, chain: &ChainState) -> Result<Option<String>, CliError> {
+pub(super) fn why_obsolete(decision: Decision<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
     let is_in_effect = match decision {
         Decision::Seat(_) => return Ok(None),
         Decision::Parameters(parameters, rules) => {
@@ -56,17 +55,13 @@ pub(super) fn why_obsolete(decision: Decision<'_>, chain: &ChainState) -> Result
         ));
     }
     match review(decision, chain) {
-        Err(CliError::Usage(why)) => Ok(Some(format!("the proposal cannot be approved now: {why}"))),
+        Err(Error::Usage(why)) => Ok(Some(format!("the proposal cannot be approved now: {why}"))),
         reviewed => reviewed.map(|_| None),
     }
 }
 
-fn reject<T>(why: String) -> Result<T, CliError> {
-    Err(CliError::Usage(why))
-}
-
 /// Fails unless the chain's protocol version supports contracts.
-pub(super) fn require_contract_support(chain: &ChainState) -> Result<(), CliError> {
+fn require_contract_support(chain: &ChainState) -> Result<(), Error> {
     match chain.rules.version {
         3.. => Ok(()),
         version => reject(format!(
@@ -76,18 +71,32 @@ pub(super) fn require_contract_support(chain: &ChainState) -> Result<(), CliErro
     }
 }
 
-fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Vec<String>, CliError> {
+/// Returns the chain's contract settings with another mode or EVM chain id.
+pub fn changed_contracts(
+    chain: &ChainState,
+    mode: Option<ContractMode>,
+    id: Option<u64>,
+) -> Result<ContractSettings, Error> {
+    require_contract_support(chain)?;
+    let current = chain.contracts()?;
+    match id.unwrap_or(current.evm_chain_id) {
+        0 => Err(missing_chain_id()),
+        id => Ok(ContractSettings::new(mode.unwrap_or(current.mode), id)),
+    }
+}
+
+fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Vec<String>, Error> {
     require_contract_support(chain)?;
     settings.check().or_else(|error| reject(error.to_string()))?;
     let current = chain.contracts()?;
     if settings == current {
-        return reject("nothing would change, because the chain already has these settings".to_owned());
+        return reject("nothing would change, because the chain already has these settings");
     }
-    Ok(contract_settings::warnings(current, settings, &chain.parameters))
+    Ok(contract_warnings(current, settings, &chain.parameters))
 }
 
 /// Returns a warning for each validator that would stop at the upgrade to protocol version 3.
-fn outdated_validators(chain: &ChainState) -> Result<Vec<String>, CliError> {
+fn outdated_validators(chain: &ChainState) -> Result<Vec<String>, Error> {
     /// The generation of the releases that support protocol version 3. See
     /// [`quorate_types::Instruction::readable_since`].
     const GENERATION: u16 = 4;
@@ -104,14 +113,10 @@ fn outdated_validators(chain: &ChainState) -> Result<Vec<String>, CliError> {
     Ok(chain.set.validators().iter().filter_map(warning).collect())
 }
 
-fn review_parameters(
-    parameters: &Parameters,
-    rules: u16,
-    chain: &ChainState,
-) -> Result<Vec<String>, CliError> {
+fn review_parameters(parameters: &Parameters, rules: u16, chain: &ChainState) -> Result<Vec<String>, Error> {
     let (current, version) = (&chain.parameters, chain.rules.version);
     if (parameters, rules) == (current, version) {
-        return reject("nothing would change, because the chain already has these settings".to_owned());
+        return reject("nothing would change, because the chain already has these settings");
     }
     if rules < version {
         return reject(format!(
@@ -162,19 +167,18 @@ fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = Str
     changes.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned())
 }
 
-fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
+fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
     if change.is_renewal(&chain.set) {
         return reject(
             "this proposal only rotates a validator's keys, which needs no approval. That member runs \
-             `quorate validator renew` instead"
-                .to_owned(),
+             `quorate validator renew` instead",
         );
     }
     let next = chain.after(change)?;
     if let Some(card) = change.card {
         card.verify().map_err(GenesisError::from)?;
         member::check_newcomer(card, &next).map_err(|error| match error {
-            GenesisError::DuplicateName(name) => CliError::Usage(format!(
+            GenesisError::DuplicateName(name) => Error::Usage(format!(
                 "a validator named {name:?} already exists. If the new validator is meant to replace it, \
                  add --for {}",
                 quoted(&name)
@@ -202,7 +206,7 @@ fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result
     Ok(warnings)
 }
 
-fn review_admin(address: AccountId, chain: &ChainState) -> Result<Vec<String>, CliError> {
+fn review_admin(address: AccountId, chain: &ChainState) -> Result<Vec<String>, Error> {
     let account = match chain.node.ask(&Account::new(address)) {
         Ok(found) => found.value,
         Err(error) if error.reason() == Some("not_found") => {
@@ -228,10 +232,15 @@ fn review_admin(address: AccountId, chain: &ChainState) -> Result<Vec<String>, C
     }
 }
 
-#[test]
-fn only_a_change_for_the_worse_is_warned_of() {
-    let old = Parameters::default();
-    let new = Parameters { timeout_base_ms: 600_000, max_ahead_ms: 0, account_state_bytes_max: 0, ..old };
-    let count = |new, old| harsh_changes(new, old).count();
-    assert_eq!([count(&new, &old), count(&new, &new), count(&old, &new)], [3, 0, 0]);
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_change_for_the_worse_is_warned_of() {
+        let old = Parameters::default();
+        let new = Parameters { timeout_base_ms: 600_000, max_ahead_ms: 0, account_state_bytes_max: 0, ..old };
+        let count = |new, old| harsh_changes(new, old).count();
+        assert_eq!([count(&new, &old), count(&new, &new), count(&old, &new)], [3, 0, 0]);
+    }
 }

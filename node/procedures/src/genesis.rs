@@ -1,0 +1,371 @@
+//! Creates and checks genesis documents, for a new chain or for the successor of one that has permanently lost its quorum.
+
+use crate::chain_settings::{
+    changed_parameters, check_new_chain, contract_warnings, differences, missing_chain_id, slow_blocks,
+};
+use crate::error::{Error, reject};
+use crate::links;
+use crate::session::User;
+use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor, member};
+use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPolicy, last_block};
+use quorate_input::FileKind;
+use quorate_ledger::tools::{History, HistoryError, write_history};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::{check_out, folder_of, read_json, write_out};
+use quorate_platform::interruption::{Temporary, all_or_nothing, create_file, passively};
+use quorate_platform::ownership::OwnerGuard;
+use quorate_types::contracts::{ContractMode, ContractSettings};
+use quorate_types::crypto::KeyKind;
+use quorate_types::state::{Roles, StateValue};
+use quorate_types::validator::Card;
+use quorate_types::{Amount, PublicKey, TimestampMs};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{BufWriter, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+use tempfile::NamedTempFile;
+
+/// Returns the protocol version and the contract settings of a new chain.
+///
+/// Without any option that needs protocol version 3, the result is version 2, so that members with different
+/// releases get the same chain id.
+pub fn protocol(
+    rules: Option<u16>,
+    mode: Option<ContractMode>,
+    evm_chain_id: Option<u64>,
+    accounts: &[GenesisAccount],
+) -> Result<(u16, ContractSettings), Error> {
+    let rules = rules.unwrap_or(if mode.is_some() { 3 } else { 2 });
+    let settings = ContractSettings::new(mode.unwrap_or_default(), evm_chain_id.unwrap_or(0));
+    // Before version 3, an id with a key prefix is an ordinary Ed25519 key, for which nobody has the secret.
+    let needs_version_3 = |account: &&GenesisAccount| {
+        account.roles.has(Roles::DEPLOYER) || KeyKind::of(PublicKey(account.address.0)) != KeyKind::Ed25519
+    };
+    if rules < 3 && mode.is_some() {
+        return reject(format!(
+            "--contracts needs protocol version 3, but version {rules} was given. Omit --protocol-version"
+        ));
+    }
+    if let Some(account) = accounts.iter().find(needs_version_3).filter(|_| rules < 3) {
+        return reject(format!(
+            "the account {} has the role deployer or a key that is not Ed25519, which needs protocol version 3. Add \
+             --protocol-version 3",
+            links::name(account.address)
+        ));
+    }
+    if settings.is_enabled() && evm_chain_id.is_none() {
+        return Err(missing_chain_id());
+    }
+    Ok((rules, settings))
+}
+
+/// Writes a new chain's genesis document to `out`, from the members' validator descriptors, a JSON file with the parameters that
+/// differ from their defaults, and the result of [`protocol`].
+pub fn merge(
+    cards: &[PathBuf],
+    accounts: Vec<GenesisAccount>,
+    parameters: Option<&Path>,
+    (rules, contracts): (u16, ContractSettings),
+    name: &str,
+    time: TimestampMs,
+    out: &Path,
+) -> Result<Genesis, Error> {
+    let cards = cards.iter().map(|path| member::load_card(path)).collect::<Result<_, _>>()?;
+    let parameters =
+        parameters.map(|path| read_json(path, FileKind::PARAMETERS)).transpose()?.unwrap_or_default();
+    let genesis = match rules {
+        3 => Genesis::merge_with_contracts(cards, accounts, parameters, contracts, name, time)?,
+        _ => Genesis::merge(cards, accounts, parameters, name, time)?.by_rules(rules)?,
+    };
+    check_new_chain(&genesis, genesis.parameters(), "Correct it in the file given by --parameters")?;
+    let document = genesis.to_json()?;
+    passively(|| {
+        create_file(out, 0o666, |file| file.write_all(document.as_bytes()).map_err(Error::file("write", out)))
+    })?;
+    Ok(genesis)
+}
+
+/// Fails unless the genesis document contains exactly these validator descriptors (signed names, addresses
+/// and public keys).
+fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), Error> {
+    let only_in = |one: &[Card], other: &[Card], what| {
+        let seats = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
+        let seats = seats.map(|seat| format!("{}, identity key {}", &*seat.name, seat.identity));
+        let seats = seats.collect::<Vec<_>>().join("; ");
+        if seats.is_empty() { seats } else { format!(". {what}: {seats}") }
+    };
+    let foreign = only_in(genesis.members(), cards, "It contains validators that you did not supply");
+    let lacking = only_in(cards, genesis.members(), "It lacks validators that you supplied");
+    if foreign.is_empty() && lacking.is_empty() {
+        return Ok(());
+    }
+    reject(format!(
+        "the genesis document does not match these validator descriptors{foreign}{lacking}. Ask those \
+         members which descriptors are correct"
+    ))
+}
+
+/// Returns the warnings about a genesis document.
+pub fn warnings(genesis: &Genesis) -> Vec<String> {
+    let (parameters, mut warnings) = (genesis.parameters(), Vec::new());
+    let has_admin = genesis.accounts().iter().any(|account| account.roles.has(Roles::ADMIN));
+    if genesis.predecessor().is_none() && !has_admin {
+        let warning = "no account is an admin, so appointing one later will need a governance proposal. To \
+                       name one now, create the document with --account ADDRESS=AMOUNT,admin";
+        warnings.push(warning.to_owned());
+    }
+    if genesis.timestamp_ms() > now() {
+        let begins = genesis.timestamp_ms().utc();
+        warnings.push(format!(
+            "the genesis time {begins} is in the future. The nodes commit no blocks until then"
+        ));
+    }
+    if let count @ 2..4 = genesis.validator_set().quorum().n() {
+        warnings.push(format!(
+            "a network of {count} validators cannot tolerate a faulty validator. That needs at least four"
+        ));
+    }
+    warnings.extend(slow_blocks(parameters));
+    let unsafe_value = parameters.check_timing().and(parameters.check_refill(parameters)).err();
+    warnings.extend(unsafe_value.map(|error| format!("these parameters are safe only for tests: {error}")));
+    let contracts = genesis.contracts().unwrap_or_default();
+    warnings.extend(contract_warnings(ContractSettings::default(), contracts, parameters));
+    warnings
+}
+
+/// The results of creating or checking a successor chain that its genesis document does not contain.
+#[non_exhaustive]
+pub struct Found {
+    /// The number of inherited accounts.
+    pub accounts: usize,
+    /// The sum of the inherited balances in the native asset.
+    pub supply: Amount,
+    /// Whether the document was verified to follow from the old ledger and the final signed statements.
+    pub is_derived: bool,
+    /// Whether the file with the old chain's blocks exists and was verified.
+    pub has_history: bool,
+    /// The parameters that differ from the old chain's, each with its old and its new value.
+    pub changed_parameters: BTreeMap<String, [Value; 2]>,
+}
+
+impl Found {
+    fn of(
+        genesis: &Genesis,
+        inheritance: Inheritance,
+        is_derived: bool,
+        has_history: bool,
+    ) -> Result<Self, Error> {
+        let changed = differences(&json!(inheritance.parameters()), &json!(genesis.parameters()));
+        let changed_parameters = changed.into_iter().collect();
+        let mut found = Self { accounts: 0, supply: Amount(0), is_derived, has_history, changed_parameters };
+        for value in genesis.inherit(inheritance)?.entries.values() {
+            if let StateValue::Account(account) = value {
+                found.accounts += 1;
+                found.supply.0 = found.supply.0.saturating_add(account.balance.0);
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// Writes the state, history and genesis document (`out`) of a successor to the chain in `home`. The document comes last,
+/// because the other files mean nothing without it. No history is written if the old ledger is pruned.
+///
+/// `files` are final signed statements, the new validators' descriptors and further sources of blocks. `changes` is a JSON
+/// file with the parameters to change.
+#[expect(clippy::too_many_arguments, reason = "the inputs are independent")]
+pub fn succeed(
+    files: &[PathBuf],
+    home: &Path,
+    policy: SealPolicy,
+    changes: Option<&Path>,
+    name: Option<&str>,
+    time: Option<TimestampMs>,
+    out: &Path,
+    user: &dyn User,
+) -> Result<(Genesis, Found), Error> {
+    let (state_path, history_path) = (out.with_extension("state"), out.with_extension("history"));
+    if state_path == out || history_path == out {
+        return reject(
+            "--out cannot end in .state or .history. Give the name of the genesis document, such as \
+             genesis.json",
+        );
+    }
+    [out, &state_path, &history_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
+    let remains = Inputs::sort(files)?;
+    if remains.cards.is_empty() {
+        return reject(
+            "none of the files is a validator descriptor. Each member of the new chain creates one with \
+             `quorate keys new`",
+        );
+    }
+    // A mistake in the file should show before the old ledger is read, which can take minutes.
+    changes.iter().try_for_each(|path| changed_parameters(&Default::default(), path).map(drop))?;
+    let mut meter = user.meter()?;
+    let (_state, state_file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
+    let (_history, history_file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
+    let _owners = keep_owners(home, &remains);
+    let mut old = OldChain::open_reporting(home, &remains, &mut *meter, &|text| user.progress(text))?;
+    let outcome = ChainEnd::of(&mut old, &remains, policy, &mut *meter)?;
+    let warnings = successor_warnings(&outcome, &remains.cards);
+    let ChainEnd { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
+    let time = time.unwrap_or_else(|| now().max(timestamp_ms.next()));
+    check_time(time, timestamp_ms)?;
+    let (name, last) = (name.unwrap_or(old.genesis.name()), last_block(&predecessor));
+    let changed = changes.map(|path| changed_parameters(&parameters, path)).transpose()?;
+    let genesis =
+        Genesis::succeed(remains.cards, predecessor, changed.unwrap_or(parameters.clone()), name, time)?;
+    check_new_chain(&genesis, &parameters, "Set a safe value for the new chain with --parameters FILE")?;
+    inheritance.write(BufWriter::new(&state_file)).map_err(Error::file("write", &state_path))?;
+    // A member with an archive node makes the same document, and the history with it.
+    let has_history = !old.opened.reader.shelf().is_pruned();
+    let found = Found::of(&genesis, inheritance, true, has_history)?;
+    if has_history {
+        let advice = "Check the old ledger for damage with `quorate ledger verify`";
+        write_history(&old.opened.reader, &above, history_file.as_file(), &mut *meter)
+            .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut *meter))
+            .map_err(|error| of_history(&history_path, error, advice))?;
+    }
+    drop(meter);
+    let mut written = vec![(state_file, state_path)];
+    written.extend(has_history.then_some((history_file, history_path)));
+    publish(written, &genesis, out)?;
+    warnings.iter().for_each(|warning| user.progress(warning));
+    Ok((genesis, found))
+}
+
+/// Keeps the files of every ledger that the command opens with its node's user.
+fn keep_owners(home: &Path, inputs: &Inputs) -> Vec<OwnerGuard> {
+    inputs.homes().chain([home]).map(|home| OwnerGuard::new(home.join("data"))).collect()
+}
+
+/// Gives the new chain's finished state and history files their final names, and writes its genesis document.
+/// After a failure, none of them remains.
+fn publish(files: Vec<(NamedTempFile, PathBuf)>, genesis: &Genesis, out: &Path) -> Result<(), Error> {
+    let paths: Vec<PathBuf> = files.iter().map(|(_, path)| path.clone()).collect();
+    let write = || -> Result<(), Error> {
+        for (file, path) in files {
+            file.as_file().sync_all().map_err(Error::file("write", &path))?;
+            file.persist(&path).map_err(|failed| Error::file("write", &path)(failed.error))?;
+        }
+        Ok(write_out(out, genesis.to_json()?.as_bytes(), |_| false)?)
+    };
+    passively(|| all_or_nothing(&paths, write, |_| true))
+}
+
+fn successor_warnings(outcome: &ChainEnd, cards: &[Card]) -> Vec<String> {
+    let moved = outcome.validators.validators().iter().filter(|old| {
+        cards
+            .iter()
+            .any(|card| card.validator.name == old.name && card.validator.organisation != old.organisation)
+    });
+    let moved = moved.map(|old| {
+        format!(
+            "warning: the descriptor of {} names a new organisation, but the member's accounts stay in the \
+             old one. To keep the old one, create the descriptor with: quorate keys new --organisation {}",
+            &*old.name, old.organisation
+        )
+    });
+    let given_up = outcome.given_up.map(|height| {
+        format!(
+            "warning: blocks up to height {height} were prepared, but are left out of the successor, \
+             because no final signed statement contains the transactions of one of them"
+        )
+    });
+    moved.chain(given_up).collect()
+}
+
+/// Fails unless the new genesis time is after the old chain's last block, because inherited quotas and
+/// documents carry the old chain's timestamps.
+fn check_time(time: TimestampMs, last: TimestampMs) -> Result<(), Error> {
+    if time > last {
+        return Ok(());
+    }
+    reject(format!(
+        "the new genesis time ({time} ms) must be after the old chain's last block ({last} ms). Create the \
+         document with a later --timestamp-ms"
+    ))
+}
+
+fn of_history(path: &Path, error: HistoryError, next: &str) -> Error {
+    match error {
+        HistoryError::Tool(error) => Error::LedgerTool(error),
+        HistoryError::Io(error) => Error::file("use", path)(error),
+        _ => Error::in_file(path, format!("{error}. {next}")),
+    }
+}
+
+/// Checks a genesis document against the validator descriptors in `files`, if there are any. A successor chain is also checked
+/// against the final signed statements in `files` and the ledger in the node directory `old`.
+pub fn check(
+    path: &Path,
+    files: &[PathBuf],
+    old: Option<&Path>,
+    user: &dyn User,
+) -> Result<(Genesis, Option<Found>), Error> {
+    let (genesis, remains) = (Genesis::load(path)?, Inputs::sort(files)?);
+    if !remains.cards.is_empty() {
+        made_of(&genesis, &remains.cards)?;
+    }
+    let said = match (genesis.predecessor(), old, remains.are_only_cards()) {
+        (None, None, true) => return Ok((genesis, None)),
+        (None, ..) => {
+            return reject(
+                "this genesis document is not for a successor chain, so it can be checked only against \
+                 validator descriptors. Leave out --old and all other files",
+            );
+        }
+        (Some(_), None, false) => {
+            return reject(
+                "checking final signed statements needs a ledger of the old chain. Pass your old node \
+                 directory with --old",
+            );
+        }
+        (Some(said), ..) => said,
+    };
+    let mut meter = user.meter()?;
+    if let Some(home) = old {
+        let _owners = keep_owners(home, &remains);
+        let mut old = OldChain::open_reporting(home, &remains, &mut *meter, &|text| user.progress(text))?;
+        if old.genesis.chain_id() != said.chain {
+            return reject(format!(
+                "--old must name a node directory of chain {}, which this genesis document succeeds",
+                said.chain
+            ));
+        }
+        // The count is compared with the document's, like all else.
+        let outcome = ChainEnd::of(&mut old, &remains, SealPolicy::new(said.liars, true), &mut *meter)?;
+        same(said, &outcome.predecessor)?;
+        check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;
+    }
+    let (inheritance, history) = (genesis.load_inheritance(path)?, path.with_extension("history"));
+    let has_history = match File::open(&history) {
+        Err(error) if error.kind() == ErrorKind::NotFound => false,
+        file => {
+            let verify = || History::open(file?, last_block(said))?.verify(&mut *meter);
+            verify()
+                .map_err(|error| of_history(&history, error, "Copy the file again from another member"))?;
+            true
+        }
+    };
+    let found = inheritance.map(|inheritance| Found::of(&genesis, inheritance, old.is_some(), has_history));
+    Ok((genesis, found.transpose()?))
+}
+
+fn same(said: &Predecessor, own: &Predecessor) -> Result<(), Error> {
+    if said == own {
+        return Ok(());
+    }
+    let line = |(name, [own, said]): (String, [Value; 2])| {
+        format!("  {name}: the document has {said}, but your files give {own}")
+    };
+    let lines: Vec<_> = differences(&json!(own), &json!(said)).into_iter().map(line).collect();
+    reject(format!(
+        "the genesis document does not follow from these final signed statements and blocks:\n\
+         {}\nDo not start a node from it. Get the statements and archives that its author used. If you \
+         have additional ones, ask for a new document that is created from all of them",
+        lines.join("\n")
+    ))
+}

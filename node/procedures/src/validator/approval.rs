@@ -1,0 +1,254 @@
+//! Approval files, each of which holds a governance proposal with the signature of one member's identity key.
+
+use super::review::review;
+use crate::error::{Error, reject};
+use crate::session::User;
+use quorate_config::newcomers_folder;
+use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
+use quorate_governance::ChainState;
+use quorate_input::{FileKind, json};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::{check_out, read_json, replace, write_out};
+use quorate_platform::output::quoted;
+use quorate_platform::ownership::OwnerGuard;
+use quorate_types::codec::List;
+use quorate_types::decision::{Approval, Decision};
+use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::{ChainId, Instruction, PublicKey};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Approved {
+    chain_id: ChainId,
+    /// The validator's name, for display only. The signature determines who has approved.
+    validator: String,
+    pub(super) instruction: Instruction,
+}
+
+fn read(path: &Path, chain: &ChainState) -> Result<Approved, Error> {
+    let read: Approved = read_json(path, FileKind::APPROVAL)?;
+    if read.instruction.decision().is_none() {
+        return Err(Error::in_file(
+            path,
+            "instruction: this is not a governance proposal, so the file is not an approval",
+        ));
+    }
+    if read.chain_id != chain.id {
+        let (who, other, chain) = (read.validator, read.chain_id, chain.id);
+        return reject(format!(
+            "the approval of {who} is for chain {other}, but the node runs chain {chain}. Check the file \
+             and --rpc"
+        ));
+    }
+    Ok(read)
+}
+
+pub(super) fn read_all(paths: &[PathBuf], chain: &ChainState) -> Result<Vec<(PathBuf, Approved)>, Error> {
+    paths.iter().map(|path| Ok((path.clone(), read(path, chain)?))).collect()
+}
+
+/// Checks whether a text is an approval file, which a newer approval may overwrite.
+fn is_one(text: &str) -> bool {
+    json::parse::<Approved>(text, FileKind::APPROVAL).is_ok()
+}
+
+/// Returns the instruction of a governance proposal with these approvals and no other signature.
+pub(super) fn with(decision: Decision<'_>, approvals: Vec<Approval>) -> Result<Instruction, Error> {
+    let approvals = List::new(approvals)
+        .map_err(|error| Error::Usage(format!("invalid list of approvals: {}", error.0)))?;
+    Ok(match decision {
+        Decision::Parameters(parameters, rules) => {
+            Instruction::SetParameters { parameters: Box::new(parameters.clone()), rules, approvals }
+        }
+        Decision::Admin(account) => Instruction::NameAdmin { account, approvals },
+        Decision::Contracts(settings) => Instruction::SetContracts { settings, approvals },
+        Decision::Seat(SeatChange { leaves, card }) => {
+            Instruction::ChangeSeat { leaves, card: card.cloned().map(Box::new), approvals, presence: None }
+        }
+    })
+}
+
+/// Returns the instruction of a governance proposal that nobody has signed yet.
+pub fn proposal(decision: Decision<'_>) -> Result<Instruction, Error> {
+    with(decision, vec![Approval::default()])
+}
+
+/// Reads the proposal in another member's approval file, or proposes to add the validator in a descriptor. `leaves` is the
+/// identity key of the validator that the new one replaces.
+pub fn proposal_in(path: &Path, leaves: Option<PublicKey>, chain: &ChainState) -> Result<Instruction, Error> {
+    if read_json::<Value>(path, FileKind::APPROVAL)?.get("instruction").is_none() {
+        return proposal(Decision::Seat(SeatChange { leaves, card: Some(&member::load_card(path)?) }));
+    }
+    let same = read(path, chain)?.instruction;
+    if leaves.is_some() && seat_change(&same)?.leaves != leaves {
+        let path = quoted(path);
+        return reject(format!(
+            "the proposal in {path} does not replace the validator given with --for. To review it, \
+             run: quorate validator apply {path}"
+        ));
+    }
+    Ok(same)
+}
+
+pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, Error> {
+    match instruction.decision() {
+        Some((Decision::Seat(change), _)) => Ok(change),
+        _ => reject("the approved proposal is not a validator set change"),
+    }
+}
+
+/// Adds a fresh signature by the new consensus key to a validator set change, which proves that the key's
+/// holder is present (R46b).
+pub(super) fn attended(
+    mut instruction: Instruction,
+    chain: ChainId,
+    keys: &HotKeys,
+) -> Result<Instruction, Error> {
+    let signed = seat_change(&instruction)?.attend(chain, now(), keys.consensus().secret());
+    if let Instruction::ChangeSeat { presence, .. } = &mut instruction {
+        *presence = Some(signed);
+    }
+    Ok(instruction)
+}
+
+impl Approved {
+    pub(super) fn sign(
+        chain: &ChainState,
+        decision: Decision<'_>,
+        identity: &KeyFile,
+    ) -> Result<Self, Error> {
+        let lost = "this member is no longer in the validator set, so it cannot sign the proposal";
+        let (index, seat) =
+            chain.set.seat_of(identity.public()).ok_or_else(|| Error::Usage(lost.to_owned()))?;
+        let instruction = with(decision, vec![decision.approve(chain.id, index, now(), identity.secret())])?;
+        Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
+    }
+
+    /// Returns the approval file's signatures on a governance proposal, with their signers' current validator
+    /// indices, which shift when a validator is removed.
+    pub(super) fn approvals(&self, chain: &ChainState) -> Result<Vec<Approval>, Error> {
+        let Some((decision, approvals)) = self.instruction.decision() else { return Ok(Vec::new()) };
+        let reseated = |approval: &Approval| {
+            let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
+            let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
+            tries.find(|one| decision.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
+                Error::Usage(format!(
+                    "the approval of {} was changed after it was signed, or that member is no longer a \
+                     validator. Leave out its file",
+                    self.validator
+                ))
+            })
+        };
+        approvals.iter().map(reseated).collect()
+    }
+}
+
+/// A member's identity key and node directory.
+pub struct Member<'a> {
+    pub(super) identity: KeyFile,
+    /// The member's entry in the validator set.
+    pub seat: Validator,
+    home: Option<&'a Path>,
+}
+
+/// A member's approval of a governance proposal.
+#[non_exhaustive]
+pub struct Signed {
+    /// The approval file.
+    pub file: PathBuf,
+    /// The warnings about the proposal.
+    pub warnings: Vec<String>,
+    /// A sentence on whether the member's node admits the new validator, if the proposal has one.
+    pub admitted: Option<String>,
+}
+
+impl<'a> Member<'a> {
+    /// Loads the identity key of a current validator from `file`, or else from its node directory.
+    pub fn load(chain: &ChainState, file: Option<&Path>, home: Option<&'a Path>) -> Result<Self, Error> {
+        let in_home =
+            home.map(|home| KeyKind::Identity.path(home)).filter(|path| path.try_exists().unwrap_or(true));
+        let path = file.or(in_home.as_deref()).ok_or_else(|| {
+            Error::Usage(
+                "the node directory has no keys/identity.json. Pass the identity key with --identity FILE"
+                    .to_owned(),
+            )
+        })?;
+        let identity = KeyFile::load(path, KeyKind::Identity)?;
+        let (_, seat) = chain.set.seat_of(identity.public()).ok_or_else(|| {
+            Error::Usage(format!(
+                "the identity key in {} does not belong to any current validator of this chain. Check \
+                 --identity and --rpc",
+                path.display()
+            ))
+        })?;
+        Ok(Self { identity, seat: seat.clone(), home })
+    }
+
+    /// Rejects a node directory that belongs to another validator.
+    pub(super) fn check_home(&self, chain: &ChainState) -> Result<(), Error> {
+        let Self { seat: own, home: Some(home), .. } = self else { return Ok(()) };
+        let card = member::load_card(&member::card_path(home)).ok().map(|card| card.validator);
+        let keys = HotKeys::found(home).unwrap_or_default();
+        let seated =
+            keys.iter().filter_map(|keys| chain.set.get(chain.set.index_of(keys.consensus().public())?));
+        match seated.chain(&card).find(|member| member.identity != own.identity) {
+            None => Ok(()),
+            Some(other) => reject(format!(
+                "{} is the directory of {}, but the identity key belongs to {}. Pass the --home and --identity \
+                 of the same member",
+                home.display(),
+                &*other.name,
+                &*own.name
+            )),
+        }
+    }
+
+    /// Reviews a proposal, and writes the member's approval to `out`, which defaults to `NAME.yes`.
+    pub fn approve(
+        &self,
+        chain: &ChainState,
+        proposal: &Instruction,
+        out: Option<PathBuf>,
+        user: &dyn User,
+    ) -> Result<Signed, Error> {
+        let (decision, _) = proposal
+            .decision()
+            .ok_or_else(|| Error::Usage("this is not a governance proposal".to_owned()))?;
+        let warnings = review(decision, chain)?;
+        warnings.iter().for_each(|warning| user.progress(&format!("warning: {warning}")));
+        let file = out.unwrap_or_else(|| file_name(&self.seat.name, "yes"));
+        check_out(&file, is_one)?;
+        let mut admitted = None;
+        if let Decision::Seat(SeatChange { card: Some(card), .. }) = decision {
+            self.check_home(chain)?;
+            admitted = Some(admit(card, self.home)?);
+        }
+        let text = serde_json::to_string_pretty(&Approved::sign(chain, decision, &self.identity)?);
+        write_out(&file, (text.map_err(Error::other)? + "\n").as_bytes(), is_one)?;
+        Ok(Signed { file, warnings, admitted })
+    }
+}
+
+/// Adds a new validator to the allowlist of the node in `home`, and returns a message that explains how it is
+/// admitted (R50).
+fn admit(card: &Card, home: Option<&Path>) -> Result<String, Error> {
+    let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
+        return Ok("not yet. To let the new node connect, copy its descriptor into your node's HOME/peers/"
+            .to_owned());
+    };
+    let folder = newcomers_folder(home);
+    let _owner = OwnerGuard::new(folder.clone());
+    std::fs::create_dir_all(&folder).map_err(Error::file("create the directory", &folder))?;
+    let path = folder.join(file_name(&card.validator.name, "card.json"));
+    replace(&path, &member::card_json(card)?)?;
+    Ok(format!("your node accepts the new node's connections while {} exists", path.display()))
+}
+
+/// Builds a file name from a validator's name, so that the name cannot point into another directory.
+fn file_name(name: &str, ending: &str) -> PathBuf {
+    format!("{}.{ending}", name.replace('/', "_")).into()
+}

@@ -1,0 +1,248 @@
+//! Adds or removes a validator. The loop in [`Change::make`], which key rotations share, checks the quorum, signs the change and
+//! submits it, and repeats until it has taken effect.
+
+use super::approval::{attended, seat_change};
+use super::decided::{ASK_EVERY, Decided, LOOK_FOR, identities, read_those};
+use crate::error::{Error, reject};
+use crate::session::{Session, User};
+use crate::tx;
+use quorate_consensus::roll_call::Reply;
+use quorate_genesis::{HotKeys, member};
+use quorate_governance::{ChainState, Reachability};
+use quorate_keys::OpenKey;
+use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::block::Commit;
+use quorate_types::validator::{PRESENCE_MS, SeatChange, Validator};
+use quorate_types::{Instruction, ValidatorSet};
+use std::path::{Path, PathBuf};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+/// How long the command keeps submitting the validator set change. This allows for replacing an expired
+/// signature twice.
+const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);
+/// How long a node that has already responded may be unreachable before the command fails.
+const RESTART_PATIENCE: Duration = Duration::from_secs(300);
+/// The interval between two messages about what the command is waiting for.
+const TELL_EVERY: Duration = Duration::from_secs(2);
+
+/// Waits until the node has caught up, and queries the chain's state.
+pub(super) fn begin(session: &Session) -> Result<ChainState, Error> {
+    let (node, user) = (&session.node, &*session.user);
+    // A wrong address fails at once. Only a node that has responded is waited for.
+    node.status()?;
+    let mut began = Instant::now();
+    // After a restart, the node needs time to connect again.
+    wait(user, || match node.status().inspect_err(|_| began = Instant::now())? {
+        status if !status.catching_up && (status.peers > 0 || status.voting) => Ok(None),
+        status if status.peers > 0 => {
+            Ok(Some(format!("the node to catch up, currently at height {}", status.height)))
+        }
+        _ if began.elapsed() < LOOK_FOR => Ok(Some("the node to connect to a peer".to_owned())),
+        _ => reject(
+            "the node has no peers, because no validator accepts its connections. Members admit a new \
+             validator with `quorate validator approve`, which also prints the node's start options. \
+             Run `quorate why` to see the connection errors",
+        ),
+    })?;
+    patiently(user, || Ok(ChainState::ask(node)?))
+}
+
+/// Repeats a query while the node is unreachable, so that a command survives a restart of the node.
+pub(super) fn patiently<T>(user: &dyn User, mut query: impl FnMut() -> Result<T, Error>) -> Result<T, Error> {
+    let (began, mut told) = (Instant::now(), false);
+    loop {
+        match query() {
+            Err(Error::Client(error)) if error.is_transient() && began.elapsed() < RESTART_PATIENCE => {
+                if !std::mem::replace(&mut told, true) {
+                    user.progress(&format!("waiting for the node to respond again: {error}"));
+                }
+                sleep(5 * ASK_EVERY);
+            }
+            done => return done,
+        }
+    }
+}
+
+/// Polls `lacks` until it no longer names a missing condition, and prints that condition if the wait takes a
+/// while.
+pub(super) fn wait(
+    user: &dyn User,
+    mut lacks: impl FnMut() -> Result<Option<String>, Error>,
+) -> Result<(), Error> {
+    let (mut told, mut at) = (String::new(), Instant::now());
+    while let Some(what) = patiently(user, &mut lacks)? {
+        if what != told && at.elapsed() >= TELL_EVERY {
+            user.progress(&format!("waiting for {what}"));
+            (told, at) = (what, Instant::now());
+        }
+        sleep(ASK_EVERY);
+    }
+    Ok(())
+}
+
+/// A validator set change that has taken effect.
+#[non_exhaustive]
+pub struct Changed {
+    /// The validator that has joined, left or rotated its keys.
+    pub validator: Validator,
+    /// The validator set when the procedure began.
+    pub before: ValidatorSet,
+    /// The chain's state after the change.
+    pub after: ChainState,
+}
+
+/// An addition, a removal or a key rotation that is to be committed.
+pub(super) struct Change<'a> {
+    /// The validator that the change concerns.
+    pub(super) member: &'a Validator,
+    /// Checks whether the change has been committed, by this procedure or by anyone else.
+    pub(super) is_made: &'a dyn Fn(&ChainState) -> bool,
+    /// Returns the validator set whose quorum must be reachable after the change.
+    pub(super) next: &'a dyn Fn(&ChainState) -> Result<ValidatorSet, Error>,
+    /// Returns whether a validator of the new set can be expected to vote, given the node's view of its peers.
+    pub(super) reply: &'a dyn Fn(&Reachability, &Validator) -> Reply,
+    /// Builds the instruction with fresh signatures.
+    pub(super) sign: &'a dyn Fn(&ChainState) -> Result<Instruction, Error>,
+}
+
+impl Change<'_> {
+    /// Submits the change, and returns once the new validator set has committed a block. From then on, the previous set is no
+    /// longer needed (R46).
+    pub(super) fn make(
+        &self,
+        session: &Session,
+        key: &OpenKey,
+        before: &ChainState,
+    ) -> Result<Changed, Error> {
+        let (node, user) = (&session.node, &*session.user);
+        let (began, mut looking) = (Instant::now(), Instant::now());
+        let chain = loop {
+            let asked = Instant::now();
+            let (heard, chain) = patiently(user, || {
+                let chain = ChainState::ask(node)?;
+                Ok((Reachability::ask(&chain)?, chain))
+            })?;
+            // A node that has restarted meanwhile needs time to connect again.
+            if asked.elapsed() >= 5 * ASK_EVERY {
+                looking += asked.elapsed();
+            }
+            if (self.is_made)(&chain) {
+                break chain;
+            }
+            let next = patiently(user, || (self.next)(&chain))?;
+            match heard.check(&chain.set, &next, |seat| (self.reply)(&heard, seat)) {
+                Ok(()) => {
+                    let others =
+                        next.validators().iter().filter(|seat| seat.identity != self.member.identity);
+                    for seat in others.filter(|seat| heard.reply(seat) == Reply::Down) {
+                        user.progress(&format!("continuing although {}", heard.why_not(seat)));
+                    }
+                }
+                Err(why) if looking.elapsed() >= LOOK_FOR => return reject(why),
+                Err(_) => {
+                    sleep(5 * ASK_EVERY);
+                    continue;
+                }
+            }
+            let instruction = patiently(user, || (self.sign)(&chain))?;
+            if let Err(error) =
+                tx::commit(session, key.public().into(), std::slice::from_ref(key), instruction)
+            {
+                let is_overtaken = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
+                if !(is_overtaken || error.may_pass()) || began.elapsed() >= SEND_FOR {
+                    return Err(error);
+                }
+                user.progress(
+                    "the change is not committed yet. Checking the validators and submitting it again",
+                );
+                sleep(5 * ASK_EVERY);
+            }
+            looking = Instant::now();
+        };
+        wait(user, || {
+            let is_open = chain.pin.epoch.0 == 0
+                || node.ask(&Commit { height: At::Latest })?.commit.epoch >= chain.pin.epoch;
+            let what = "the first block after the change. The change itself is committed. Do not stop any \
+                        node, and run `quorate why` to see which validators are missing";
+            Ok((!is_open).then(|| what.to_owned()))
+        })?;
+        let after = patiently(user, || Ok(ChainState::ask(node)?))?;
+        Ok(Changed { validator: self.member.clone(), before: before.set.clone(), after })
+    }
+}
+
+/// Adds the validator in `home`, whose node the session must name, and waits until it votes. The validators named in `without`
+/// need not be connected to that node. The account of `key` submits the change.
+pub fn join(
+    session: &Session,
+    key: &OpenKey,
+    home: &Path,
+    approvals: &[PathBuf],
+    replaces: Option<&str>,
+    without: &[String],
+) -> Result<Changed, Error> {
+    let card = member::load_card(&member::card_path(home))?;
+    let (name, consensus) = (&*card.validator.name, card.validator.consensus);
+    let keys = HotKeys::found(home)?.into_iter().find(|keys| keys.consensus().public() == consensus);
+    let keys = keys.ok_or_else(|| {
+        let home = home.display();
+        Error::Usage(format!(
+            "{home} does not contain the consensus key that its card.json names. Check --home. If the key \
+             is lost, create new keys in a new directory with `quorate keys new` and get new approvals"
+        ))
+    })?;
+    let chain = begin(session)?;
+    chain.genesis_in(home)?;
+    let is_another = chain.status.validator.is_some_and(|seat| chain.set.index_of(consensus) != Some(seat));
+    if is_another || Reachability::ask(&chain)?.peers.contains(&card.validator.network) {
+        return reject(format!(
+            "--rpc points to the node {}, but this command needs the node of {name} to check its \
+             connections. Start that node and pass its address with --rpc",
+            chain.status.name
+        ));
+    }
+    let is_made = |chain: &ChainState| chain.set.index_of(consensus).is_some();
+    let (mut files, mut excused) = (Vec::new(), Vec::new());
+    if !is_made(&chain) {
+        let replaces = replaces.map(|name| chain.named(name)).transpose()?;
+        excused = identities(&chain, without)?;
+        files = read_those(approvals, &chain, &*session.user, |change| {
+            change.card == Some(&card) && replaces.is_none_or(|old| change.leaves == Some(old.identity))
+        })?;
+    }
+    let change = Change {
+        member: &card.validator,
+        is_made: &is_made,
+        next: &|chain| Ok(chain.after(seat_change(&Decided::of(chain, &files)?.instruction)?)?),
+        // The queried node is the new validator's, so a validator counts only if it is connected to that node.
+        reply: &|heard, seat| match heard.program(seat) {
+            _ if *seat == card.validator => Reply::Up,
+            None if !excused.contains(&seat.identity) => Reply::Deaf,
+            _ => heard.reply(seat),
+        },
+        sign: &|chain| attended(Decided::of(chain, &files)?.complete()?, chain.id, &keys),
+    };
+    let changed = change.make(session, key, &chain)?;
+    wait(&*session.user, || {
+        Ok((!chain.node.status()?.voting)
+            .then(|| "the node to start voting. If this takes long, check its log".to_owned()))
+    })?;
+    Ok(changed)
+}
+
+/// Removes the validator `name`, and waits until the others have committed a block. The account of `key` submits the change.
+pub fn remove(session: &Session, key: &OpenKey, name: &str, approvals: &[PathBuf]) -> Result<Changed, Error> {
+    let chain = begin(session)?;
+    let leaver = chain.named(name)?;
+    let removal = SeatChange { leaves: Some(leaver.identity), card: None };
+    let files = read_those(approvals, &chain, &*session.user, |change| change == removal)?;
+    let change = Change {
+        member: leaver,
+        is_made: &|chain| chain.set.seat_of(leaver.identity).is_none(),
+        next: &|chain| Ok(chain.after(removal)?),
+        reply: &Reachability::reply,
+        sign: &|chain| Decided::of(chain, &files)?.complete(),
+    };
+    change.make(session, key, &chain)
+}

@@ -1,0 +1,207 @@
+//! Rotates a validator's keys that have aged, were stolen, or were lost with their disk.
+
+use super::approval::{Approved, Member, attended};
+use super::change::{self, Change, Changed};
+use crate::error::{Error, reject};
+use crate::query::age;
+use crate::session::{Session, User};
+use quorate_config::ConfigFile;
+use quorate_consensus::roll_call::Reply;
+use quorate_genesis::{HotKeys, KeyKind, member};
+use quorate_governance::{ChainState, Reachability, describe_quorum, validator_address};
+use quorate_keys::OpenKey;
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::replace;
+use quorate_platform::interruption::{passively, uninterrupted};
+use quorate_platform::output::table;
+use quorate_signer::VoteJournal;
+use quorate_types::decision::Decision;
+use quorate_types::validator::{Card, KEYS_KEPT_MS, SeatChange, Validator};
+use quorate_types::{ChainId, PublicKey, TimestampMs};
+use std::cell::OnceCell;
+use std::net::{TcpStream, ToSocketAddrs};
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::time::Duration;
+
+/// The state of a validator's node after a key rotation.
+#[non_exhaustive]
+pub struct Renewed {
+    /// The options with which to start the node, or `None` if it runs and has switched to the new keys.
+    pub start_with: Option<Vec<String>>,
+    /// The reason why a running node cannot erase the old keys.
+    pub not_erased: Option<String>,
+}
+
+/// Fails if the validator's current keys are too recent to be rotated again (R53).
+fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), Error> {
+    let changed = chain.seat(seat.identity)?.changed_ms;
+    let from = TimestampMs(changed.0.saturating_add(KEYS_KEPT_MS));
+    if now() >= from {
+        return Ok(());
+    }
+    reject(format!(
+        "{} got its current keys {} ago, and must keep them for at least ten minutes. If they are in this \
+         directory, the rotation has already succeeded. Start the node, if necessary, with the `first \
+         start` options from `quorate validator status`. Otherwise, try again after {}",
+        &*seat.name,
+        age(changed),
+        from.utc()
+    ))
+}
+
+/// Rejects a run as root in another user's directory, because the node could not read the keys that root
+/// would create.
+fn check_owner(home: &Path) -> Result<(), Error> {
+    let owner = home.join("keys").metadata().or_else(|_| home.metadata());
+    let (owner, user) = (owner.map_err(Error::file("inspect", home))?.uid(), rustix::process::geteuid());
+    if !user.is_root() || owner == user.as_raw() {
+        return Ok(());
+    }
+    reject(format!(
+        "{} belongs to user {owner}, who could not read keys that root creates. Run this command as the \
+         node's user",
+        home.display()
+    ))
+}
+
+/// Rejects the directory of a node whose keys are with a remote signer. New keys there would replace the
+/// signer's keys in the validator set, and would be stored on the machine from which the signer is meant to
+/// keep them.
+fn check_keys_belong_here(home: &Path, chain: ChainId, seat: &Validator) -> Result<(), Error> {
+    let is_configured = ConfigFile::load(home).is_ok_and(|settings| settings.signer.is_some());
+    // The signer may be named on the command line instead. Only with a signer does a node run without a network key, or
+    // without opening the intact vote log of its current key.
+    let keys = HotKeys::found(home)?;
+    let has_copy = keys.iter().any(|keys| keys.consensus().public() == seat.consensus && !keys.is_lost());
+    let is_running_without = (has_copy || HotKeys::network_keys(home)?.is_empty())
+        && quorate_ledger::tools::is_in_use(&home.join("data"), chain);
+    if (is_configured || is_running_without) && !keys.iter().any(VoteJournal::is_open) {
+        return reject(format!(
+            "{} is the directory of a node that uses a remote signer. Run this command on the signer's \
+             machine, with the signer's directory as --home. To stop using the signer, stop the node and \
+             remove its `signer` setting first. If there is no signer, wait until the node has caught up and no \
+             `quorate ledger` command is running",
+            home.display()
+        ));
+    }
+    Ok(())
+}
+
+/// Warns if a running validator's new address accepts no connection. The node may be about to move, so this is no error.
+fn warn_if_unreachable(address: &str, user: &dyn User) {
+    let connects = |target| TcpStream::connect_timeout(&target, Duration::from_secs(2)).is_ok();
+    if !address.to_socket_addrs().is_ok_and(|mut targets| targets.any(connects)) {
+        user.progress(&format!(
+            "warning: {address} cannot be reached from this machine. Unless the node is about to move there, other validators \
+             will be unable to dial it. The address can be changed again after ten minutes"
+        ));
+    }
+}
+
+/// Returns the result of erasing a retired consensus key, or `None` if the node has not begun to erase it. An erasure that the
+/// node has begun is completed here, because that reveals why it fails.
+fn erasure(home: &Path, key: PublicKey) -> Result<Option<Result<(), String>>, Error> {
+    let found = HotKeys::found(home)?;
+    let erased = match found.iter().find(|keys| keys.consensus().public() == key) {
+        Some(keys) => match keys.check_erasable() {
+            // The node may have renamed the file in the meantime.
+            Err(error) if keys.path(KeyKind::Consensus).exists() => Err(error),
+            _ => return Ok(None),
+        },
+        None => HotKeys::finish_erasing(home),
+    };
+    Ok(Some(erased.map_err(|error| error.to_string())))
+}
+
+/// Creates new consensus and network keys in `home`, and puts them into the validator set. `identity` defaults to the key in
+/// `home`, and `address` to the current one. The account of `key` submits the change.
+pub fn renew(
+    session: &Session,
+    key: &OpenKey,
+    home: &Path,
+    identity: Option<&Path>,
+    address: Option<&str>,
+) -> Result<(Changed, Renewed), Error> {
+    let (chain, user) = (change::begin(session)?, &*session.user);
+    let genesis = chain.genesis_in(home)?;
+    check_owner(home)?;
+    let own = Member::load(&chain, identity, Some(home))?;
+    let old = &own.seat;
+    check_keys_belong_here(home, chain.id, old)?;
+    own.check_home(&chain)?;
+    let (name, was_at) = (old.name.to_string(), validator_address(&chain.seat(old.identity)?, &genesis));
+    let address = member::dialled(&name, address.unwrap_or(&was_at))?;
+    user.progress(&table(&[
+        ("new keys for", format!("{name} at {}", &*address)),
+        ("quorum", format!("stays {}", describe_quorum(&chain.set))),
+    ]));
+    let before = HotKeys::found(home)?;
+    let is_old = |keys: &HotKeys| keys.consensus().public() == old.consensus;
+    // A node that is running with the old keys in this directory switches to the new ones by itself.
+    let is_in_place = before.iter().any(|keys| is_old(keys) && VoteJournal::is_open(keys));
+    // These keys will never vote, because their vote log is lost or they come from earlier attempts that this
+    // one invalidates (R53). A key that can still vote is left for the node to erase, because the node has
+    // verified the chain.
+    let is_useless = |keys: &&HotKeys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys);
+    let useless: Vec<_> = before.iter().filter(is_useless).collect();
+    if is_in_place && *address != *was_at {
+        warn_if_unreachable(&address, user);
+    }
+    // The new keys are created once all checks have passed. Keys from an earlier attempt are never reused, because an intruder
+    // may have seen them (R54).
+    let new = OnceCell::<(HotKeys, Card)>::new();
+    let sign = |chain: &ChainState| -> Result<_, Error> {
+        let (keys, card) = match new.get() {
+            Some(new) => new,
+            None => {
+                let keys = passively(|| uninterrupted(|| HotKeys::make(home).map_err(Error::from)))?;
+                let called = (old.name.clone(), old.organisation);
+                let card = member::sign_card(&own.identity, &keys, called, address.clone())?;
+                new.get_or_init(|| (keys, card))
+            }
+        };
+        let rotation = Decision::Seat(SeatChange { leaves: Some(old.identity), card: Some(card) });
+        attended(Approved::sign(chain, rotation, &own.identity)?.instruction, chain.id, keys)
+    };
+    let is_stopped = |seat: &Validator| seat.identity == old.identity && !is_in_place;
+    let change = Change {
+        member: old,
+        is_made: &|chain| {
+            new.get().is_some_and(|(_, card)| chain.set.index_of(card.validator.consensus).is_some())
+        },
+        // The new keys may not exist yet, so the current set stands for the next one.
+        next: &|chain| check_age(chain, old).map(|()| chain.set.clone()),
+        reply: &|heard, seat| if is_stopped(seat) { Reply::Down } else { heard.reply(seat) },
+        sign: &sign,
+    };
+    let changed = change.make(session, key, &chain)?;
+    let settle = || -> Result<(), Error> {
+        if let Some((_, card)) = new.get() {
+            replace(&member::card_path(home), &member::card_json(card)?)?;
+        }
+        Ok(useless.into_iter().try_for_each(HotKeys::erase)?)
+    };
+    passively(|| uninterrupted(settle))?;
+    let renewed = hand_over(&changed, home, is_in_place, user)?;
+    Ok((changed, renewed))
+}
+
+/// Waits until a running node has switched to the new keys, or finds the options with which to start a stopped one.
+fn hand_over(changed: &Changed, home: &Path, is_running: bool, user: &dyn User) -> Result<Renewed, Error> {
+    let Changed { validator: old, after, .. } = changed;
+    if !is_running {
+        let options = change::patiently(user, || Ok(after.first_start()?))?;
+        return Ok(Renewed { start_with: Some(options), not_erased: None });
+    }
+    let mut erased = None;
+    change::wait(user, || {
+        erased = erasure(home, old.consensus)?;
+        let is_done = erased.is_some() && Reachability::ask(&ChainState::ask(&after.node)?)?.votes(old);
+        let what =
+            "the node to switch to the new keys and erase the old ones. If this takes long, check its log";
+        Ok((!is_done).then(|| what.to_owned()))
+    })?;
+    Ok(Renewed { start_with: None, not_erased: erased.and_then(Result::err) })
+}
