@@ -12,8 +12,6 @@ use quorate_types::instruction::Instruction;
 use quorate_types::{Amount, AssetId, ChainId, Nonce, Transaction, TransactionBody};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The maximum number of connections that send invalid transactions during a benchmark.
-pub const HOSTILE_MAX: u32 = 64;
 /// The number of transactions in one hostile request.
 const REQUEST: u64 = 256;
 /// The number of prepared hostile requests with invalid signatures, and also the number with valid ones after

@@ -30,8 +30,7 @@ mod target_network;
 mod tracker;
 mod workload;
 
-pub use hostile_clients::HOSTILE_MAX;
-pub use options::{Kind, Options};
+pub use options::{HOSTILE_MAX, Kind, Options};
 
 use accounts::Accounts;
 pub use error::BenchError;
@@ -40,6 +39,7 @@ use hostile_clients::Hostile;
 use quorate_platform::files;
 use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
+use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX};
 use target_network::Network;
 
 /// The default number of connections per node.
@@ -48,8 +48,17 @@ const CLIENTS_EACH: usize = 2;
 /// Runs the benchmark and prints its results.
 ///
 /// # Errors
-/// Fails if no node responds, if the sending accounts cannot be funded, or if nothing was committed.
+/// Fails if the payload is too large, no node responds, the sending accounts cannot be funded, or nothing was committed.
 pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
+    for kind in &options.mix {
+        let most = if *kind == Kind::Data { DATA_VALUE_BYTES_MAX } else { MEMO_BYTES_MAX };
+        if options.payload > most {
+            let (asked, kind) = (options.payload, kind.name());
+            return Err(BenchError::Invalid(format!(
+                "--payload {asked} is too large. A {kind} transaction can carry at most {most} bytes"
+            )));
+        }
+    }
     let stop = stop_flag()?;
     // Check the report's path now instead of failing after the run.
     options.report.as_deref().map_or(Ok(()), |path| files::check_out(path, html_report::is_one))?;

@@ -10,7 +10,6 @@ mod account_keys;
 mod allocator;
 mod amounts;
 mod backup;
-mod bench;
 mod contract;
 mod devnet;
 mod events;
@@ -45,6 +44,7 @@ use crate::error::CliError;
 use crate::version::VERSION;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use parsing::{gist, without_empty};
+use quorate_bench::BenchError;
 use quorate_engine::process::{PROBE_COMMAND, probe_store, restart_process};
 use quorate_ledger::{LedgerError, SledStore};
 use quorate_platform::output::Output;
@@ -72,7 +72,7 @@ enum Command {
     #[command(visible_alias = "remote-signer")]
     Signer(signer::SignerArgs),
     Devnet(devnet::DevnetArgs),
-    Bench(bench::BenchArgs),
+    Bench(quorate_bench::Options),
     /// Create and show validator and account keys.
     #[command(subcommand)]
     Keys(keys::KeysCommand),
@@ -190,7 +190,10 @@ pub fn run() -> ExitCode {
         Command::Launch(args) => supervise::launch(&args),
         Command::Signer(args) => signer::run(&args),
         Command::Devnet(args) => devnet::run(&args, output),
-        Command::Bench(args) => bench::run(args, output),
+        Command::Bench(options) => quorate_bench::run(&options, output).map_err(|error| match error {
+            BenchError::Client(error) => error.into(),
+            error => CliError::other(error),
+        }),
         Command::Keys(command) => keys::run(&command, output),
         Command::Genesis(command) => genesis::run(command, output),
         Command::Ledger(command) => ledger::run(command, output),
