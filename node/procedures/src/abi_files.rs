@@ -38,7 +38,8 @@ pub fn layout(path: &Path, contract: Option<&str>) -> Result<Layout, Error> {
     from_json(path, &text, (contract, SELECT), Layout::from_json)
 }
 
-fn text(path: &Path) -> Result<String, Error> {
+/// Reads a compiler's output, and rejects source code.
+pub(crate) fn text(path: &Path) -> Result<String, Error> {
     let text = read_as(path, FileKind::OTHER)?;
     if path.extension().is_some_and(|extension| extension == "sol" || extension == "vy") {
         let cause =

@@ -3,14 +3,13 @@
 //!
 //! A lookup for such an explanation that fails is ignored.
 
-use crate::amounts::Units;
 use crate::error::Error;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress};
-use quorate_types::contracts::{LinkKind, account_address, asset_address};
-use quorate_types::{AccountId, Address, AssetId, Digest, Instruction, Word};
+use quorate_types::contracts::{account_address, asset_address};
+use quorate_types::{AccountId, Address, Word};
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
@@ -66,26 +65,6 @@ impl AccountArg {
             ))
         })
     }
-}
-
-/// Returns the instruction that links a native account to its reserved address.
-pub fn link_account(account: AccountId) -> Result<Instruction, Error> {
-    if account.wallet_address().is_some() {
-        return Err(Error::Usage(format!("{} is an Ethereum address, so it needs no link", name(account))));
-    }
-    Ok(Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(account.0) })
-}
-
-/// Returns the instruction with which an asset's issuer makes it an ERC-20 token.
-pub fn link_asset(asset: AssetId, sender: AccountId, units: &Units) -> Result<Instruction, Error> {
-    if let Some(label) = units.label(asset)?.filter(|label| label.issuer != sender) {
-        return Err(Error::Usage(format!(
-            "only an asset's issuer can link it. The issuer is {}, but the sender is {}. Check --key",
-            name(label.issuer),
-            name(sender)
-        )));
-    }
-    Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) })
 }
 
 /// Explains why an ERC-20 address that is reserved for ledger assets has no code: no asset has been linked to

@@ -1,10 +1,9 @@
 //! Reads call data and init code from hex, or from a compiler's artifact.
 
+use crate::abi_files;
 use crate::error::Error;
 use quorate_abi::Artifact;
-use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::read_as;
 use quorate_types::contracts::CODE_BYTES_MAX;
 use serde_json::Value;
 use std::path::Path;
@@ -32,13 +31,7 @@ impl FromStr for Hex {
 
 /// Reads a file in hex, or the init code of an artifact whose constructor gets `arguments`.
 pub fn read_hex(path: &Path, arguments: &[u8]) -> Result<Vec<u8>, Error> {
-    let mut text = read_as(path, FileKind::OTHER)?;
-    if path.extension().is_some_and(|extension| extension == "sol" || extension == "vy") {
-        return Err(Error::in_file(
-            path,
-            "this is source code. Compile it first, for example with `forge build`, and pass the JSON artifact",
-        ));
-    }
+    let mut text = abi_files::text(path)?;
     if text.trim_start().starts_with('{') {
         let artifact: Value = serde_json::from_str(&text).map_err(|error| Error::in_file(path, error))?;
         check_artifact(&artifact, arguments).map_err(|error| Error::in_file(path, error))?;

@@ -1,19 +1,22 @@
-//! Reads the steps (instructions) of a transaction from files, such as that of `quorate tx steps`.
+//! Builds the steps (instructions) that need a file or a check, and reads the file of `quorate tx steps`.
 //!
 //! Steps are written as the API shows them, so byte strings are hex. Each such field also has a text form, such as `memo_text`.
 
+use crate::amounts::Units;
 use crate::error::{Error, bad};
+use crate::links::name;
 use crate::session::User;
 use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_rpc_client::types::steps::WrittenStep;
 use quorate_types::codec::Bytes;
-use quorate_types::{Digest, Instruction};
+use quorate_types::contracts::LinkKind;
+use quorate_types::{AccountId, AssetId, Digest, Instruction};
 use std::path::Path;
 
 /// Reads a transaction's steps (instructions) from a file, and reports a note for each field that is read as
-/// hex, because digits can be meant as text. [`Units::read_steps`](crate::amounts::Units::read_steps) converts their amounts.
+/// hex, because digits can be meant as text. [`Units::read_steps`] converts their amounts.
 pub fn read(path: &Path, user: &dyn User) -> Result<Vec<WrittenStep>, Error> {
     let written: Vec<WrittenStep> = json::parse_list(&read_as(path, FileKind::STEPS)?, FileKind::STEPS)
         .map_err(|error| Error::in_file(path, error))?;
@@ -25,6 +28,26 @@ pub fn read(path: &Path, user: &dyn User) -> Result<Vec<WrittenStep>, Error> {
         }
     }
     Ok(written)
+}
+
+/// Returns the instruction that links a native account to its reserved address.
+pub fn link_account(account: AccountId) -> Result<Instruction, Error> {
+    if account.wallet_address().is_some() {
+        return Err(Error::Usage(format!("{} is an Ethereum address, so it needs no link", name(account))));
+    }
+    Ok(Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(account.0) })
+}
+
+/// Returns the instruction with which an asset's issuer makes it an ERC-20 token.
+pub fn link_asset(asset: AssetId, sender: AccountId, units: &Units) -> Result<Instruction, Error> {
+    if let Some(label) = units.label(asset)?.filter(|label| label.issuer != sender) {
+        return Err(Error::Usage(format!(
+            "only an asset's issuer can link it. The issuer is {}, but the sender is {}. Check --key",
+            name(label.issuer),
+            name(sender)
+        )));
+    }
+    Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) })
 }
 
 /// Builds the instruction that timestamps a document. The file is hashed as a stream, because it may not fit
