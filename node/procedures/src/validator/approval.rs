@@ -5,7 +5,7 @@ use crate::error::{Error, reject};
 use crate::session::User;
 use quorate_config::newcomers_folder;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
-use quorate_governance::ChainState;
+use quorate_governance::{ChainState, Rows};
 use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
@@ -162,8 +162,10 @@ pub struct Signed {
     pub file: PathBuf,
     /// The warnings about the proposal.
     pub warnings: Vec<String>,
-    /// A sentence on whether the member's node admits the new validator, if the proposal has one.
-    pub admitted: Option<String>,
+    /// What the proposal changes, and whether the member's node admits the new validator.
+    pub rows: Rows,
+    /// The options with which the new validator starts its node. It is empty if the proposal has none.
+    pub start_with: Vec<String>,
 }
 
 impl<'a> Member<'a> {
@@ -220,16 +222,18 @@ impl<'a> Member<'a> {
             .ok_or_else(|| Error::Usage("this is not a governance proposal".to_owned()))?;
         let warnings = review(decision, chain)?;
         warnings.iter().for_each(|warning| user.progress(&format!("warning: {warning}")));
+        // The node is asked before anything is signed, so that its failure leaves no approval behind.
+        let (mut rows, mut start_with) = (chain.changes(proposal)?, Vec::new());
         let file = out.unwrap_or_else(|| file_name(&self.seat.name, "yes"));
         check_out(&file, is_one)?;
-        let mut admitted = None;
         if let Decision::Seat(SeatChange { card: Some(card), .. }) = decision {
             self.check_home(chain)?;
-            admitted = Some(admit(card, self.home)?);
+            start_with = chain.first_start()?;
+            rows.push(("admitted", admit(card, self.home)?));
         }
         let text = serde_json::to_string_pretty(&Approved::sign(chain, decision, &self.identity)?);
         write_out(&file, (text.map_err(Error::other)? + "\n").as_bytes(), is_one)?;
-        Ok(Signed { file, warnings, admitted })
+        Ok(Signed { file, warnings, rows, start_with })
     }
 }
 

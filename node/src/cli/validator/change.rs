@@ -91,7 +91,8 @@ pub(super) fn join(args: &JoinArgs, output: Output) -> Result<(), CliError> {
         "{leaver}Move keys/identity.json to offline storage. `quorate validator status` shows the new \
          validator set."
     );
-    let json = json!({ "seat": set.index_of(changed.validator.consensus) });
+    let json =
+        json!({ "validator": changed.validator.name, "seat": set.index_of(changed.validator.consensus) });
     report(&changed, "has joined the validator set and is voting", &next, json, output)
 }
 
@@ -103,7 +104,7 @@ pub(super) fn remove(args: &RemoveArgs, output: Output) -> Result<(), CliError> 
         "{name} can now be shut down. A running node erases its consensus key automatically. If `quorate \
          keys show` still lists one for that node, destroy its keys/ directory."
     );
-    report(&changed, "has left the validator set", &next, json!({}), output)
+    report(&changed, "has left the validator set", &next, json!({ "validator": name }), output)
 }
 
 pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), CliError> {
@@ -111,7 +112,7 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let (key, session) = sender.open(output)?;
     interruption::listen()?;
     let (changed, node) = validator::renew(&session, &key, home, identity.as_deref(), address.as_deref())?;
-    let mut json = json!({ "start_with": node.start_with });
+    let mut json = json!({ "validator": changed.validator.name, "start_with": node.start_with });
     let next = if let Some(options) = &node.start_with {
         format!(
             "Start the node with this command. It votes once it has caught up:\n  quorate node --home {} {}",
@@ -140,7 +141,6 @@ fn report(
     output: Output,
 ) -> Result<(), CliError> {
     let (name, set, pin) = (&*changed.validator.name, &changed.after.set, changed.after.pin);
-    json["validator"] = json!(name);
     json["epoch"] = json!(pin.epoch);
     json["trust"] = json!(pin);
     json["validators"] = json!(set.quorum().n());

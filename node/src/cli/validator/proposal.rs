@@ -124,10 +124,8 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
     let chain = ChainState::ask(&args.node.client()?)?;
     let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref())?;
     let wanted = wanted(args, &chain)?;
-    let Signed { file: out, warnings, admitted, .. } =
+    let Signed { file: out, warnings, mut rows, start_with, .. } =
         member.approve(&chain, &wanted, args.out.clone(), &Terminal::new(output))?;
-    let mut rows = chain.changes(&wanted)?;
-    rows.extend(admitted.map(|how| ("admitted", how)));
     let (needed, mut next) = (chain.set.quorum().q(), Vec::new());
     next.push(format!(
         "Send this file to the other members. They approve the same proposal with:\n  \
@@ -135,7 +133,7 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
         quoted(&out)
     ));
     if let Instruction::ChangeSeat { card: Some(card), .. } = &wanted {
-        let (name, options) = (&*card.validator.name, command_line(&chain.first_start()?));
+        let (name, options) = (&*card.validator.name, command_line(&start_with));
         next.push(format!(
             "Send this file and genesis.json to {name}, which starts its node with:\n  \
              quorate node --home DIR {options}"
