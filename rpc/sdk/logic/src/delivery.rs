@@ -228,10 +228,11 @@ impl Delivery {
         match status(transport, node, transaction, PATIENCE.min(time_left)).await? {
             // A node of release 0.4 names no winner. Only a submission makes it look for a copy that has lost a surplus
             // signature, and so has another id.
-            Status::Never(view)
-                if view.reason == StatusReason::NonceUsed && view.replaced_by.is_none() && !is_nonce_lost =>
+            Status::Open(mut view)
+                if view.reason == StatusReason::NonceUsed && is_nonce_lost && !transport.is_verifying() =>
             {
-                Err(T::Error::not_committed("Its nonce is used, possibly by a copy of it.".to_owned()))
+                view.status = TxState::Never;
+                Ok(Some(Status::Never(view)))
             }
             status => Ok(Some(status)),
         }

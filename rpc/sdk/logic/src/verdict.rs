@@ -105,7 +105,7 @@ pub async fn status<T: Transport>(
 }
 
 /// Asks a node of release 0.4, which cannot prove that another transaction has used the nonce. Any node can claim to
-/// be that old, so only a client that trusts its nodes does without this proof.
+/// be that old, so the status is then unknown.
 async fn status_of_0_4<T: Transport>(
     transport: &mut T,
     node: usize,
@@ -129,14 +129,11 @@ async fn status_of_0_4<T: Transport>(
     match transport.call(node, Tx { id: transaction.id(), prove: true }).await {
         Ok(found) => judge(transport, node, transaction, &*required(found.proof)?).await,
         Err(error) if !has_reason(&error, "not_found") => Err(error),
-        Err(_) if transport.is_verifying() => {
+        Err(_) => {
+            let reason =
+                if transport.is_verifying() { StatusReason::NoHistory } else { StatusReason::NonceUsed };
             let message = "Its nonce is used, but the node is too old to prove by which transaction.";
-            Ok(Status::Open(view(TxState::Unknown, StatusReason::NoHistory, message)))
+            Ok(Status::Open(view(TxState::Unknown, reason, message)))
         }
-        Err(_) => Ok(Status::Never(view(
-            TxState::Never,
-            StatusReason::NonceUsed,
-            "Another transaction has used its nonce.",
-        ))),
     }
 }
