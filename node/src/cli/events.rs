@@ -1,12 +1,12 @@
 //! `quorate events`.
 
-use super::amounts::Units;
 use super::node_address::NodeAddress;
 use super::query::receipt;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::output::{Output, end_with_reader};
 use quorate_procedures::Session;
+use quorate_procedures::amounts::Units;
 use quorate_rpc_client::Events;
 use quorate_rpc_client::types::block::{Outcome, ReceiptView};
 use quorate_rpc_client::types::search::{Cursor, Notice};

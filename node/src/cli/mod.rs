@@ -8,7 +8,6 @@
 mod abi_files;
 mod account_keys;
 mod allocator;
-mod amounts;
 mod backup;
 mod contract;
 mod devnet;

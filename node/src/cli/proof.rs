@@ -1,7 +1,6 @@
 //! `quorate proof`.
 
 use super::abi_files::{AbiFiles, LayoutFile};
-use super::amounts::Units;
 use super::node_address::NodeAddress;
 use super::statement::Export;
 use super::trust::Anchors;
@@ -9,6 +8,7 @@ use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
+use quorate_procedures::amounts::Units;
 use quorate_procedures::proof::explanation::{
     Explanation, explain_contract, explain_disclosure, file_in_words,
 };

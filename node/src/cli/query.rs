@@ -9,12 +9,12 @@ pub(super) use lists::{Paging, Period};
 pub(super) use source::{Moment, Source};
 pub(super) use text_output::receipt;
 
-use super::amounts::{AssetArg, Units};
 use super::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
+use quorate_procedures::amounts::{AssetArg, Units};
 use quorate_procedures::links::AccountArg;
 use quorate_procedures::query::{address_at, bad_response, token_address, validator_names, validators};
 use quorate_procedures::tx::awaiting_consent;

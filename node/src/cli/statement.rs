@@ -1,6 +1,5 @@
 //! `quorate statement`, which prints or saves an account statement.
 
-use super::amounts::AssetArg;
 use super::query::{Period, Source};
 use super::terminal::Terminal;
 use crate::error::CliError;
@@ -9,6 +8,7 @@ use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, print_bytes};
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_procedures::Session;
+use quorate_procedures::amounts::AssetArg;
 use quorate_procedures::links::AccountArg;
 use quorate_procedures::query::explain_pruned;
 use quorate_procedures::statement::{Format, StatementPages};

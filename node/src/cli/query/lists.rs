@@ -2,12 +2,12 @@
 //! proofs.
 
 use super::text_output::word;
-use crate::cli::amounts::{AssetArg, Unit, Units};
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::output::{Output, end_with_reader, quoted};
 use quorate_procedures::Session;
+use quorate_procedures::amounts::{AssetArg, Unit, Units};
 use quorate_procedures::links::{ADDRESS_COLUMNS, issuer_name, name};
 use quorate_procedures::query::{bad_response, explain_pruned, fetch};
 use quorate_rpc_client::types::lists::{

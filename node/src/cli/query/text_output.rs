@@ -1,7 +1,7 @@
 //! Formats the results of `quorate query` as text.
 
-use crate::cli::amounts::{Unit, Units};
 use quorate_platform::output::table;
+use quorate_procedures::amounts::{Unit, Units};
 use quorate_procedures::links::issuer_name;
 use quorate_procedures::receipts::{failure, private_event_row};
 use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};

@@ -1,11 +1,11 @@
 //! The subcommands of `quorate tx` that each build one instruction.
 
 use super::arguments::{SigningArgs, account_id};
-use crate::cli::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
 use quorate_input::FileKind;
 use quorate_platform::files::read_bytes;
+use quorate_procedures::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use quorate_procedures::bad;
 use quorate_procedures::tx::steps::anchor;
 use quorate_types::codec::{Bytes, List, Text};

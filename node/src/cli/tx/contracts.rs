@@ -1,10 +1,10 @@
 //! The subcommands of `quorate tx` that call and deploy contracts.
 
 use super::arguments::{SigningArgs, account_id};
-use crate::cli::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::ErrorContext;
+use quorate_procedures::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use quorate_procedures::bad;
 use quorate_procedures::tx::bytecode::{Hex, read_hex};
 use quorate_procedures::tx::steps::{link_account, link_asset};

@@ -12,7 +12,6 @@ mod status;
 mod tests;
 
 use super::abi_files::AbiFiles;
-use super::amounts::Units;
 use super::terminal::Terminal;
 use crate::error::CliError;
 use arguments::SendingArgs;
@@ -27,6 +26,7 @@ use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
+use quorate_procedures::amounts::Units;
 use quorate_procedures::tx::{Sender, Sent, describe, file, review, steps, submit};
 use quorate_rpc_client::Client;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
