@@ -1,6 +1,6 @@
 //! Creates and imports account keys, which can be encrypted, in an HSM or behind an external command.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_input::FileKind;
 use quorate_keys::{
     AccountKeyFile, AccountSecret, ENCRYPTION_RANDOM_BYTES, EncryptedKey, KeySource, OpenKey, SecretSource,
@@ -79,9 +79,7 @@ pub fn store(
 /// Returns the content of a key file that signs through a program with its arguments.
 pub fn external(public: PublicKey, mut command: Vec<String>) -> Result<AccountKeyFile, Error> {
     if KeyKind::of(public) == KeyKind::Passkey {
-        return Err(Error::Usage(
-            "a passkey has no key file. Add its signatures with `quorate tx attach`".to_owned(),
-        ));
+        return reject("a passkey has no key file. Add its signatures with `quorate tx attach`");
     }
     // The key file must work from any directory.
     if let Some(program) = command.first_mut().filter(|program| program.contains('/')) {

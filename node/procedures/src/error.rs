@@ -185,6 +185,6 @@ pub fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> Error {
 }
 
 /// Fails with an [`Error::Usage`].
-pub(crate) fn reject<T>(why: impl Into<String>) -> Result<T, Error> {
+pub fn reject<T>(why: impl Into<String>) -> Result<T, Error> {
     Err(Error::Usage(why.into()))
 }

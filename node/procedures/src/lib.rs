@@ -41,6 +41,6 @@ pub mod tx;
 pub mod validator;
 pub mod webhooks;
 
-pub use error::{Error, bad};
+pub use error::{Error, bad, reject};
 pub use session::{Session, User, access};
 pub use trust::Trust;

@@ -3,7 +3,7 @@
 //!
 //! A lookup for such an explanation that fails is ignored.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
@@ -113,11 +113,11 @@ pub fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) -> Resu
         if data.windows(32).any(|bytes| bytes == encoded.0)
             && let Some(asset) = node.ask(&EthereumAddress::new(AnyAddress::Account(id)))?.value.asset
         {
-            return Err(Error::Usage(format!(
+            return reject(format!(
                 "{asset} is an asset's id, but an `address` argument needs a 0x address or an account's address. Use \
                  the asset's ERC-20 address {}, which `quorate query address ID` shows",
                 asset_address(asset).checksummed()
-            )));
+            ));
         }
     }
     Ok(())

@@ -1,7 +1,7 @@
 //! Reads the latest or an earlier state from a node, with proofs if the session has a genesis document, and explains why a
 //! read has failed.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::session::Session;
 use quorate_rpc_client::types::block::HeaderAt;
 use quorate_rpc_client::types::contracts::{
@@ -217,7 +217,7 @@ fn check_provable(height: Height, session: &Session) -> Result<(), Error> {
     if height == Height::ZERO && session.trust.is_some() {
         let message = "the state before the first block has no proof, because no validator has signed it. Read it \
                        in the genesis document, or remove --genesis";
-        return Err(Error::Usage(message.to_owned()));
+        return reject(message);
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! The node that a procedure works with, and the user to whom it reports.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::trust::Trust;
 use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
@@ -35,7 +35,7 @@ pub trait User: Send + Sync {
 
     /// Shows `details` before a signature that cannot be withdrawn, and fails unless the user agrees.
     fn confirm(&self, _details: &str, _question: &str) -> Result<(), Error> {
-        Err(Error::Usage("nothing was signed, because nobody can confirm it".to_owned()))
+        reject("nothing was signed, because nobody can confirm it")
     }
 }
 
@@ -110,9 +110,9 @@ impl Session {
         let genesis = self.verified(|client| Ok(client.trusted().chain()))?;
         let chain = self.node.status()?.chain_id;
         expected.into_iter().chain(genesis).find(|other| *other != chain).map_or(Ok(chain), |other| {
-            Err(Error::Usage(format!(
+            reject(format!(
                 "the node runs chain {chain}, but {source} or --genesis names chain {other}. Check --rpc"
-            )))
+            ))
         })
     }
 }

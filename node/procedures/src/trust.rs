@@ -1,6 +1,6 @@
 //! The files and the checkpoint against which a node's responses are verified, and the evidence of a fork.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_genesis::Genesis;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::write_out;
@@ -37,14 +37,14 @@ impl Trust {
                 // A mistyped checkpoint must not be taken for the name of a new trust file, which would
                 // protect against nothing.
                 Err(error) if resembles_pin(&text) && !given.exists() => {
-                    return Err(Error::Usage(format!(
+                    return reject(format!(
                         "--trust {text}: {error}. If you meant a file, put ./ before its name"
-                    )));
+                    ));
                 }
                 Err(_) => file.replace(given.clone()).is_some(),
             };
             if twice {
-                return Err(Error::Usage("--trust accepts at most one EPOCH:HASH and one FILE".to_owned()));
+                return reject("--trust accepts at most one EPOCH:HASH and one FILE");
             }
         }
         Ok(Self::new(genesis.to_owned(), pin, file))

@@ -1,6 +1,6 @@
 //! Adapts the memory allocator to a node's memory budget (ADR 39).
 
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use quorate_config::MemoryBudget;
 use quorate_engine::process::restart_process_with;
 
@@ -16,7 +16,5 @@ pub(super) fn purge_at_once(budget: &MemoryBudget) -> Result<(), CliError> {
         return Ok(());
     }
     let error = restart_process_with(&[(PURGE_DELAY, "0")]);
-    Err(CliError::Usage(format!(
-        "{error}. A node with this memory budget skips that step if you set {PURGE_DELAY}=0"
-    )))
+    reject(format!("{error}. A node with this memory budget skips that step if you set {PURGE_DELAY}=0"))
 }

@@ -1,7 +1,7 @@
 //! `quorate index`.
 
 use super::node_address::NodeAddress;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_index::{IndexError, Location, Options, Progress, Report};
 use quorate_platform::interruption::stop_flag;
@@ -86,9 +86,7 @@ pub(crate) fn run(args: &IndexArgs, output: Output) -> Result<(), CliError> {
     });
     output.answer(&text, &json)?;
     if args.exit_when_caught_up && height < node_height && stop.load(std::sync::atomic::Ordering::Relaxed) {
-        return Err(CliError::Usage(
-            "interrupted before the index had caught up. Run the command again to continue".to_owned(),
-        ));
+        return reject("interrupted before the index had caught up. Run the command again to continue");
     }
     Ok(())
 }

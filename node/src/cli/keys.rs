@@ -1,7 +1,7 @@
 //! `quorate keys`.
 
 use super::account_keys::{self, AccountKeyCommand};
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Subcommand;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_platform::ErrorContext;
@@ -130,11 +130,11 @@ fn show(home: &Path, output: Output) -> Result<(), CliError> {
         object.insert("not_erased".to_owned(), json!(not_erased));
     }
     if rows.is_empty() {
-        return Err(CliError::Usage(format!(
+        return reject(format!(
             "{} contains no keys and no validator descriptor. Check --home, or create them with `quorate \
              keys new`",
             home.display()
-        )));
+        ));
     }
     Ok(output.answer(&table(&rows), &Value::Object(object))?)
 }

@@ -4,7 +4,7 @@ use super::abi_files::{AbiFiles, LayoutFile};
 use super::node_address::NodeAddress;
 use super::statement::Export;
 use super::trust::Anchors;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
@@ -95,11 +95,11 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     let mut params = serde_json::Map::new();
     for param in &args.params {
         let Some((name, value)) = param.split_once('=') else {
-            return Err(CliError::Usage(format!("the parameter {param:?} is not in the form NAME=VALUE")));
+            return reject(format!("the parameter {param:?} is not in the form NAME=VALUE"));
         };
         let number = value.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name)).map(Value::from);
         if params.insert(name.to_owned(), number.unwrap_or_else(|| json!(value))).is_some() {
-            return Err(CliError::Usage(format!("the parameter {name} is given twice")));
+            return reject(format!("the parameter {name} is given twice"));
         }
     }
     let written = saving::save(&args.node.client()?, &args.method, &Value::Object(params), &args.out)?;

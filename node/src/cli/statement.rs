@@ -2,7 +2,7 @@
 
 use super::query::{Period, Source};
 use super::terminal::Terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, print_bytes};
@@ -60,7 +60,7 @@ pub(crate) struct Export {
 pub(crate) fn run(args: &StatementArgs, output: Output) -> Result<(), CliError> {
     args.export.check(output)?;
     if args.proof.is_some() && args.proof == args.export.out {
-        return Err(CliError::Usage("--proof and --out name the same file. Give two names".to_owned()));
+        return reject("--proof and --out name the same file. Give two names");
     }
     let session = args.source.session()?.reporting(Terminal::new(output));
     let written = fetch(args, &session).and_then(|statement| args.export.write(statement, output));
@@ -100,9 +100,9 @@ impl Export {
         let extension = self.out.as_ref().and_then(|path| path.extension()?.to_str());
         let is_unsupported = |found: &&str| UNSUPPORTED.iter().any(|known| found.eq_ignore_ascii_case(known));
         if let Some(extension) = extension.filter(is_unsupported).filter(|_| self.format.is_none()) {
-            return Err(CliError::Usage(format!(
+            return reject(format!(
                 "cannot write a statement as .{extension}. Use .csv for a spreadsheet, or print the explorer's page"
-            )));
+            ));
         }
         let name = self.format.as_deref().or(extension).map(str::to_ascii_lowercase);
         let prints_json = output.is_json() && self.out.is_none();
@@ -115,7 +115,7 @@ impl Export {
             _ if output.is_json() => Format::Json,
             _ => Format::Text,
         };
-        let usage = |message: &str| Err(CliError::Usage(message.to_owned()));
+        let usage = |message: &str| reject(message);
         match format {
             Format::Text | Format::Json if self.decimal_comma => {
                 usage("--decimal-comma applies only to CSV. Remove it, or use --format csv")

@@ -3,7 +3,7 @@
 use super::node_address::Credentials;
 use super::parsing::{gist, without_empty};
 use super::start_node::{NodeArgs, flags};
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
 use quorate_genesis::{KeyFile, KeyKind};
@@ -149,11 +149,10 @@ fn period(text: &str) -> Result<Period, String> {
 
 pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     if !cfg!(target_os = "linux") {
-        return Err(CliError::Usage(
+        return reject(
             "`quorate supervise` needs Linux, because it must find and stop every process that the node starts. \
-             On this system, run `quorate node` directly and rotate its keys with `quorate validator renew`"
-                .to_owned(),
-        ));
+             On this system, run `quorate node` directly and rotate its keys with `quorate validator renew`",
+        );
     }
     let Some(dir) = args.dir.as_ref().filter(|_| args.node.is_empty()) else {
         return supervise(args, output);
@@ -193,7 +192,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         (args.every, identity, &args.key, &args.node[..])
     else {
         let why = "--every, --key, either --identity or --sign-with, and the node's command after -- are all required";
-        return Err(CliError::Usage(why.to_owned()));
+        return reject(why);
     };
     let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
     let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
@@ -221,9 +220,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
 
 fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, CliError> {
     if arguments.first().is_none_or(|first| first != "node" && first != "start") {
-        return Err(CliError::Usage(
-            "the command after -- must run a node, as in: quorate node --home DIR".to_owned(),
-        ));
+        return reject("the command after -- must run a node, as in: quorate node --home DIR");
     }
     let read =
         without_empty(NodeArgs::augment_args(clap::Command::new("node"))).try_get_matches_from(arguments);

@@ -1,7 +1,7 @@
 //! The user at the terminal, who sees progress and warnings and answers questions.
 
 use super::progress::Meter;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
@@ -63,10 +63,9 @@ impl User for Terminal {
             return Ok(());
         }
         if !asks {
-            return Err(CliError::Usage(
-            "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes"
-                .to_owned(),
-        ));
+            return reject(
+                "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes",
+            );
         }
         output.progress(&format!("{question} Type yes to confirm:"));
         let mut answer = String::new();
@@ -75,7 +74,7 @@ impl User for Terminal {
         if answer.trim().eq_ignore_ascii_case("yes") {
             Ok(())
         } else {
-            Err(CliError::Usage("nothing was signed, because the answer was not yes".to_owned()))
+            reject("nothing was signed, because the answer was not yes")
         }
     }
 }

@@ -1,7 +1,7 @@
 //! An asset that a user names by its id, its symbol or its ERC-20 address.
 
 use super::lookup::Units;
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::links::{name, unlinked_asset};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
@@ -74,14 +74,14 @@ impl AssetArg {
         };
         match &page.items[..] {
             [asset] if page.next.is_none() => Ok(asset.id),
-            [] => Err(Error::Usage(format!(
+            [] => reject(format!(
                 "no asset has the symbol {symbol:?}. List the assets with: quorate query assets"
-            ))),
-            assets => Err(Error::Usage(format!(
+            )),
+            assets => reject(format!(
                 "several assets have the symbol {symbol:?}. Give the id of one instead:\n{}{}",
                 assets.iter().map(choice).collect::<Vec<_>>().join("\n"),
                 if page.next.is_some() { "\nList the others with: quorate query assets" } else { "" }
-            ))),
+            )),
         }
     }
 
@@ -113,11 +113,9 @@ impl AssetArg {
     /// Checks that the asset which a node has chosen for a symbol has that symbol.
     pub fn check_symbol(&self, proven: &str) -> Result<(), Error> {
         match self {
-            Self::Symbol(symbol) if symbol.to_lowercase() != proven.to_lowercase() => {
-                Err(Error::Usage(format!(
-                    "the node returned the asset {proven:?} for the symbol {symbol:?}. Give the asset's id instead"
-                )))
-            }
+            Self::Symbol(symbol) if symbol.to_lowercase() != proven.to_lowercase() => reject(format!(
+                "the node returned the asset {proven:?} for the symbol {symbol:?}. Give the asset's id instead"
+            )),
             _ => Ok(()),
         }
     }

@@ -1,6 +1,6 @@
 //! Looks up the symbols and decimals of assets, and formats amounts with them.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::session::Session;
 use quorate_rpc_client::types::amount::Unit;
 use quorate_rpc_client::types::description::{AssetLabel, assets_of};
@@ -142,10 +142,10 @@ impl Units {
         let (balances, all) =
             account.map_or_else(Default::default, |account| (account.balances, account.holdings));
         if balances.len() < all as usize {
-            return Err(Error::Usage(format!(
+            return reject(format!(
                 "the account holds {all} assets, too many to look up {symbol:?} by its symbol. Name the \
                  asset with --asset ID"
-            )));
+            ));
         }
         let mut found = Vec::new();
         for asset in balances.iter().map(|balance| balance.asset).chain([AssetId::NATIVE]) {
@@ -155,17 +155,17 @@ impl Units {
         }
         match found[..] {
             [asset] => Ok(asset),
-            [] => Err(Error::Usage(format!(
+            [] => reject(format!(
                 "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \
                  asset with --asset ID"
-            ))),
+            )),
             _ => {
                 let ids: Vec<_> =
                     found.iter().map(|asset| format!("{asset}{}", self.issued_by(*asset))).collect();
-                Err(Error::Usage(format!(
+                reject(format!(
                     "the account holds several assets with the symbol {symbol:?}. Choose one with --asset {}",
                     ids.join(" or ")
-                )))
+                ))
             }
         }
     }

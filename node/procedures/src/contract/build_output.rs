@@ -3,7 +3,7 @@
 //! A source file is accepted only if it has the hash that the metadata records. An artifact therefore cannot make the
 //! command publish an unrelated file.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_abi::Abi;
 use quorate_abi::published::{Metadata, Publication, Sources};
 use quorate_input::FileKind;
@@ -130,7 +130,7 @@ fn source_on_disk(metadata: &Metadata, name: &str, roots: &[&Path]) -> Result<St
         }
         changed.get_or_insert(place);
     }
-    Err(Error::Usage(match changed {
+    reject(match changed {
         Some(place) => format!(
             "{} has changed since the contract was compiled. Restore the version that was deployed. {ABI_ONLY}",
             shown(&place.to_string_lossy())
@@ -139,7 +139,7 @@ fn source_on_disk(metadata: &Metadata, name: &str, roots: &[&Path]) -> Result<St
             "cannot find the source file {}. Pass the project's directory as --root. {ABI_ONLY}",
             shown(name)
         ),
-    }))
+    })
 }
 
 /// Returns a file's text with each encoding and line ending that the compiler may have seen. Foundry and Git change them.

@@ -2,7 +2,7 @@
 
 use crate::abi_files::abis;
 use crate::contract_output::{abi_at, missing_function, revert_text};
-use crate::error::{Error, bad};
+use crate::error::{Error, bad, reject};
 use crate::links::{check_asset_ids, unlinked_account, unlinked_asset, unlinked_receiver};
 use crate::query::{explain_pruned, has_code};
 use crate::session::Session;
@@ -41,10 +41,10 @@ impl FunctionCall {
     ) -> Result<Self, Error> {
         let given = abis(abi_files)?;
         if abi_files.is_empty() && !address.is_asset() && !function.contains('(') {
-            return Err(Error::Usage(format!(
+            return reject(format!(
                 "the types of {function:?} are unknown. Add --abi FILE, or give a signature such as \
                  '{function}(address,uint256)'"
-            )));
+            ));
         }
         let call = abi_at(address, &given).encode_call(function, &values(arguments));
         let call = call.map_err(|error| explain(error, node, address, arguments))?;
@@ -57,11 +57,11 @@ impl FunctionCall {
     /// Returns the instruction that makes the call in a transaction.
     pub fn instruction(&self, value: Amount, gas: u64) -> Result<Instruction, Error> {
         if self.call.function.is_read_only() && gas == ESTIMATED_GAS {
-            return Err(Error::Usage(format!(
+            return reject(format!(
                 "{} changes nothing, so it needs no transaction. Use `quorate contract read`. To send it anyway, give a gas \
                  limit",
                 self.call.function.signature()
-            )));
+            ));
         }
         check_payable(&self.call.function, value)?;
         let input = Bytes::new(self.call.data.clone()).map_err(bad("the arguments"))?;
@@ -85,7 +85,7 @@ impl FunctionCall {
                 ),
             };
             let cause = cause + &note.map_or_else(String::new, |note| format!(". {note}"));
-            return Err(Error::Usage(format!("{} failed: {cause}", call.function.signature())));
+            return reject(format!("{} failed: {cause}", call.function.signature()));
         }
         if result.output.is_empty() {
             check_code(node, address, height)?;
@@ -119,19 +119,19 @@ fn check_payable(function: &Item, value: Amount) -> Result<(), Error> {
     if value == Amount(0) || !function.refuses_value() {
         return Ok(());
     }
-    Err(Error::Usage(format!("{} is not payable. Remove --value", function.signature())))
+    reject(format!("{} is not payable. Remove --value", function.signature()))
 }
 
 /// Rejects an address without code, because every call to it succeeds.
 fn check_code(node: &Client, address: Address, height: At) -> Result<(), Error> {
     if has_code(node, address, height) == Some(false) {
         if address.is_asset() {
-            return Err(Error::Usage(unlinked_asset(address)));
+            return reject(unlinked_asset(address));
         }
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "there is no contract or linked asset at {} at this height. Check the address and --rpc",
             address.checksummed()
-        )));
+        ));
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Fetches proofs of a contract's storage, code and logs. They are verified if the session has a genesis document.
 
 use crate::contract_output;
-use crate::error::{Error, bad};
+use crate::error::{Error, bad, reject};
 use crate::proof::explanation::{Explanation, explain_code, explain_storage, layout_of};
 use crate::query::{bad_response, explain_missing_state};
 use crate::session::Session;
@@ -64,7 +64,7 @@ pub fn variable(
         };
         wanted = more;
     }
-    Err(Error::Usage("the variable's size kept changing while it was read. Add --height".to_owned()))
+    reject("the variable's size kept changing while it was read. Add --height")
 }
 
 /// Proves a transaction, and decodes its logs.

@@ -1,7 +1,7 @@
 //! Reads and writes a contract's publications, which are the ABIs and sources that accounts store for its code in their
 //! key-value entries on the ledger. Reads are verified if the session has a genesis document.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::query::read;
 use crate::session::Session;
 use crate::tx::commit;
@@ -37,11 +37,11 @@ impl Publications {
     /// Fails if the contract is the built-in ERC-20 interface of a ledger asset.
     pub(super) fn reject_asset(&self) -> Result<(), Error> {
         if self.address.is_asset() {
-            return Err(Error::Usage(format!(
+            return reject(format!(
                 "{} is a linked asset. Its ERC-20 code is built into the protocol, so it has no source to publish or \
                  verify. Give the address of a deployed contract",
                 self.address.checksummed()
-            )));
+            ));
         }
         Ok(())
     }
@@ -92,12 +92,12 @@ impl Publications {
                 ("hash_differs", "differs from the metadata hash in the code")
             }
             HashCheck::Differs => {
-                return Err(Error::Usage(format!(
+                return reject(format!(
                     "{} does not match the metadata hash in the code of {}. The contract was built from other sources, \
                      paths or compiler settings. Use the artifact that was deployed, or pass --allow-mismatch",
                     artifact.display(),
                     self.address.checksummed()
-                )));
+                ));
             }
             _ => ("none", "not checked, because the contract's code has no IPFS metadata hash"),
         })

@@ -1,7 +1,7 @@
 //! Compiles published sources on the user's machine, and compares the result with the contract's code.
 
 use super::publications::Publications;
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_abi::published::{Comparison, Compiled, HashCheck, Kind, Metadata, Sources, check_hash};
 use quorate_platform::ErrorContext;
 use quorate_rpc_client::types::publishers::ListPublishers;
@@ -134,8 +134,8 @@ fn compile(program: &Path, input: &Value) -> Result<Vec<u8>, Error> {
         }
         Err(error) => error.to_string(),
     };
-    Err(Error::Usage(format!(
+    reject(format!(
         "cannot run the compiler {}: {failure}. Pass the path of solc as --solc",
         program.display()
-    )))
+    ))
 }

@@ -5,7 +5,7 @@
 
 use super::field_input::{RECORD_JSON_BYTES_MAX, open};
 use super::vault::{advance, collection_status, current_status};
-use crate::error::{Error, bad};
+use crate::error::{Error, bad, reject};
 use crate::query::{ask, bad_response};
 use quorate_files::AgeProcess;
 use quorate_input::FileKind;
@@ -87,12 +87,12 @@ impl Exported {
         if self.missing.is_empty() {
             return Ok(());
         }
-        Err(Error::Usage(format!(
+        reject(format!(
             "the export is incomplete, because the vault has not fetched {} of the records yet. Export again when \
              `quorate private status` reports none missing. A damaged record of a collection that you have left cannot \
              be fetched, so restore the vault's files or delete the record with `quorate private erase`",
             self.missing.len()
-        )))
+        ))
     }
 }
 
@@ -115,7 +115,7 @@ pub fn export_all(vault: &Client, options: &[OsString], directory: &Path) -> Res
         let cause = status.problem.as_deref().unwrap_or(
             "the vault has no collection that the token may read. Check the token's collections with `quorate token list`",
         );
-        return Err(Error::Usage(format!("nothing was exported: {}", shown(cause))));
+        return reject(format!("nothing was exported: {}", shown(cause)));
     }
     // The parent is synced so that a power loss cannot remove the new directory with its files.
     let created = DirBuilder::new().recursive(true).mode(0o700).create(directory);
@@ -159,9 +159,9 @@ pub fn export(
 pub fn age_options(keys: &[String], files: &[PathBuf], passphrase: bool) -> Result<Vec<OsString>, Error> {
     // The error message of `age` would repeat the secret key.
     if keys.iter().any(|text| text.to_uppercase().contains("AGE-SECRET-KEY")) {
-        return Err(Error::Usage(
-            "--recipient needs a public key, but this is a secret one. `age-keygen -y FILE` prints the public key".to_owned(),
-        ));
+        return reject(
+            "--recipient needs a public key, but this is a secret one. `age-keygen -y FILE` prints the public key",
+        );
     }
     let mut options: Vec<_> = keys.iter().map(|key| option("recipient", key)).collect();
     for path in files {
@@ -363,7 +363,7 @@ fn finish_age(age: &mut AgeProcess) -> Result<(), Error> {
     }
     let cause = message.lines().find_map(|line| line.split_once("error: "));
     let cause = cause.map_or_else(|| status.to_string(), |(_, cause)| without_quotations(cause));
-    Err(Error::Usage(format!("`age` failed: {cause}")))
+    reject(format!("`age` failed: {cause}"))
 }
 
 /// Removes the quoted parts of a message, in which `age` repeats its input.

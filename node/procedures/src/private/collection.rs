@@ -6,7 +6,7 @@
 use super::organisation::check_organisation;
 use super::terms_file::{TermsFile, is_signed_by_all};
 use super::terms_text;
-use crate::error::{Error, bad};
+use crate::error::{Error, bad, reject};
 use crate::query::{Read, bad_response, read};
 use crate::session::{Session, User};
 use quorate_genesis::Genesis;
@@ -98,10 +98,10 @@ pub fn sign(
 ) -> Result<(), Error> {
     let organisation = OrganisationId(identity.public().0);
     if !file.may_sign(organisation) {
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "cannot sign for {organisation}, because it is a member of neither these terms nor the current ones. Check \
              --identity"
-        )));
+        ));
     }
     let mut review = terms_text::proposal(file, file.verified_previous(chains, Some(organisation)), node);
     review +=
@@ -160,7 +160,7 @@ pub fn propose(
     let terms = terms(changes, previous.as_ref(), joining)?;
     terms.check(now().max(joining)).map_err(|error| Error::Usage(format!("invalid terms: {error}")))?;
     if terms.until_ms <= now() {
-        return Err(Error::Usage("--until must be in the future".to_owned()));
+        return reject("--until must be in the future");
     }
     terms.members.iter().try_for_each(|member| check_organisation(session, member.organisation))?;
     let collection = id.unwrap_or_else(|| terms.id());
@@ -202,11 +202,11 @@ fn check_nothing_is_copied(changes: &Changes<'_>, unverified: &Terms) -> Result<
     if steps.is_empty() {
         return Ok(());
     }
-    Err(Error::Usage(format!(
+    reject(format!(
         "not all members have signed the terms that the node returned, so they may be forged. Try another node. To \
          continue anyway, {}",
         steps.join(". Also ")
-    )))
+    ))
 }
 
 /// Fails if a new member's access to a private data collection would start at a block time that is long past,
@@ -216,11 +216,11 @@ fn check_joining_time(changes: &Changes<'_>, previous: &Terms, joining: Timestam
     let mut named = changes.member.iter().chain(changes.reader);
     let newcomer = named.find(|id| is_stale && previous.member(**id).is_none() && !changes.has_since(**id));
     newcomer.map_or(Ok(()), |id| {
-        Err(Error::Usage(format!(
+        reject(format!(
             "the node's latest block is from {}, so a newcomer would read all records since then. Check that the node has \
              caught up, or pass --since {id}=TIME",
             joining.utc()
-        )))
+        ))
     })
 }
 
@@ -256,9 +256,7 @@ fn members(
     if let Some(id) =
         changes.member.iter().chain(changes.reader).chain(changes.remove).find(|id| !named.insert(**id))
     {
-        return Err(Error::Usage(format!(
-            "{id} is named twice. Give it one of --member, --reader and --remove"
-        )));
+        return reject(format!("{id} is named twice. Give it one of --member, --reader and --remove"));
     }
     let before = previous.iter().flat_map(|terms| terms.members.iter());
     let mut members: BTreeMap<_, _> = before.map(|member| (member.organisation, *member)).collect();
@@ -274,10 +272,10 @@ fn members(
         members.get_mut(id).ok_or_else(|| no_member("--since", *id))?.since_ms = *since;
     }
     if !(1..=MEMBERS_MAX).contains(&members.len()) {
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "the collection would have {} members, but must have 1 to {MEMBERS_MAX}. Name each with --member or --reader",
             members.len()
-        )));
+        ));
     }
     Ok(members.into_values().collect())
 }

@@ -1,6 +1,6 @@
 //! Writes a file that proves chosen fields of private records to an outsider.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::query::{ask, bad_response};
 use quorate_platform::{ErrorContext, files};
 use quorate_rpc_client::types::block::Light;
@@ -115,7 +115,7 @@ impl<'a> Draft<'a> {
         let mut unknown: BTreeSet<_> = only.iter().collect();
         records.retain(|commitment| only.is_empty() || unknown.remove(commitment));
         if let Some(unknown) = unknown.first() {
-            return Err(Error::Usage(format!("the collection has no record {unknown}. Check --only")));
+            return reject(format!("the collection has no record {unknown}. Check --only"));
         }
         let (mut wanted, mut unopened, mut found) = (&records[..], BTreeMap::new(), BTreeSet::new());
         while let Ok(batch) = List::new(wanted.iter().take(OPEN_RECORDS_MAX).copied().collect()) {
@@ -142,10 +142,10 @@ impl<'a> Draft<'a> {
             self.disclosure.records.extend(answer.records);
         }
         match chosen.first_missing(|name| found.contains(name)) {
-            Some(position) => Err(Error::Usage(format!(
+            Some(position) => reject(format!(
                 "no record that this vault can read has the field that --field number {position} names. Check its \
                  spelling with `quorate private list`"
-            ))),
+            )),
             None => Ok(unopened),
         }
     }

@@ -1,7 +1,7 @@
 //! Reads the fields of a private record from arguments and files. An error names an argument only by its
 //! position.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_rpc_client::types::private::{FieldValue, Fields};
@@ -23,9 +23,7 @@ pub fn read(file: Option<&Path>, arguments: &[String]) -> Result<Fields, Error> 
     let from_stdin =
         arguments.iter().filter(|text| text.split_once('=').is_some_and(|(_, value)| value == "@-"));
     if from_stdin.count() + usize::from(file == Some(Path::new("-"))) > 1 {
-        return Err(Error::Usage(
-            "standard input can be read only once. Use files for the other fields".to_owned(),
-        ));
+        return reject("standard input can be read only once. Use files for the other fields");
     }
     let mut fields = file.map(read_json).transpose()?.unwrap_or_default();
     for (number, text) in (1..).zip(arguments) {

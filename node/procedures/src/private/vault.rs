@@ -1,7 +1,7 @@
 //! Writes, lists, erases and describes private records through a node's vault, and reads that vault's status.
 
 use super::organisation::{label, labelled, quote};
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::query::{ask, bad_response};
 use crate::session::User;
 use quorate_keys::OpenKey;
@@ -93,7 +93,7 @@ pub fn check_keys(node: &Client, id: AccountId, keys: &[OpenKey]) -> Result<(), 
     if keys.iter().all(is_listed) {
         return Ok(());
     }
-    Err(Error::Usage(format!("a --key does not belong to the account {address}. Check --key and --account")))
+    reject(format!("a --key does not belong to the account {address}. Check --key and --account"))
 }
 
 /// Fails if [`write_step`] could not create its output file.
@@ -158,14 +158,14 @@ pub fn find_collection(vault: &Client, text: &str) -> Result<CollectionId, Error
 
     match &named[..] {
         [one] => Ok(one.collection),
-        [] => Err(Error::Usage(format!(
+        [] => reject(format!(
             "this vault has no collection named {name}, or the token does not name it. Run `quorate private status` to see \
              its collections, or give the collection's id"
-        ))),
-        _ => Err(Error::Usage(format!(
+        )),
+        _ => reject(format!(
             "several collections of this vault are named {name}. Give one of their ids instead: {}",
             named.iter().map(|one| one.collection.to_string()).collect::<Vec<_>>().join(", ")
-        ))),
+        )),
     }
 }
 
@@ -179,9 +179,9 @@ pub(super) fn current_status(vault: &Client) -> Result<PrivateStatusView, Error>
         }
         std::thread::sleep(Duration::from_millis(500));
     }
-    Err(Error::Usage(
-        "cannot look up collections while the vault is catching up with the chain (vault_catching_up). Try again shortly".to_owned(),
-    ))
+    reject(
+        "cannot look up collections while the vault is catching up with the chain (vault_catching_up). Try again shortly",
+    )
 }
 
 /// Returns the local state of one collection of private records in the node's vault, or `None` if the vault

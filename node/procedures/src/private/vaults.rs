@@ -1,7 +1,7 @@
 //! Reads and signs an organisation's vault descriptor, which lists the keys and addresses of its private data vaults.
 
 use super::organisation::check_organisation;
-use crate::error::{Error, bad};
+use crate::error::{Error, bad, reject};
 use crate::query::{Read, bad_response, read};
 use crate::session::{Session, User};
 use quorate_input::FileKind;
@@ -126,22 +126,22 @@ fn new_list(
     remove: &[PublicKey],
 ) -> Result<Vec<VaultAddress>, Error> {
     if let Some(key) = remove.iter().find(|key| current.iter().all(|vault| vault.key != **key)) {
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "cannot remove the key {key}, because the organisation does not list it. See `quorate private vaults show`"
-        )));
+        ));
     }
     let is_kept =
         |old: &&VaultAddress| !remove.contains(&old.key) && given.iter().all(|new| new.key != old.key);
     let mut vaults: Vec<_> = current.iter().filter(is_kept).chain(given).cloned().collect();
     vaults.sort_unstable_by_key(|vault| vault.key);
     if !vaults.is_sorted_by(|a, b| a.key < b.key) {
-        return Err(Error::Usage("a vault key is given twice. Each key has one address".to_owned()));
+        return reject("a vault key is given twice. Each key has one address");
     }
     if vaults.len() > VAULT_KEYS_MAX {
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "the list would have {} vaults, but an organisation can have at most {VAULT_KEYS_MAX}. Revoke one with --remove",
             vaults.len()
-        )));
+        ));
     }
     Ok(vaults)
 }
@@ -151,10 +151,10 @@ fn new_list(
 fn compare(current: Option<&VaultDescriptor>, new: &VaultDescriptor, user: &dyn User) -> Result<(), Error> {
     let Some(current) = current else { return Ok(()) };
     if new.serial <= current.serial {
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "the descriptor has the serial number {}, but the chain already has {}. Sign one with a higher --serial",
             new.serial, current.serial
-        )));
+        ));
     }
     for key in current.vaults.iter().map(|vault| vault.key) {
         let change = match new.index_of(key) {

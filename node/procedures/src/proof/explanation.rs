@@ -3,7 +3,7 @@
 
 use crate::abi_files::abis;
 use crate::contract_output::{logs, variable_rows};
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_abi::storage::{Layout, read_proven};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::Call;
@@ -45,10 +45,10 @@ pub fn explain_contract(
     abi_files: &[PathBuf],
 ) -> Result<Option<Explanation>, Error> {
     if (layout.is_some() || variable.is_some()) && saved.method != ContractStorage::METHOD {
-        return Err(Error::Usage("--layout and --variable need a proof of contract storage".to_owned()));
+        return reject("--layout and --variable need a proof of contract storage");
     }
     if !abi_files.is_empty() && saved.method != Tx::METHOD {
-        return Err(Error::Usage("--abi needs the proof of a transaction".to_owned()));
+        return reject("--abi needs the proof of a transaction");
     }
     match saved.method.as_str() {
         ContractStorage::METHOD => {
@@ -57,7 +57,7 @@ pub fn explain_contract(
                 return explain_storage(proven, layout, path).map(Some);
             }
             if layout.is_some() {
-                return Err(Error::Usage("the proof names no variable. Add --variable".to_owned()));
+                return reject("the proof names no variable. Add --variable");
             }
             let mut slots = explain_storage(proven, None, None)?;
             if path.is_some() {

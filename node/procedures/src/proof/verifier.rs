@@ -3,7 +3,7 @@
 //! The code that verifies is kept small for browsers, so its errors name no field and no line. The file's format is
 //! therefore checked here first.
 
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::trust::Trust;
 use quorate_input::json::parse_extensible;
 use quorate_input::{FileKind, Invalid};
@@ -130,11 +130,10 @@ impl<'a> Verifier<'a> {
 /// verified.
 pub fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), Error> {
     let Some((_, file)) = saved.file().filter(|(_, file)| file.kind != Kind::Directory) else {
-        return Err(Error::Usage(
+        return reject(
             "--file needs a proof of an existing file in a shared folder, as written by `quorate files \
-             evidence`"
-                .to_owned(),
-        ));
+             evidence`",
+        );
     };
     let mut hasher = blake3::Hasher::new();
     std::fs::File::open(copy)

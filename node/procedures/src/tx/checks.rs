@@ -3,7 +3,7 @@
 //! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
 
 use crate::contract_output::{missing_function, revert_text};
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::links::{name, unlinked_asset, unlinked_receiver};
 use crate::query::has_code;
 use crate::receipts::failure_with_advice;
@@ -27,11 +27,11 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error
             && let Some(address) = to.wallet_address()
             && has_code(node, address, At::Latest) == Some(true)
         {
-            return Err(Error::Usage(format!(
+            return reject(format!(
                 "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
                  code. Use `quorate tx call --to {0} --value AMOUNT`",
                 address.checksummed()
-            )));
+            ));
         }
     }
     Ok(())
@@ -47,23 +47,23 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
         return Ok(());
     }
     if address.is_asset() {
-        return Err(Error::Usage(unlinked_asset(*address)));
+        return reject(unlinked_asset(*address));
     }
-    Err(Error::Usage(format!(
+    reject(format!(
         "there is no contract at {}, so the call would run no code. Check the address and --rpc, or pay an account with \
          `quorate tx transfer`. To send the call anyway, give a gas limit",
         address.checksummed()
-    )))
+    ))
 }
 
 /// Rejects a transaction whose simulation gives something to the CREATE2 factory, which can never use it.
 pub(super) fn check_grants(receipt: &ReceiptView) -> Result<(), Error> {
     let Some(what) = factory_grant(receipt) else { return Ok(()) };
-    Err(Error::Usage(format!(
+    reject(format!(
         "the transaction was not sent, because it would give {what} to the CREATE2 factory forever. The factory is the \
          constructor's msg.sender, so let the constructor take the owner as an argument, or deploy from an Ethereum \
          wallet. To send it anyway, give a gas limit"
-    )))
+    ))
 }
 
 /// Returns the error of a failed receipt, with the contract's message or revert data, or else with the likely cause.

@@ -2,7 +2,7 @@
 
 use super::consent;
 use crate::amounts::Units;
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::sdk::Sdk;
 use crate::session::{Session, User};
 use quorate_input::FileKind;
@@ -55,9 +55,7 @@ pub fn to_transaction(mut file: TransactionFile, session: &Session) -> Result<Tr
         }
     }
     if file.keys().is_empty() {
-        return Err(Error::Usage(
-            "nobody has signed the transaction. Use `quorate tx sign` or `quorate tx attach`".to_owned(),
-        ));
+        return reject("nobody has signed the transaction. Use `quorate tx sign` or `quorate tx attach`");
     }
     file.transaction().map_err(|cause| Error::Usage(format!("invalid value for the transaction: {cause}")))
 }

@@ -2,7 +2,7 @@
 
 use super::checks::failure_of;
 use crate::contract_output::{abi_at, log_json, log_text, logs_of, results_text};
-use crate::error::Error;
+use crate::error::{Error, reject};
 use crate::receipts::private_event_row;
 use crate::session::Session;
 use quorate_abi::{Abi, Decoded};
@@ -87,9 +87,7 @@ pub fn status<C: Call<Answer = TxStatusView>>(session: &Session, call: &C) -> Re
 pub(super) fn receipt(sent: Result<Sent, Error>) -> Result<Receipt, Error> {
     match sent {
         Ok(Sent::Committed(receipt)) => Ok(*receipt),
-        Ok(_) => {
-            Err(Error::Usage("the node has the transaction, but has not reported its commit".to_owned()))
-        }
+        Ok(_) => reject("the node has the transaction, but has not reported its commit"),
         Err(Error::Sdk(ref error)) if let Some(receipt) = error.receipt() => Ok(receipt.clone()),
         Err(error) => Err(error),
     }

@@ -3,7 +3,7 @@
 //! Steps are written as the API shows them, so byte strings are hex. Each such field also has a text form, such as `memo_text`.
 
 use crate::amounts::Units;
-use crate::error::{Error, bad};
+use crate::error::{Error, bad, reject};
 use crate::links::name;
 use crate::session::User;
 use quorate_input::{FileKind, json};
@@ -33,7 +33,7 @@ pub fn read(path: &Path, user: &dyn User) -> Result<Vec<WrittenStep>, Error> {
 /// Returns the instruction that links a native account to its reserved address.
 pub fn link_account(account: AccountId) -> Result<Instruction, Error> {
     if account.wallet_address().is_some() {
-        return Err(Error::Usage(format!("{} is an Ethereum address, so it needs no link", name(account))));
+        return reject(format!("{} is an Ethereum address, so it needs no link", name(account)));
     }
     Ok(Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(account.0) })
 }
@@ -41,11 +41,11 @@ pub fn link_account(account: AccountId) -> Result<Instruction, Error> {
 /// Returns the instruction with which an asset's issuer makes it an ERC-20 token.
 pub fn link_asset(asset: AssetId, sender: AccountId, units: &Units) -> Result<Instruction, Error> {
     if let Some(label) = units.label(asset)?.filter(|label| label.issuer != sender) {
-        return Err(Error::Usage(format!(
+        return reject(format!(
             "only an asset's issuer can link it. The issuer is {}, but the sender is {}. Check --key",
             name(label.issuer),
             name(sender)
-        )));
+        ));
     }
     Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) })
 }

@@ -3,7 +3,7 @@
 
 use super::arguments::FolderArgs;
 use crate::cli::terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_config::ConfigFile;
 use quorate_files::{Age, FileError, Relay, dav, nfs};
@@ -116,11 +116,10 @@ pub(super) fn mount(
     output: Output,
 ) -> Result<(), CliError> {
     if !cfg!(target_os = "linux") {
-        return Err(CliError::Usage(
+        return reject(
             "`quorate files mount` needs Linux. On this system, use `quorate files serve`, which offers the folder \
-             over WebDAV and NFS"
-                .to_owned(),
-        ));
+             over WebDAV and NFS",
+        );
     }
     args.run(output, |runtime, relay, rights| {
         let signals = runtime.block_on(async { stop_signals() })?;

@@ -4,7 +4,7 @@ mod reports;
 
 use super::progress::bytes;
 use super::terminal::Terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
 use quorate_ledger::tools::{ArchiveError, ArchiveFault, Range, ToolError};
 use quorate_platform::output::{Output, table};
@@ -107,7 +107,7 @@ pub(crate) fn run(command: LedgerCommand, output: Output) -> Result<(), CliError
     match command {
         LedgerCommand::Verify(VerifyArgs { home, from, to, execute }) => {
             if from.zip(to).is_some_and(|(from, to)| from > to) {
-                return Err(CliError::Usage("--from must not be greater than --to".into()));
+                return reject("--from must not be greater than --to");
             }
             reports::verify(
                 &StoppedLedger::new(&home.home)?.verify(Range { from, to }, execute, user)?,

@@ -4,7 +4,7 @@ use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
 use crate::cli::tx::{account_id, open_keys, sender};
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_genesis::{GenesisError, KeyFile, KeyFileError, KeyKind};
 use quorate_keys::OpenKey;
@@ -43,11 +43,10 @@ impl VaultArgs {
         })?;
         let client = self.node.with_token(token).client()?;
         if !self.node.is_confidential() {
-            return Err(CliError::Usage(
+            return reject(
                 "nothing was sent, because plain HTTP would expose the token and the private data to the network. Give --rpc an \
-                 https:// URL, or a loopback address such as that of an SSH tunnel"
-                    .to_owned(),
-            ));
+                 https:// URL, or a loopback address such as that of an SSH tunnel",
+            );
         }
         Ok(client)
     }

@@ -5,7 +5,7 @@ use super::arguments::{SenderArgs, identity_key};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::query::{Paging, Source};
 use crate::cli::terminal::Terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
 use quorate_input::duration::ambiguity_warning;
 use quorate_platform::files::{replace, write_out};
@@ -222,11 +222,11 @@ fn submit(paths: &[PathBuf], sender: &SenderArgs, chain: &Source, output: Output
     check_against_chain(&file, path, &session)?;
     let node = Some(&session.node);
     if !file.is_complete() {
-        return Err(CliError::Usage(format!(
+        return reject(format!(
             "the terms were not submitted, because signatures are missing. Each member signs with `quorate private \
              collection sign`.\n{}",
             terms_text::signers(&file, node).trim_end()
-        )));
+        ));
     }
     let mut result = file.summary();
     sender.open()?.commit(&session.node, file.instruction()?, &mut result, Terminal::new(output))?;

@@ -1,7 +1,7 @@
 //! `quorate private disclose`, `export` and `import`, which write records to files and read them back.
 
 use super::arguments::{CollectionArgs, VaultArgs};
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_platform::{ErrorContext, interruption};
@@ -178,7 +178,7 @@ fn print_exports(
         return Ok(());
     }
     let problems = problems.join("\n  ");
-    Err(CliError::Usage(format!("not all collections were exported completely:\n  {problems}")))
+    reject(format!("not all collections were exported completely:\n  {problems}"))
 }
 
 pub(super) fn import(args: &ImportArgs, output: Output) -> Result<(), CliError> {
@@ -201,10 +201,10 @@ pub(super) fn import(args: &ImportArgs, output: Output) -> Result<(), CliError> 
         output.progress(&format!("note: the exporting vault lacked {missing} of the collection's records"));
     }
     if failed > 0 {
-        return Err(CliError::Usage(format!(
+        return reject(format!(
             "{failed} of the records could not be restored. Check that the node has caught up with the right chain, that \
              the members have signed the terms for that chain and that the vault has space, and import the file again"
-        )));
+        ));
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use super::arguments::{CollectionArgs, SenderArgs, VaultArgs};
 use crate::cli::terminal::Terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args};
 use quorate_platform::ErrorContext;
 use quorate_platform::interruption::create_file;
@@ -227,7 +227,7 @@ pub(super) fn get(args: &GetArgs, output: Output) -> Result<(), CliError> {
             output.answer("", &json!(record))?;
         }
         let (commitment, cause) = (args.commitment, obstacle(&record));
-        return Err(CliError::Usage(format!("cannot read the record {commitment}: {cause}")));
+        return reject(format!("cannot read the record {commitment}: {cause}"));
     };
     if let Some(name) = &args.field {
         let missing =
@@ -334,10 +334,7 @@ pub(super) fn status(args: &StatusArgs, output: Output) -> Result<(), CliError> 
     if problems.is_empty() {
         return Ok(());
     }
-    Err(CliError::Usage(format!(
-        "not all vaults are up to date:\n  {}",
-        Vec::from_iter(problems).join("\n  ")
-    )))
+    reject(format!("not all vaults are up to date:\n  {}", Vec::from_iter(problems).join("\n  ")))
 }
 
 fn section(status: &CollectionStatus) -> String {

@@ -3,7 +3,7 @@
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::trust::Trust;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
 use quorate_rpc_client::types::Time;
@@ -84,9 +84,7 @@ impl SigningArgs {
         let from = self.require_time_from.map(Time::start);
         let before = self.require_time_before.map(Time::start);
         if from.zip(before).is_some_and(|(from, before)| from >= before) {
-            return Err(CliError::Usage(
-                "--require-time-from must be earlier than --require-time-before".to_owned(),
-            ));
+            return reject("--require-time-from must be earlier than --require-time-before");
         }
         let from = from.map(|time_ms| Instruction::RequireTimeFrom { time_ms });
         let before = before.map(|time_ms| Instruction::RequireTimeBefore { time_ms });

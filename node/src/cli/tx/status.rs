@@ -4,7 +4,7 @@ use super::arguments::{open_keys, sender};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args};
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
@@ -62,7 +62,7 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
         (.., Some((address, idempotency_key))) => {
             status(&session, &PaymentStatus { address, idempotency_key, min_height: None, prove: false })?
         }
-        _ => return Err(CliError::Usage("give a transaction id, --file or --idempotency-key".to_owned())),
+        _ => return reject("give a transaction id, --file or --idempotency-key"),
     };
     Ok(output.answer(&text, &json)?)
 }

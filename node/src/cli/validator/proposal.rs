@@ -5,7 +5,7 @@ use crate::cli::node_address::NodeAddress;
 use crate::cli::parsing::{chain_id_parser, mode_parser};
 use crate::cli::terminal::Terminal;
 use crate::cli::tx;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_governance::{ChainState, Reachability};
 use quorate_platform::output::{Output, command_line, quoted, table};
@@ -102,7 +102,7 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
     } else {
         let what = "no proposal was given. Pass a validator descriptor, another member's approval \
                     file, --remove, --parameters, --rules, --contracts or --admin";
-        Err(CliError::Usage(what.to_owned()))
+        reject(what)
     }
 }
 
