@@ -3,7 +3,7 @@
 //! The proxies end TCP connections, so there is no packet loss and no slow start. Clients reach their validator directly.
 
 use crate::error::DevnetError;
-use crate::options::Options;
+use crate::options::{DELAY_MS_MAX, Options};
 use crate::topology::Plan;
 use quorate_genesis::OwnKeys;
 use quorate_platform::ErrorContext;
@@ -17,8 +17,6 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, sleep_until};
 
-/// The longest one-way delay in milliseconds. A connection's handshake takes about four round trips and must end within 5 s.
-const DELAY_MS_MAX: u32 = 500;
 /// The lowest bandwidth in Mbit/s, which the votes of a few validators already fill.
 const LEAST_MEGABITS: f64 = 0.1;
 /// The largest number of validators in a devnet with emulated links. Each pair takes two ports and eight file
@@ -70,24 +68,6 @@ fn for_each<T: Copy>(option: &str, values: &[T], validators: u16) -> Result<Vec<
         )));
     }
     Ok((0..usize::from(validators)).map(|index| values.get(index).or(values.first()).copied()).collect())
-}
-
-/// Parses one value of `--delay`.
-///
-/// # Errors
-/// Fails with advice unless the text is a whole number.
-pub fn parse_delay(text: &str) -> Result<u32, String> {
-    let advice = |_| format!("give whole milliseconds from 0 to {DELAY_MS_MAX} without a unit, such as 75");
-    text.parse().map_err(advice)
-}
-
-/// Parses one value of `--bandwidth`.
-///
-/// # Errors
-/// Fails with advice unless the text is a finite number.
-pub fn parse_bandwidth(text: &str) -> Result<f64, String> {
-    let rate = text.parse().ok().filter(|rate: &f64| rate.is_finite());
-    rate.ok_or_else(|| "give the Mbit/s as a number without a unit, such as 20 or 0.5".to_owned())
 }
 
 impl Links {
@@ -222,6 +202,7 @@ async fn carry(mut source: OwnedReadHalf, mut sink: OwnedWriteHalf, from: Arc<Si
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::options::{parse_bandwidth, parse_delay};
 
     fn links(validators: u16, delay_ms: &[u32], megabits: &[f64]) -> Result<Option<Links>, DevnetError> {
         let options = Options {

@@ -34,9 +34,8 @@ mod validator_changes;
 mod validator_process;
 mod wallets;
 
-pub use emulated_links::{parse_bandwidth, parse_delay};
 pub use manifest::{DemoAccount, Ethereum, Manifest, Seat};
-pub use options::Options;
+pub use options::{Options, mode_parser, parse_bandwidth, parse_delay};
 pub use private_data::{DemoOrganisation, PrivateSetup};
 pub use validator_changes::{join, restart};
 pub use wallets::Wallet;

@@ -1,37 +1,86 @@
-//! The options of a devnet.
+//! The options of a devnet. Their comments are the help of `quorate devnet`.
 
+use clap::Args;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use quorate_types::contracts::ContractMode;
 use std::path::PathBuf;
 
-/// The options of `quorate devnet`.
-#[derive(Clone, Debug, Default)]
+/// The longest one-way delay in milliseconds. A connection's handshake takes about four round trips and must end within 5 s.
+pub(crate) const DELAY_MS_MAX: u32 = 500;
+
+/// The options with which `quorate devnet` starts a devnet.
+#[derive(Clone, Debug, Default, Args)]
 #[non_exhaustive]
 pub struct Options {
-    /// The directory for keys, ledgers and logs.
-    pub dir: PathBuf,
-    /// The number of validators. The default is 4, or the number that the directory has.
+    /// The number of validators [default: 4, or the number in the existing devnet].
+    #[arg(long, value_name = "N")]
     pub validators: Option<u16>,
-    /// The first port. The default is 26600, or the port that the directory was created with.
+    /// The directory for the devnet's keys, ledgers and logs.
+    #[arg(long, value_name = "DIR", default_value = ".quorate/devnet")]
+    pub dir: PathBuf,
+    /// The first port to use. Each validator takes two consecutive ports [default: 26600, or the existing
+    /// devnet's].
+    #[arg(long, value_name = "PORT")]
     pub base_port: Option<u16>,
-    /// Whether to delete an earlier devnet in the directory.
-    pub fresh: bool,
-    /// The one-way delay in milliseconds, for all validators or for each. A link has the larger delay of its two ends.
-    pub delay_ms: Vec<u32>,
-    /// The bandwidth in each direction, for all validators or for each. A validator's links share it.
-    pub megabits_per_second: Vec<f64>,
-    /// The first port of the Ethereum API, or 0 to disable it. The default is the port that the directory was
-    /// last started with. For a new devnet it is 8545 if the base port is the default one and the protocol
-    /// version is at least 3, and 0 otherwise.
+    /// The first port of the Ethereum API. Validator I serves it on this port plus I, and 0 disables it [default: the existing
+    /// devnet's. For a new one, 8545 with the default base port and otherwise 0].
+    #[arg(long, value_name = "PORT")]
     pub ethereum_port: Option<u16>,
-    /// The protocol version with which a new chain starts. The default is the latest.
-    pub protocol_version: Option<u16>,
-    /// The contract mode (whether the EVM is enabled, and who may deploy contracts) with which a new chain
-    /// starts. The default is `open`.
+    /// The contract mode of a new chain. In the mode deployers, demo-1 and the first Ethereum account have that role [default: open].
+    #[arg(long, value_name = "MODE", value_parser = mode_parser())]
     pub contracts: Option<ContractMode>,
-    /// The chain parameter `max_idle_ms` of a new chain. The default is 1000 if the Ethereum API is served or `private`
-    /// is set, and 0 otherwise.
+    /// The protocol version of a new chain. Versions before 3 have no contracts and no Ethereum accounts [default: the latest].
+    #[arg(long, value_name = "VERSION")]
+    pub protocol_version: Option<u16>,
+    /// The idle time in milliseconds after which a new chain produces an empty block, or 0 for no empty blocks [default: 1000 with
+    /// --private or the Ethereum API, whose clients wait for confirmations, and otherwise 0].
+    #[arg(long, value_name = "MS")]
     pub max_idle_ms: Option<u32>,
-    /// Whether a new devnet gets three organisations with private data vaults, and a collection of private
-    /// records. An existing devnet keeps its vaults without this option.
+    /// Set up private data in a new devnet. The first three validators become a seller, a buyer and an outsider, each with a
+    /// vault, a funded account and a token. The first two share a collection. The vaults take four more ports.
+    #[arg(long)]
     pub private: bool,
+    /// Delete the existing devnet in the directory, including its chain and keys, and start a new one.
+    #[arg(long)]
+    pub fresh: bool,
+    /// Delay the links between up to 12 validators by 0 to 500 milliseconds one way. Give one value, or one per validator, in
+    /// which case a link has the larger value of its two ends. N validators then use N*(N-1) more ports.
+    #[arg(long = "delay", value_name = "MS", value_delimiter = ',', value_parser = parse_delay)]
+    pub delay_ms: Vec<u32>,
+    /// Limit what a validator sends to its peers, and what it receives from them, to this many Mbit/s, at least 0.1. Give one
+    /// value, or one per validator.
+    #[arg(long = "bandwidth", value_name = "MBIT", value_delimiter = ',', value_parser = parse_bandwidth)]
+    pub megabits_per_second: Vec<f64>,
+}
+
+/// Returns the parser of the option `--contracts`, which other commands have too.
+pub fn mode_parser() -> impl TypedValueParser<Value = ContractMode> {
+    let modes = [
+        PossibleValue::new("open").help("Every account can call and create contracts"),
+        PossibleValue::new("deployers").help("Only accounts with the role deployer can create contracts"),
+        PossibleValue::new("off").help("Contracts can be neither called nor created"),
+    ];
+    PossibleValuesParser::new(modes).map(|mode| match mode.as_str() {
+        "open" => ContractMode::Open,
+        "deployers" => ContractMode::Deployers,
+        _ => ContractMode::Off,
+    })
+}
+
+/// Parses one value of `--delay`.
+///
+/// # Errors
+/// Fails with advice unless the text is a whole number.
+pub fn parse_delay(text: &str) -> Result<u32, String> {
+    let advice = |_| format!("give whole milliseconds from 0 to {DELAY_MS_MAX} without a unit, such as 75");
+    text.parse().map_err(advice)
+}
+
+/// Parses one value of `--bandwidth`.
+///
+/// # Errors
+/// Fails with advice unless the text is a finite number.
+pub fn parse_bandwidth(text: &str) -> Result<f64, String> {
+    let rate = text.parse().ok().filter(|rate: &f64| rate.is_finite());
+    rate.ok_or_else(|| "give the Mbit/s as a number without a unit, such as 20 or 0.5".to_owned())
 }

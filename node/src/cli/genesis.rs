@@ -1,9 +1,10 @@
 //! `quorate genesis`.
 
-use super::parsing::{chain_id_parser, mode_parser};
+use super::parsing::chain_id_parser;
 use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
+use quorate_devnet::mode_parser;
 use quorate_genesis::{Genesis, GenesisAccount, Predecessor};
 use quorate_governance::Rows;
 use quorate_governance::disaster_recovery::SealPolicy;

@@ -1,9 +1,7 @@
 //! Value parsers and adjustments to the argument parser that several commands share.
 
-use clap::builder::{
-    PossibleValue, PossibleValuesParser, RangedU64ValueParser, Resettable, TypedValueParser,
-};
-use quorate_types::contracts::{ContractMode, EVM_CHAIN_ID_MAX};
+use clap::builder::{RangedU64ValueParser, Resettable};
+use quorate_types::contracts::EVM_CHAIN_ID_MAX;
 
 /// Makes the parser treat an empty environment variable as unset, because shells and service files often use
 /// an empty value for that.
@@ -25,20 +23,6 @@ pub(crate) fn gist(error: &clap::Error) -> String {
         .unwrap_or_default()
         .trim_start_matches("error: ")
         .to_owned()
-}
-
-/// Returns the parser of the option `--contracts`.
-pub(crate) fn mode_parser() -> impl TypedValueParser<Value = ContractMode> {
-    let modes = [
-        PossibleValue::new("open").help("Every account can call and create contracts"),
-        PossibleValue::new("deployers").help("Only accounts with the role deployer can create contracts"),
-        PossibleValue::new("off").help("Contracts can be neither called nor created"),
-    ];
-    PossibleValuesParser::new(modes).map(|mode| match mode.as_str() {
-        "open" => ContractMode::Open,
-        "deployers" => ContractMode::Deployers,
-        _ => ContractMode::Off,
-    })
 }
 
 /// Returns the parser of the option `--evm-chain-id`.

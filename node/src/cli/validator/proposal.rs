@@ -2,11 +2,12 @@
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
-use crate::cli::parsing::{chain_id_parser, mode_parser};
+use crate::cli::parsing::chain_id_parser;
 use crate::cli::terminal::Terminal;
 use crate::cli::tx;
 use crate::error::{CliError, reject};
 use clap::Args;
+use quorate_devnet::mode_parser;
 use quorate_governance::{ChainState, Reachability};
 use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_procedures::chain_settings::changed_parameters;
