@@ -14,16 +14,13 @@ use quorate_types::text::shown;
 use serde_json::{Value, json};
 
 /// Returns the built-in ERC-20 ABI if the address belongs to a ledger asset, and otherwise the user's ABI.
-pub fn abi_at(address: Address, given: &Abi) -> &Abi {
+pub(crate) fn abi_at(address: Address, given: &Abi) -> &Abi {
     if address.is_asset() { Abi::asset() } else { given }
 }
 
 /// Returns the logs that contracts emitted in a transaction.
 pub fn logs_of(receipt: &ReceiptView) -> impl Iterator<Item = &Log> {
-    receipt.events.iter().flat_map(|event| match event {
-        Event::ContractRan { logs, .. } => &logs[..],
-        _ => &[],
-    })
+    receipt.events.iter().flat_map(Event::logs)
 }
 
 fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
@@ -31,7 +28,7 @@ fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
 }
 
 /// Returns a log's address, followed by lines with its event or else with its topics and data.
-pub fn log_text(log: &Log, abi: Option<&Abi>) -> String {
+pub(crate) fn log_text(log: &Log, abi: Option<&Abi>) -> String {
     let mut lines = vec![log.address.checksummed()];
     if let Some(event) = abi.and_then(|abi| event(log, abi)) {
         lines.push(event.to_string());
@@ -68,7 +65,7 @@ pub fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
 }
 
 /// Describes revert data: the contract's message, its custom error, or else the bytes.
-pub fn revert_text(data: &[u8], abi: &Abi) -> String {
+pub(crate) fn revert_text(data: &[u8], abi: &Abi) -> String {
     match (revert_reason(data), abi.decode_revert(data)) {
         (Some(reason), _) => format!("\"{reason}\""),
         (None, Some(error)) => error.to_string(),
@@ -77,7 +74,7 @@ pub fn revert_text(data: &[u8], abi: &Abi) -> String {
 }
 
 /// Explains a revert without data, if the contract's code lacks the selector. Compilers omit its leading zeros.
-pub fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
+pub(crate) fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
     let selector = input.get(..4)?;
     let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;
     let code = node.ask(&ContractCode::new(address)).ok()?.value.code;
@@ -91,7 +88,7 @@ pub fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option
 }
 
 /// Returns a function's results on one line. A single result has no name.
-pub fn results_text(results: &Decoded) -> String {
+pub(crate) fn results_text(results: &Decoded) -> String {
     match &results.arguments[..] {
         [only] => only.text.clone(),
         _ => results.to_string().split_off(results.name.len()),
@@ -99,7 +96,7 @@ pub fn results_text(results: &Decoded) -> String {
 }
 
 /// Returns the table rows of a storage variable.
-pub fn variable_rows(variable: &Variable) -> [(&'static str, String); 4] {
+pub(crate) fn variable_rows(variable: &Variable) -> [(&'static str, String); 4] {
     let value = match &variable.value {
         Value::String(text) if variable.value_types != "string" => text.clone(),
         value => format!("{value:#}").lines().map(shown).collect::<Vec<_>>().join("\n"),

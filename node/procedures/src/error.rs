@@ -126,14 +126,6 @@ impl From<Unproven> for Error {
 }
 
 impl Error {
-    /// Converts the error of a request whose response had to be proven.
-    pub fn unproven(error: ClientError) -> Self {
-        match error {
-            ClientError::Rpc(said) => Self::Refused(said),
-            error => error.into(),
-        }
-    }
-
     /// Returns the object that a command prints with `--json`.
     pub fn to_json(&self) -> Value {
         let said = |rpc: &RpcError| json!({ "message": rpc.message, "code": rpc.code, "reason": rpc.reason(), "data": rpc.data });

@@ -4,6 +4,7 @@
 //! A lookup for such an explanation that fails is ignored.
 
 use crate::error::{Error, reject};
+use crate::query::address_at;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
@@ -69,7 +70,7 @@ impl AccountArg {
 
 /// Explains why an ERC-20 address that is reserved for ledger assets has no code: no asset has been linked to
 /// it.
-pub fn unlinked_asset(address: Address) -> String {
+pub(crate) fn unlinked_asset(address: Address) -> String {
     format!(
         "there is no linked asset at {}. If this is an asset's address, its issuer must first link it with \
          `quorate tx link-address --asset ASSET`",
@@ -79,12 +80,11 @@ pub fn unlinked_asset(address: Address) -> String {
 
 /// Returns a note if the address is reserved for a native (non-Ethereum) account, but is not linked to that
 /// account at this height.
-pub fn unlinked_account(node: &Client, address: Address, height: At) -> Option<String> {
+pub(crate) fn unlinked_account(node: &Client, address: Address, height: At) -> Option<String> {
     if !address.is_reserved() || address.is_asset() {
         return None;
     }
-    let mut call = EthereumAddress::new(AnyAddress::Ethereum(address));
-    call.height = height;
+    let call = address_at(AnyAddress::Ethereum(address), height);
     (!node.ask(&call).ok()?.value.linked).then(|| {
         format!(
             "The native account at {} is not linked, so contracts cannot pay it and see its balances as 0. Anybody \
@@ -96,7 +96,7 @@ pub fn unlinked_account(node: &Client, address: Address, height: At) -> Option<S
 
 /// Returns a note if revert data rejects a receiver whose Ethereum address is not linked to its native
 /// account yet.
-pub fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Option<String> {
+pub(crate) fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Option<String> {
     let error =
         Abi::asset().decode_revert(revert_data).filter(|error| error.name == "ERC20InvalidReceiver")?;
     unlinked_account(node, error.value().as_str()?.parse().ok()?, height)
@@ -104,7 +104,7 @@ pub fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Optio
 
 /// Rejects an asset's id that `data` encodes as an account's address. Both are 64 hex digits, so only a node can tell
 /// them apart.
-pub fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) -> Result<(), Error> {
+pub(crate) fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) -> Result<(), Error> {
     let words = arguments.iter().flat_map(|text| text.split(|c: char| !c.is_ascii_alphanumeric()));
     let ids: BTreeSet<AccountId> =
         words.filter(|word| word.len() == 64).filter_map(|word| word.parse().ok()).collect();

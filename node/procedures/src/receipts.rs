@@ -9,7 +9,7 @@ pub fn failure(error: ExecutionError) -> String {
 }
 
 /// Describes an error as [`failure`] does, and adds the sender's next step for the errors of private data.
-pub fn failure_with_advice(error: ExecutionError) -> String {
+pub(crate) fn failure_with_advice(error: ExecutionError) -> String {
     let advice = match error {
         ExecutionError::UnknownCollection => "Check the id with `quorate private collection list`",
         ExecutionError::BadTerms => {

@@ -81,7 +81,8 @@ impl Trust {
             ClientError::Proof(ProofError::Fork(fork)) => {
                 self.keep_evidence(*fork, trusted).unwrap_or_else(Error::from)
             }
-            error => Error::unproven(error),
+            ClientError::Rpc(said) => Error::Refused(said),
+            error => error.into(),
         }
     }
 

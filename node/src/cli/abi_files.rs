@@ -2,8 +2,8 @@
 
 use crate::error::CliError;
 use clap::Args;
+use quorate_abi::Abi;
 use quorate_abi::storage::Layout;
-use quorate_abi::{Abi, Artifact};
 use quorate_procedures::abi_files;
 use std::path::PathBuf;
 
@@ -33,10 +33,6 @@ impl AbiFiles {
 
     pub(super) fn read(&self) -> Result<Abi, CliError> {
         abi_files::abis(&self.abis)
-    }
-
-    pub(super) fn artifacts(&self) -> Vec<Artifact> {
-        abi_files::artifacts(&self.abis)
     }
 }
 

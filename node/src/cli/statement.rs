@@ -115,13 +115,12 @@ impl Export {
             _ if output.is_json() => Format::Json,
             _ => Format::Text,
         };
-        let usage = |message: &str| reject(message);
         match format {
             Format::Text | Format::Json if self.decimal_comma => {
-                usage("--decimal-comma applies only to CSV. Remove it, or use --format csv")
+                reject("--decimal-comma applies only to CSV. Remove it, or use --format csv")
             }
             Format::Text | Format::Csv(_) if prints_json => {
-                usage("--json cannot print a statement in another format. Remove it, or add --out FILE")
+                reject("--json cannot print a statement in another format. Remove it, or add --out FILE")
             }
             format => Ok(format),
         }

@@ -2,7 +2,7 @@
 
 use super::lookup::Units;
 use crate::error::{Error, reject};
-use crate::links::{name, unlinked_asset};
+use crate::links::{issuer_name, name, unlinked_asset};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
 use quorate_rpc_client::types::display_symbol;
@@ -69,7 +69,7 @@ impl AssetArg {
         call.limit = Some(10);
         let page = client.ask(&call)?;
         let choice = |asset: &AssetView| {
-            let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
+            let issuer = issuer_name(asset.issuer);
             format!("  {}  {} issued by {issuer}", asset.id, display_symbol(&asset.symbol))
         };
         match &page.items[..] {

@@ -9,6 +9,10 @@ use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, print_bytes, quoted, table};
 use quorate_procedures::private::field_input;
 use quorate_procedures::private::organisation::{label, labelled, quote};
+use quorate_procedures::private::vault::{
+    self, check_keys, check_step_out, facts, field_lines, find_collection, obstacle, problem, problems,
+    state, vault_status, write_step,
+};
 use quorate_procedures::query::ask;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::private::{
@@ -356,8 +360,3 @@ fn section(status: &CollectionStatus) -> String {
     }
     table(&rows)
 }
-
-use quorate_procedures::private::vault::{
-    self, check_keys, check_step_out, facts, field_lines, find_collection, obstacle, problem, problems,
-    state, vault_status, write_step,
-};

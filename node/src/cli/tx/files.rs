@@ -9,6 +9,7 @@ use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
+use quorate_procedures::abi_files::artifacts;
 use quorate_procedures::tx::attach;
 use quorate_procedures::tx::file::{describe, merge, read, review, sign, unsign, update};
 use quorate_procedures::tx::review::contract_steps;
@@ -91,7 +92,7 @@ pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), CliError>
         FileCommand::Sign { file: path, keys, unlocking, online, abis, node, trust } => {
             let mut file = read(path)?;
             let abi = abis.is_given().then(|| abis.read()).transpose()?;
-            for call in contract_steps(&file.body.instructions, abi.as_ref(), &abis.artifacts()) {
+            for call in contract_steps(&file.body.instructions, abi.as_ref(), &artifacts(&abis.abis)) {
                 output.progress(&call);
             }
             let session = online.then(|| trust.session(node)).transpose()?.map(|one| one.reporting(user));
