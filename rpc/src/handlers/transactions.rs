@@ -79,6 +79,34 @@ pub(super) fn show_transaction(
     Ok(BlockAnswer { value, proof: proven.then(prove).transpose()?.map(Box::new) })
 }
 
+/// Finds the committed transaction that has the same sender and nonce, with whichever indexes the node has.
+pub(super) fn user_of_nonce(
+    reader: &Reader,
+    transaction: &Transaction,
+) -> Result<Option<TransactionRecord>, LedgerError> {
+    let if_indexed = |found| match found {
+        Err(LedgerError::NotIndexed { .. } | LedgerError::Pruned { .. }) => Ok(None),
+        found => found,
+    };
+    let body = transaction.body();
+    if let Some(found) = if_indexed(reader.transaction(transaction.id()))? {
+        return Ok(Some(found));
+    }
+    if let Some(found) = if_indexed(reader.sent(body.account, body.nonce))? {
+        return Ok(Some(found));
+    }
+    let mut in_memory =
+        (1..=reader.tip().height.0).rev().map_while(|height| reader.recent_block(Height(height)));
+    Ok(in_memory.find_map(|block| user_of_nonce_in(&block, body)))
+}
+
+/// Finds the transaction in one block that has the same sender and nonce as `body`.
+pub(super) fn user_of_nonce_in(block: &CommittedBlock, body: &TransactionBody) -> Option<TransactionRecord> {
+    let is_user = |one: &Transaction| one.body().account == body.account && one.body().nonce == body.nonce;
+    let index = block.block.transactions.iter().position(is_user)?;
+    block.transaction(u32::try_from(index).ok()?)
+}
+
 #[cfg(test)]
 #[cfg(target_os = "linux")]
 mod tests {
@@ -108,32 +136,4 @@ mod tests {
         let [_, _, in_small, in_large] = [&small[0], &large[0], &small[0], &large[1_500]].map(cost);
         assert!(in_small > 0 && in_large <= 2 * in_small, "{in_large} bytes instead of {in_small}");
     }
-}
-
-/// Finds the committed transaction that has the same sender and nonce, with whichever indexes the node has.
-pub(super) fn user_of_nonce(
-    reader: &Reader,
-    transaction: &Transaction,
-) -> Result<Option<TransactionRecord>, LedgerError> {
-    let if_indexed = |found| match found {
-        Err(LedgerError::NotIndexed { .. } | LedgerError::Pruned { .. }) => Ok(None),
-        found => found,
-    };
-    let body = transaction.body();
-    if let Some(found) = if_indexed(reader.transaction(transaction.id()))? {
-        return Ok(Some(found));
-    }
-    if let Some(found) = if_indexed(reader.sent(body.account, body.nonce))? {
-        return Ok(Some(found));
-    }
-    let mut in_memory =
-        (1..=reader.tip().height.0).rev().map_while(|height| reader.recent_block(Height(height)));
-    Ok(in_memory.find_map(|block| user_of_nonce_in(&block, body)))
-}
-
-/// Finds the transaction in one block that has the same sender and nonce as `body`.
-pub(super) fn user_of_nonce_in(block: &CommittedBlock, body: &TransactionBody) -> Option<TransactionRecord> {
-    let is_user = |one: &Transaction| one.body().account == body.account && one.body().nonce == body.nonce;
-    let index = block.block.transactions.iter().position(is_user)?;
-    block.transaction(u32::try_from(index).ok()?)
 }
