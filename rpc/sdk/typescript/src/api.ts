@@ -1592,6 +1592,22 @@ export interface EventsView {
 /** A notification to a subscriber about a committed transaction or block. */
 export type Notice = TransactionNotice | BlockNotice;
 
+/** An amount that was transferred, minted, burned or moved by a contract call. */
+export interface Movement {
+  /** The account that was debited, or `null` if the amount was minted or a contract call has no single payer. */
+  from: AccountId | null;
+  /** The account that was credited, or `null` if the amount was burned or a contract call has no single payee. */
+  to: AccountId | null;
+  /** The asset. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+  /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
+  memo: string;
+  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
+  contract?: boolean;
+}
+
 /** The validator set changes that a light client needs, as returned by `light`. */
 export interface LightView {
   /** The last block of each completed epoch together with the next validator set, oldest first and at most 100. The list is empty if the requested epoch has not ended. */
@@ -1689,22 +1705,6 @@ export interface TransactionRow {
   movements: Array<Movement>;
   /** The digests of the documents that the transaction anchored. */
   documents: Array<Digest>;
-}
-
-/** An amount that was transferred, minted, burned or moved by a contract call. */
-export interface Movement {
-  /** The account that was debited, or `null` if the amount was minted or a contract call has no single payer. */
-  from: AccountId | null;
-  /** The account that was credited, or `null` if the amount was burned or a contract call has no single payee. */
-  to: AccountId | null;
-  /** The asset. */
-  asset: AssetId;
-  /** The amount in the asset's smallest unit. */
-  amount: Amount;
-  /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
-  memo: string;
-  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
-  contract?: boolean;
 }
 
 /** The last block at or before a time. */
@@ -2157,6 +2157,8 @@ export interface EncodedTxView {
   signers: Array<PublicKey>;
   /** An explanation for the people who must sign. */
   description: Description;
+  /** A warning for each ambiguous amount in a request to `prepare_tx`. The field is omitted if there is none. */
+  amount_warnings?: Array<string>;
 }
 
 /** An explanation of a transaction. */
@@ -2604,6 +2606,8 @@ export interface PrepareTxRequest {
   sponsor?: string | null;
   /** A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one succeeds. */
   idempotency_key?: string | null;
+  /** Whether to reject an ambiguous amount, such as `2500` of an asset with decimals. By default, that amount counts smallest units, and the response has a warning in `amount_warnings`. */
+  strict_amounts?: boolean;
 }
 
 /** Returns a disclosure file, which proves chosen fields of a committed record to an outsider. */
@@ -3445,6 +3449,8 @@ export interface TransactionNotice {
   timestamp_ms: TimestampMs;
   /** The decoded transaction. */
   transaction: TransactionView;
+  /** Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of contract calls. Nodes of earlier releases omit the field. */
+  movements?: Array<Movement>;
 }
 
 /** A block was committed. Subscribe with the query `type = block` to receive these notifications. */
@@ -3550,8 +3556,8 @@ export interface TransferStepInput {
   to: AccountId;
   /** The asset to transfer. */
   asset: AssetId;
-  /** The amount in the asset's smallest unit. It must not be zero. */
-  amount: Amount;
+  /** The amount in the asset's smallest unit. It must not be zero. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
   /** Arbitrary data for the recipient, of at most 256 bytes. */
   memo?: string;
   /** The field `memo` as UTF-8 text instead of hexadecimal. Give only one of the two. */
@@ -3569,10 +3575,10 @@ export interface CreateAssetStepInput {
   decimals: number;
   /** Whether the asset is mintable, burnable and freezable. */
   rules?: AssetRules;
-  /** The maximum supply in the asset's smallest unit, if there is a limit. */
-  supply_max?: Amount | null;
-  /** The initial supply in the asset's smallest unit, which the issuer receives. It can be zero. */
-  supply: Amount;
+  /** The maximum supply in the asset's smallest unit, if there is a limit. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  supply_max?: string | null;
+  /** The initial supply in the asset's smallest unit, which the issuer receives. It can be zero. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  supply: string;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -3584,8 +3590,8 @@ export interface MintStepInput {
   asset: AssetId;
   /** The account that receives the minted amount. */
   to: AccountId;
-  /** The amount in the asset's smallest unit. It must not be zero. */
-  amount: Amount;
+  /** The amount in the asset's smallest unit. It must not be zero. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -3595,8 +3601,8 @@ export interface BurnStepInput {
   type: "burn";
   /** The asset to burn. */
   asset: AssetId;
-  /** The amount in the asset's smallest unit. It must not be zero. */
-  amount: Amount;
+  /** The amount in the asset's smallest unit. It must not be zero. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -3681,8 +3687,8 @@ export interface RequireBalanceStepInput {
   account: AccountId;
   /** The asset whose balance is checked. */
   asset: AssetId;
-  /** The minimum balance, in the asset's smallest unit. */
-  at_least: Amount;
+  /** The minimum balance, in the asset's smallest unit. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  at_least: string;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -3806,8 +3812,8 @@ export interface CallContractStepInput {
   type: "call_contract";
   /** The address to call. */
   address: Address;
-  /** The amount of the native asset to send with the call. One unit is one wei. */
-  value?: Amount;
+  /** The amount of the native asset to send with the call. One unit is one wei. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  value?: string;
   /** The gas limit, including the base cost of 21,000. */
   gas?: number;
   /** The call data, which is usually a function selector and ABI-encoded arguments. */
@@ -3990,7 +3996,7 @@ export interface Methods {
   /** Returns the next committed transactions or blocks that match a query, oldest first. If there are none yet, it waits for them (long polling). */
   poll_events: { params: { query?: string; since?: string; wait_ms?: number }; result: EventsView };
   /** Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted. */
-  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null }; result: EncodedTxView };
+  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null; strict_amounts?: boolean }; result: EncodedTxView };
   /** Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist. */
   query_state: { params: { key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: EntryViewAnswer };
   /** Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability. */

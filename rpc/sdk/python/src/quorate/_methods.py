@@ -287,9 +287,9 @@ class Methods:
         waits for them (long polling)."""
         return cast("api.EventsView", self._call("poll_events", {"query": query, "since": since, "wait_ms": wait_ms}))
 
-    def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None) -> api.EncodedTxView:
+    def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None, strict_amounts: bool | None = None) -> api.EncodedTxView:
         """Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted."""
-        return cast("api.EncodedTxView", self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key}))
+        return cast("api.EncodedTxView", self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key, "strict_amounts": strict_amounts}))
 
     def query_state(self, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.EntryViewAnswer:
         """Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist."""

@@ -2499,6 +2499,16 @@ class PendingNonceView(TypedDict):
     """Always `node`, because nothing proves the contents of a mempool."""
 
 
+Movement = TypedDict("Movement", {
+    "from": AccountId | None,
+    "to": AccountId | None,
+    "asset": AssetId,
+    "amount": Amount,
+    "memo": str,
+    "contract": NotRequired[bool],
+})
+
+
 class TransactionNotice(TypedDict):
     """A transaction that matches the query was committed."""
 
@@ -2517,6 +2527,9 @@ class TransactionNotice(TypedDict):
     """The timestamp of the block that contains the transaction, in Unix milliseconds."""
     transaction: TransactionView
     """The decoded transaction."""
+    movements: NotRequired[list[Movement]]
+    """Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
+    payments of contract calls. Nodes of earlier releases omit the field."""
 
 
 class BlockNotice(TypedDict):
@@ -2619,16 +2632,6 @@ class BlockRowPage(TypedDict):
     because they are pruned or not indexed."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
-
-
-Movement = TypedDict("Movement", {
-    "from": AccountId | None,
-    "to": AccountId | None,
-    "asset": AssetId,
-    "amount": Amount,
-    "memo": str,
-    "contract": NotRequired[bool],
-})
 
 
 class TransactionRow(TypedDict):
@@ -3177,6 +3180,8 @@ class EncodedTxView(TypedDict):
     """The key names of the attached signatures. The signatures are not verified."""
     description: Description
     """An explanation for the people who must sign."""
+    amount_warnings: NotRequired[list[str]]
+    """A warning for each ambiguous amount in a request to `prepare_tx`. The field is omitted if there is none."""
 
 
 class AssembledView(TypedDict):
@@ -3626,8 +3631,9 @@ class TransferStepInput(TypedDict):
     """The recipient. On an open chain, the transfer creates this account if it does not exist."""
     asset: AssetId
     """The asset to transfer."""
-    amount: Amount
-    """The amount in the asset's smallest unit. It must not be zero."""
+    amount: str
+    """The amount in the asset's smallest unit. It must not be zero. A plain whole number counts smallest units. The
+    method `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
     memo: NotRequired[str]
     """Arbitrary data for the recipient, of at most 256 bytes."""
     memo_text: NotRequired[str]
@@ -3648,10 +3654,12 @@ class CreateAssetStepInput(TypedDict):
     """The number of decimals with which amounts are displayed, at most 38."""
     rules: NotRequired[AssetRules]
     """Whether the asset is mintable, burnable and freezable."""
-    supply_max: NotRequired[Amount | None]
-    """The maximum supply in the asset's smallest unit, if there is a limit."""
-    supply: Amount
-    """The initial supply in the asset's smallest unit, which the issuer receives. It can be zero."""
+    supply_max: NotRequired[str | None]
+    """The maximum supply in the asset's smallest unit, if there is a limit. A plain whole number counts smallest units.
+    The method `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
+    supply: str
+    """The initial supply in the asset's smallest unit, which the issuer receives. It can be zero. A plain whole number
+    counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""
@@ -3665,8 +3673,9 @@ class MintStepInput(TypedDict):
     """The asset to mint."""
     to: AccountId
     """The account that receives the minted amount."""
-    amount: Amount
-    """The amount in the asset's smallest unit. It must not be zero."""
+    amount: str
+    """The amount in the asset's smallest unit. It must not be zero. A plain whole number counts smallest units. The
+    method `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""
@@ -3678,8 +3687,9 @@ class BurnStepInput(TypedDict):
     type: Literal["burn"]
     asset: AssetId
     """The asset to burn."""
-    amount: Amount
-    """The amount in the asset's smallest unit. It must not be zero."""
+    amount: str
+    """The amount in the asset's smallest unit. It must not be zero. A plain whole number counts smallest units. The
+    method `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""
@@ -3779,8 +3789,9 @@ class RequireBalanceStepInput(TypedDict):
     """The account whose balance is checked."""
     asset: AssetId
     """The asset whose balance is checked."""
-    at_least: Amount
-    """The minimum balance, in the asset's smallest unit."""
+    at_least: str
+    """The minimum balance, in the asset's smallest unit. A plain whole number counts smallest units. The method
+    `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""
@@ -3934,8 +3945,9 @@ class CallContractStepInput(TypedDict):
     type: Literal["call_contract"]
     address: Address
     """The address to call."""
-    value: NotRequired[Amount]
-    """The amount of the native asset to send with the call. One unit is one wei."""
+    value: NotRequired[str]
+    """The amount of the native asset to send with the call. One unit is one wei. A plain whole number counts smallest
+    units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
     gas: NotRequired[int]
     """The gas limit, including the base cost of 21,000."""
     input: NotRequired[str]
@@ -4179,6 +4191,9 @@ class PrepareTxRequest(TypedDict):
     idempotency_key: NotRequired[str | None]
     """A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one
     succeeds."""
+    strict_amounts: NotRequired[bool]
+    """Whether to reject an ambiguous amount, such as `2500` of an asset with decimals. By default, that amount counts
+    smallest units, and the response has a warning in `amount_warnings`."""
 
 
 class PrivateDiscloseRequest(TypedDict):
