@@ -76,7 +76,9 @@ def _items(page: Schema) -> Field:
     return next(field for field in fields(page) if field.name in ("items", "movements"))
 
 
-def _arguments(variant: Schema) -> Iterator[Argument]:
+def _arguments(variant: Schema, in_response: Schema) -> Iterator[Argument]:
+    # An amount in a request is any string, because it may have a unit.
+    amounts = {field.name: field.schema for field in fields(in_response) if referenced(field.schema) == "Amount"}
     names = set(variant["properties"])
     is_amount_of_asset = "asset" in names and bool(names & {"amount", "at_least"})
     for field in fields(variant):
@@ -91,8 +93,8 @@ def _arguments(variant: Schema) -> Iterator[Argument]:
             yield Argument(field, "time")
         elif field.name == "id":
             yield Argument(field, "address")
-        elif target == "Amount":
-            yield Argument(field, "amount" if is_amount_of_asset else "units")
+        elif field.name in amounts:
+            yield Argument(Field(field.name, amounts[field.name], field.required), "amount" if is_amount_of_asset else "units")
         else:
             yield Argument(field, "address" if target == "AccountId" else "asset" if target == "AssetId" else "json")
 
@@ -125,6 +127,7 @@ class Api:
         instructions = []
         for name, reference in schemas["StepInput"]["discriminator"]["mapping"].items():
             variant = schemas[reference.rsplit("/", 1)[1]]
-            arguments = sorted(_arguments(variant), key=lambda argument: not argument.field.required)
+            in_response = schemas[schemas["Step"]["discriminator"]["mapping"][name].rsplit("/", 1)[1]]
+            arguments = sorted(_arguments(variant, in_response), key=lambda argument: not argument.field.required)
             instructions.append(Instruction(name, summary(variant), arguments))
         return Api(schemas, sorted(methods, key=lambda method: method.name), instructions)

@@ -73,40 +73,40 @@ export function setAccountOrganisation(step: {
 /** Transfers an amount of an asset from the actor to another account. */
 export function transfer(step: {
   to: AddressLike;
-  amount: string;
+  amount: Amount;
   memo?: string | Uint8Array;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["to", "amount", "memo", "actor"], { type: "transfer", to: step.to, amount: step.amount, ...bytesFields("memo", step.memo), actor: step.actor });
+  return makeStep(step, ["to", "amount", "memo", "actor"], { type: "transfer", to: step.to, ...amountFields("amount", step.amount), ...bytesFields("memo", step.memo), actor: step.actor });
 }
 
 /** Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The actor must have the `issuer` role. */
 export function createAsset(step: {
   symbol: string;
   decimals: number;
-  supply: string;
+  supply: bigint;
   rules?: api.AssetRules;
-  supplyMax?: string | null;
+  supplyMax?: bigint;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["symbol", "decimals", "supply", "rules", "supplyMax", "actor"], { type: "create_asset", symbol: step.symbol, decimals: step.decimals, supply: step.supply, rules: step.rules, supply_max: step.supplyMax, actor: step.actor });
+  return makeStep(step, ["symbol", "decimals", "supply", "rules", "supplyMax", "actor"], { type: "create_asset", symbol: step.symbol, decimals: step.decimals, supply: step.supply?.toString(), rules: step.rules, supply_max: step.supplyMax?.toString(), actor: step.actor });
 }
 
 /** Increases the supply of a mintable asset. The actor must be the asset's issuer. */
 export function mint(step: {
   to: AddressLike;
-  amount: string;
+  amount: Amount;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["to", "amount", "actor"], { type: "mint", to: step.to, amount: step.amount, actor: step.actor });
+  return makeStep(step, ["to", "amount", "actor"], { type: "mint", to: step.to, ...amountFields("amount", step.amount), actor: step.actor });
 }
 
 /** Destroys an amount of a burnable asset from the actor's balance. */
 export function burn(step: {
-  amount: string;
+  amount: Amount;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["amount", "actor"], { type: "burn", amount: step.amount, actor: step.actor });
+  return makeStep(step, ["amount", "actor"], { type: "burn", ...amountFields("amount", step.amount), actor: step.actor });
 }
 
 /** Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset. The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder. */
@@ -161,10 +161,10 @@ export function anchorDocument(step: {
 /** Fails the transaction unless an account holds at least the given amount of an asset. */
 export function requireBalance(step: {
   account: AddressLike;
-  atLeast: string;
+  atLeast: Amount;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["account", "atLeast", "actor"], { type: "require_balance", account: step.account, at_least: step.atLeast, actor: step.actor });
+  return makeStep(step, ["account", "atLeast", "actor"], { type: "require_balance", account: step.account, ...amountFields("at_least", step.atLeast), actor: step.actor });
 }
 
 /** Fails the transaction unless a data entry has the expected value, or is absent as expected. */
@@ -261,12 +261,12 @@ export function ethereum(step: {
 /** Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory. */
 export function callContract(step: {
   address: api.Address;
-  value?: string;
+  value?: bigint;
   gas?: number;
   input?: string | Uint8Array;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["address", "value", "gas", "input", "actor"], { type: "call_contract", address: step.address, value: step.value, gas: step.gas, input: hexText(step.input), actor: step.actor });
+  return makeStep(step, ["address", "value", "gas", "input", "actor"], { type: "call_contract", address: step.address, value: step.value?.toString(), gas: step.gas, input: hexText(step.input), actor: step.actor });
 }
 
 /** Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that address. Any actor can link an account, but only its issuer can link an asset. */

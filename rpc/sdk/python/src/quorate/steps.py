@@ -52,25 +52,25 @@ def set_account_organisation(account: AddressLike, organisation: api.Organisatio
     return make_step({"type": "set_account_organisation", "account": account, "organisation": organisation, "actor": actor})
 
 
-def transfer(to: AddressLike, amount: str, *, memo: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
+def transfer(to: AddressLike, amount: Amount, *, memo: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
     """Transfers an amount of an asset from the actor to another account."""
-    return make_step({"type": "transfer", "to": to, "amount": amount, **bytes_fields("memo", memo), "actor": actor})
+    return make_step({"type": "transfer", "to": to, **amount_fields("amount", amount), **bytes_fields("memo", memo), "actor": actor})
 
 
-def create_asset(symbol: str, decimals: int, supply: str, *, rules: api.AssetRules | None = None, supply_max: str | None = None, actor: AddressLike | None = None) -> api.StepInput:
+def create_asset(symbol: str, decimals: int, supply: int, *, rules: api.AssetRules | None = None, supply_max: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
     """Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The
     actor must have the `issuer` role."""
-    return make_step({"type": "create_asset", "symbol": symbol, "decimals": decimals, "supply": supply, "rules": rules, "supply_max": supply_max, "actor": actor})
+    return make_step({"type": "create_asset", "symbol": symbol, "decimals": decimals, "supply": units_text(supply), "rules": rules, "supply_max": units_text(supply_max), "actor": actor})
 
 
-def mint(to: AddressLike, amount: str, *, actor: AddressLike | None = None) -> api.StepInput:
+def mint(to: AddressLike, amount: Amount, *, actor: AddressLike | None = None) -> api.StepInput:
     """Increases the supply of a mintable asset. The actor must be the asset's issuer."""
-    return make_step({"type": "mint", "to": to, "amount": amount, "actor": actor})
+    return make_step({"type": "mint", "to": to, **amount_fields("amount", amount), "actor": actor})
 
 
-def burn(amount: str, *, actor: AddressLike | None = None) -> api.StepInput:
+def burn(amount: Amount, *, actor: AddressLike | None = None) -> api.StepInput:
     """Destroys an amount of a burnable asset from the actor's balance."""
-    return make_step({"type": "burn", "amount": amount, "actor": actor})
+    return make_step({"type": "burn", **amount_fields("amount", amount), "actor": actor})
 
 
 def freeze_holder(asset: Asset | str, holder: AddressLike, frozen: bool, *, actor: AddressLike | None = None) -> api.StepInput:
@@ -101,9 +101,9 @@ def anchor_document(digest: api.Digest, size: int, *, metadata: str | bytes | No
     return make_step({"type": "anchor_document", "digest": digest, "size": size, **bytes_fields("metadata", metadata), "actor": actor})
 
 
-def require_balance(account: AddressLike, at_least: str, *, actor: AddressLike | None = None) -> api.StepInput:
+def require_balance(account: AddressLike, at_least: Amount, *, actor: AddressLike | None = None) -> api.StepInput:
     """Fails the transaction unless an account holds at least the given amount of an asset."""
-    return make_step({"type": "require_balance", "account": account, "at_least": at_least, "actor": actor})
+    return make_step({"type": "require_balance", "account": account, **amount_fields("at_least", at_least), "actor": actor})
 
 
 def require_data(namespace: AddressLike, key: str | bytes, *, digest: api.Digest | None = None, actor: AddressLike | None = None) -> api.StepInput:
@@ -161,9 +161,9 @@ def ethereum(gas: int, raw: str | bytes, *, actor: AddressLike | None = None) ->
     return make_step({"type": "ethereum", "gas": gas, "raw": hex_text("raw", raw), "actor": actor})
 
 
-def call_contract(address: api.Address, *, value: str | None = None, gas: int | None = None, input: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
+def call_contract(address: api.Address, *, value: int | None = None, gas: int | None = None, input: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
     """Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory."""
-    return make_step({"type": "call_contract", "address": address, "value": value, "gas": gas, "input": hex_text("input", input), "actor": actor})
+    return make_step({"type": "call_contract", "address": address, "value": units_text(value), "gas": gas, "input": hex_text("input", input), "actor": actor})
 
 
 def link_address(kind: api.LinkKind, id: AddressLike, *, actor: AddressLike | None = None) -> api.StepInput:
