@@ -12,6 +12,7 @@ use serde_json::Value;
 /// The number of fields that are removed on trial to find the cause of a JSON error. After that, the error
 /// names the enclosing object.
 const TRIALS: usize = 128;
+const MISSING: &str = "missing field";
 
 /// Describes the error of deserializing `text`, which has `values` values, as a `T`.
 pub(super) fn describe<T: DeserializeOwned>(
@@ -26,7 +27,7 @@ pub(super) fn describe<T: DeserializeOwned>(
     });
     let mut path: Vec<_> = known.collect();
     let cause = without_position(error.inner());
-    if values <= ORDINARY_VALUES_MAX && !cause.starts_with("missing field") {
+    if values <= ORDINARY_VALUES_MAX && !cause.contains(MISSING) {
         narrow::<T>(text, &cause, &mut path);
     }
     let cause = in_plain_words(cause);
@@ -52,13 +53,12 @@ fn in_plain_words(cause: String) -> String {
 fn narrow<T: DeserializeOwned>(text: &str, cause: &str, path: &mut Vec<Segment>) -> Option<()> {
     let mut document: Value = serde_json::from_str(text).ok()?;
     let tag = value_at(&mut document, path)?.get("type")?.as_str()?;
-    if cause.starts_with(&format!("unknown variant `{tag}`")) {
+    if cause.contains(&format!("unknown variant `{tag}`")) {
         path.push(Segment::Field("type".to_owned()));
         return Some(());
     }
-    let fails_alike =
-        |document: &Value| T::deserialize(document).is_err_and(|error| error.to_string() == cause);
-    fails_alike(&document).then_some(())?;
+    let error_of = |document: &Value| T::deserialize(document).err().map(|error| error.to_string());
+    error_of(&document).filter(|error| error == cause)?;
     let mut trials = 0..TRIALS;
     loop {
         let children: Vec<_> = match value_at(&mut document, path)? {
@@ -68,17 +68,20 @@ fn narrow<T: DeserializeOwned>(text: &str, cause: &str, path: &mut Vec<Segment>)
             Value::Array(items) => (0..items.len()).map(Segment::Index).collect(),
             _ => return Some(()),
         };
-        let (culprit, _) = children.into_iter().zip(&mut trials).find(|(child, _)| {
+        let suspects = children.into_iter().zip(&mut trials).filter_map(|(child, _)| {
             let mut without = document.clone();
-            match (value_at(&mut without, path), child) {
+            match (value_at(&mut without, path), &child) {
                 (Some(Value::Object(fields)), Segment::Field(name)) => {
                     fields.retain(|other, _| other != name)
                 }
                 (Some(Value::Array(items)), Segment::Index(index)) => drop(items.remove(*index)),
                 _ => {}
             }
-            !fails_alike(&without)
-        })?;
+            let error = error_of(&without).unwrap_or_default();
+            (error != cause).then(|| (child, error.contains(MISSING)))
+        });
+        // Removing any required field hides an error that is found later, such as an unknown field.
+        let (culprit, _) = suspects.min_by_key(|(_, is_required)| *is_required)?;
         path.push(culprit);
     }
 }

@@ -90,6 +90,7 @@ mod tests {
             (r#""memo": "", "memo_text": "a""#, "not both"),
             (r#""memo_text": 5"#, "[0].memo_text at line 1: `memo_text` must be text"),
             (r#""memo": "", "key_text": "a""#, "[0].key_text at line 1: a transfer step has no field"),
+            (r#""acter": "x""#, "[0].acter at line 1: a transfer step has no field"),
             (r#""memo": "", "amount": "2""#, "[0].amount at line 1: duplicate field"),
         ] {
             let error = transfer(fields).unwrap_err();
