@@ -44,7 +44,7 @@ impl Workspace {
 fn each_kind_of_file_has_its_own_size_limit() {
     let workspace = Workspace::new();
     for (name, limit, command) in [
-        ("big", 4096, "tx sign none.json --key big"),
+        ("big", 4096, "tx skip-nonce --key big"),
         ("big", 16 << 10, "genesis merge big --out g.json"),
         ("big", 256 << 10, "genesis merge v/card.json --parameters big --out g.json"),
         ("big", 32 << 20, "genesis check big"),
