@@ -52,7 +52,7 @@ impl Certificate {
             self.rejected("has a key type that is not supported. Use RSA, P-256, P-384 or Ed25519")
         })?;
         algorithm.verify_signature(key.subject_public_key.raw_bytes(), message, signature).map_err(|_| {
-            self.rejected("has a key that does not match the signature, or an RSA key of under 2,048 bits")
+            self.rejected("has a key that does not match the signature, as after a renewal, or an RSA key of under 2,048 bits")
         })
     }
 
