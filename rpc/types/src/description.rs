@@ -16,7 +16,7 @@ use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::instruction::{DECIMALS_MAX, SYMBOL_BYTES_MAX};
 use quorate_types::state::{Roles, asset_id};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Amount, AssetId, Height, Instruction, TransactionBody};
+use quorate_types::{AccountId, Amount, AssetId, Height, Instruction, Step, TransactionBody};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -85,6 +85,10 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     let mut lines = vec![format!("The sender is {}, with nonce {}.", body.account.bech32m(), body.nonce)];
     let mut warnings = Vec::new();
     match body.valid_until {
+        Height::ZERO if body.instructions.iter().any(is_deadline) => warnings.push(format!(
+            "The transaction fails after the deadline in its steps, but can be submitted until the sender uses nonce {}.",
+            body.nonce
+        )),
         Height::ZERO => warnings.push(format!(
             "The transaction never expires. Whoever holds it can submit it at any time, until the sender uses nonce {}.",
             body.nonce
@@ -151,6 +155,15 @@ impl Assets<'_> {
             None if asset == AssetId::NATIVE => format!("{amount} {name}"),
             None => format!("{amount} units of {name}"),
         }
+    }
+}
+
+fn is_deadline(step: &Step) -> bool {
+    match step.instruction {
+        Instruction::RequireHeightBelow { .. } => !is_unique_marker(step),
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { .. } => true,
+        _ => false,
     }
 }
 

@@ -193,7 +193,9 @@ impl TxStatusView {
             let advice = "It has the same content with other signatures, so it may be this payment. Check it before you pay again.";
             (TxState::Unknown, StatusReason::SameContent, advice)
         } else {
-            (TxState::Never, StatusReason::NonceUsed, "It is safe to make the payment again.")
+            let advice =
+                "Unless that transaction has made the same payment, it is safe to make the payment again.";
+            (TxState::Never, StatusReason::NonceUsed, advice)
         };
         let message = format!(
             "The transaction can never be committed, because transaction {} used its nonce {} at height {height}. {advice}",

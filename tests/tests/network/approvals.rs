@@ -102,3 +102,19 @@ fn copies_are_merged_and_a_wrong_signature_is_removed() {
     assert_says(&treasury.offline(false, &unsign), &["has not signed"]);
     assert_says(&treasury.online(true, "submit @one --wait"), &["success"]);
 }
+
+#[test]
+fn separate_signers_cancel_a_file_and_see_a_passed_deadline() {
+    let treasury = Treasury::start();
+    let body = treasury.file("one").body;
+    let late = format!("transfer --to {} --amount 1 --require-time-before 2020-01-01", body.account);
+    let shown = treasury.online(true, &format!("{late} --key @ann --out @late"));
+    assert_says(&shown, &["fails after the deadline", "the deadline has passed"]);
+    assert!(!shown.contains("never expires"), "{shown}");
+
+    let skip = format!("skip-nonce --nonce {} --key @ann --out @cancel", body.nonce);
+    assert_says(&treasury.online(true, &skip), &["no other effect", "1 of 2"]);
+    treasury.online(true, "sign @cancel --online --key @ben");
+    treasury.online(true, "submit @cancel --wait");
+    assert_says(&treasury.online(true, "status --file @one"), &["never", "Unless that transaction"]);
+}

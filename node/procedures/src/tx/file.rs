@@ -183,7 +183,7 @@ pub fn describe(path: &Path, file: &TransactionFile, review: &Review, user: &dyn
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });
     let mut next = format!(
-        "\nTo add a signature:  quorate tx sign {0} --key FILE\nTo submit it:        quorate tx submit {0} --rpc URL --wait\n",
+        "\nTo add a signature:  quorate tx sign {0} --online --key FILE\nTo submit it:        quorate tx submit {0} --rpc URL --wait\n",
         path.display()
     );
     if !invalid.is_empty() {

@@ -104,6 +104,11 @@ impl<'a> Sender<'a> {
         Ok(self.commit(&self.sdk.run(self.account.empty_body())?, Some(nonce))?.id)
     }
 
+    /// Signs an empty transaction that uses up a nonce, for other signers. Nothing is sent.
+    pub fn prepare_skip(&self, nonce: Nonce) -> Result<TransactionFile, Error> {
+        self.prepare(&self.sdk.run(self.account.empty_body())?, Some(nonce))
+    }
+
     fn commit(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<CommittedView, Error> {
         let committed = receipt(self.send(body, nonce, true))?.committed;
         if committed.receipt.status == Outcome::Success {

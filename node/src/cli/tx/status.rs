@@ -8,6 +8,7 @@ use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args};
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
+use quorate_procedures::amounts::Units;
 use quorate_procedures::tx::{Sender, file, status};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
@@ -45,6 +46,9 @@ pub(crate) struct SkipArgs {
     /// Use up only this nonce, to cancel a transaction that no mempool holds [default: all stuck nonces].
     #[arg(long, value_name = "N")]
     nonce: Option<u64>,
+    /// Write the empty transaction to a file for the account's other signers, instead of sending it.
+    #[arg(long, value_name = "FILE", requires = "nonce")]
+    out: Option<PathBuf>,
     #[command(flatten)]
     unlocking: Unlocking,
     #[command(flatten)]
@@ -72,6 +76,12 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
     let address = sender(args.account, &keys)?;
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
     let sender = Sender::new(&session, address, &keys, None)?;
+    if let Some((path, nonce)) = args.out.as_deref().zip(args.nonce) {
+        let mut file = sender.prepare_skip(Nonce(nonce))?;
+        let review = file::create(path, &mut file, &session, &Units::of(&session)?)?;
+        let (text, json) = file::describe(path, &file, &review, &*session.user);
+        return Ok(output.answer(&text, &json)?);
+    }
     let view = session.node.ask(&PendingNonce { address })?;
     let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
     let (mut lines, mut skipped) = (Vec::new(), Vec::new());

@@ -7,7 +7,7 @@ use crate::multi_party::sign_file;
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::transaction_file::TransactionFile;
 use quorate_types::state::AccountKey;
-use quorate_types::{AccountId, Address, Height, Instruction, PublicKey, TransactionBody};
+use quorate_types::{AccountId, Address, Height, Instruction, PublicKey, Step, TransactionBody};
 use serde::Serialize;
 use std::fmt;
 
@@ -148,6 +148,13 @@ impl Client {
             }
             read => read?,
         };
+        let now = self.0.host.unix_ms();
+        let has_passed = |step: &Step| matches!(step.instruction, Instruction::RequireTimeBefore { time_ms } if time_ms.0 <= now);
+        if file.body.instructions.iter().any(has_passed) {
+            approvals.notes.push(
+                "By this machine's clock, the deadline has passed, so the transaction will fail.".to_owned(),
+            );
+        }
         approvals.recount(file);
         Ok(approvals)
     }
