@@ -85,6 +85,10 @@ impl<'a> Sender<'a> {
     /// body with an idempotency key is always waited for. A transaction that was committed but has failed is an [`Error::Sdk`].
     pub fn send(&self, body: &TransactionBody, nonce: Option<Nonce>, wait: bool) -> Result<Sent, Error> {
         self.check(body)?;
+        if nonce.is_none() && body.instructions.iter().any(|step| step.instruction.gas_limit().is_some()) {
+            // This reports a missing account before a simulation does, and the SDK keeps the nonces.
+            self.sdk.run(self.account.pending_nonces()).map_err(|error| self.explain(body, error))?;
+        }
         let mut notice = None;
         let mut sign = |complete| {
             let transaction = to_transaction(self.sign(body, complete)?, self.session)?;
