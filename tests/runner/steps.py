@@ -157,6 +157,7 @@ FULL_STEPS = {
         "python3 -B tests/released_api/check.py",
         lanes=("checks",),
         nice=5,
+        deadline_seconds=3600,
     ),
     "released-client": Step(
         "full",
