@@ -162,7 +162,7 @@ pub struct Signed {
     pub file: PathBuf,
     /// The warnings about the proposal.
     pub warnings: Vec<String>,
-    /// What the proposal changes, and whether the member's node admits the new validator.
+    /// A description of the proposed changes, which also states whether the member's node admits the new validator.
     pub rows: Rows,
     /// The options with which the new validator starts its node. It is empty if the proposal has none.
     pub start_with: Vec<String>,
