@@ -1,94 +1,81 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
-use crate::session::Session;
-use quorate_rpc_client::{ClientError, TIMEOUT};
+use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
 use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, block_on};
-use quorate_types::ChainId;
-use quorate_types::proof::Proof;
+use quorate_types::proof::{LightClient, Proof};
+use std::cell::RefCell;
 use std::future::ready;
 use std::hash::{BuildHasher, RandomState};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 /// How long a command keeps trying to get a free nonce, or to learn the outcome of a transaction.
 const TRY_FOR: Duration = Duration::from_secs(30);
 
-/// An SDK client of a session's node.
-pub(crate) struct Sdk {
-    pub(crate) client: Client,
-    connection: Connection,
+thread_local! {
+    /// The failure of this thread's latest request or of its proof. The SDK gets only its text.
+    static FAILURE: RefCell<Option<Error>> = const { RefCell::new(None) };
 }
 
-#[derive(Clone)]
-struct Connection {
-    session: Session,
+struct Connection<F> {
+    node: Node,
+    check_proof: F,
     began: Instant,
-    /// The failure of the latest request or of its proof. The SDK gets only its text.
-    failure: Arc<Mutex<Option<Error>>>,
 }
 
-impl Sdk {
-    /// Creates a client that signs for `chain`, or else for the node's chain.
-    pub(crate) fn new(session: &Session, chain: Option<ChainId>) -> Result<Self, Error> {
-        let mut settings = Settings::new(vec![session.node.url().to_owned()]);
-        (settings.timeout, settings.request_timeout) = (TRY_FOR, TIMEOUT);
-        (settings.chain_id, settings.light_client) = (chain, session.trusted()?);
-        let connection =
-            Connection { session: session.clone(), began: Instant::now(), failure: Arc::default() };
-        Ok(Self { client: Client::with_host(settings, connection.clone())?, connection })
-    }
+/// Creates an SDK client of `node`, which passes every proof to `check_proof` before it verifies the proof itself.
+pub(crate) fn connect(
+    node: Node,
+    trusted: Option<LightClient>,
+    check_proof: impl Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static,
+) -> Result<Client, Error> {
+    let mut settings = Settings::new(vec![node.url().to_owned()]);
+    (settings.timeout, settings.request_timeout) = (TRY_FOR, TIMEOUT);
+    settings.light_client = trusted;
+    Ok(Client::with_host(settings, Connection { node, check_proof, began: Instant::now() })?)
+}
 
-    /// Completes a call of the SDK. An error of the node or the connection is returned as it occurred.
-    pub(crate) fn run<T>(&self, call: impl Future<Output = Result<T, impl Into<Error>>>) -> Result<T, Error> {
-        block_on(call).map_err(|error| match error.into() {
-            Error::Sdk(error) => {
-                match error.transaction().filter(|_| error.kind() == ErrorKind::OutcomeUnknown) {
-                    Some(transaction) => Error::Unknown {
-                        id: transaction.id(),
-                        nonce: transaction.body().nonce,
-                        source: Box::new(self.cause(error.last_failure().unwrap_or(&error))),
-                    },
-                    None => self.cause(&error),
-                }
+/// Completes a call of a session's SDK client. An error of the node or the connection is returned as it occurred.
+pub(crate) fn run<T>(call: impl Future<Output = Result<T, impl Into<Error>>>) -> Result<T, Error> {
+    FAILURE.set(None);
+    block_on(call).map_err(|error| match error.into() {
+        Error::Sdk(error) => {
+            match error.transaction().filter(|_| error.kind() == ErrorKind::OutcomeUnknown) {
+                Some(transaction) => Error::Unknown {
+                    id: transaction.id(),
+                    nonce: transaction.body().nonce,
+                    source: Box::new(cause(error.last_failure().unwrap_or(&error))),
+                },
+                None => cause(&error),
             }
-            error => error,
-        })
-    }
-
-    fn cause(&self, error: &quorate_sdk::Error) -> Error {
-        let rejection = error.node_error().map(|said| ClientError::Rpc(said.clone()).into());
-        rejection.or_else(|| self.connection.failure().take()).unwrap_or_else(|| error.clone().into())
-    }
+        }
+        error => error,
+    })
 }
 
-impl Connection {
-    fn failure(&self) -> MutexGuard<'_, Option<Error>> {
-        self.failure.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Keeps the error of a result, and returns its text instead.
-    fn note<T>(&self, result: Result<T, Error>) -> Result<T, String> {
-        *self.failure() = None;
-        result.map_err(|error| self.failure().insert(error).to_string())
-    }
+fn cause(error: &quorate_sdk::Error) -> Error {
+    let rejection = error.node_error().map(|said| ClientError::Rpc(said.clone()).into());
+    rejection.or_else(|| FAILURE.take()).unwrap_or_else(|| error.clone().into())
 }
 
-impl Host for Connection {
+/// Keeps the error of a result, and returns its text instead.
+fn note<T>(result: Result<T, Error>) -> Result<T, String> {
+    FAILURE.set(None);
+    result.map_err(|error| FAILURE.with_borrow_mut(|failure| failure.insert(error).to_string()))
+}
+
+impl<F: Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static> Host for Connection<F> {
     fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
-        let response = self.session.node.post(request.path, request.content_type, &request.body);
-        Box::pin(ready(
-            self.note(response.map(|(status, body)| Response::new(status, body)).map_err(Error::from)),
-        ))
+        let response = self.node.post(request.path, request.content_type, &request.body);
+        Box::pin(ready(note(response.map(|(status, body)| Response::new(status, body)).map_err(Error::from))))
     }
 
     fn was_sent(&self) -> bool {
-        !matches!(&*self.failure(), Some(Error::Client(error)) if !error.may_be_done())
+        FAILURE.with_borrow(|failure| !matches!(failure, Some(Error::Client(error)) if !error.may_be_done()))
     }
 
     fn check_proof(&self, _node: usize, proof: &Proof) -> Result<(), quorate_sdk::Error> {
-        let checked = self.note(self.session.verified(|client| client.check_proof(proof)));
-        checked.map(drop).map_err(|cause| quorate_sdk::Error::new(ErrorKind::Unverified, cause))
+        note((self.check_proof)(proof)).map_err(|cause| quorate_sdk::Error::new(ErrorKind::Unverified, cause))
     }
 
     fn sleep(&self, time: Duration) -> BoxFuture<'_, ()> {

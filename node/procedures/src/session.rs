@@ -1,6 +1,7 @@
 //! The node that a procedure works with, and the user to whom it reports.
 
 use crate::error::{Error, reject};
+use crate::sdk::connect;
 use crate::trust::Trust;
 use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
@@ -12,7 +13,7 @@ use quorate_types::ChainId;
 use quorate_types::proof::LightClient;
 use std::ops::ControlFlow;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The person or program for whom a procedure runs. By default, messages are dropped and questions are refused.
 pub trait User: Send + Sync {
@@ -41,7 +42,7 @@ pub trait User: Send + Sync {
 
 impl User for () {}
 
-/// A node, the means to verify its responses, and a user. Clones share the verified validator sets.
+/// A node, the means to verify its responses, and a user. Clones share the verified validator sets and the nonces.
 #[derive(Clone)]
 pub struct Session {
     /// The node's client, which verifies nothing.
@@ -51,12 +52,13 @@ pub struct Session {
     /// The receiver of progress, warnings and questions.
     pub user: Arc<dyn User>,
     verifying: Arc<Mutex<Option<VerifyingClient>>>,
+    sdk: Arc<OnceLock<quorate_sdk::Client>>,
 }
 
 impl Session {
     /// Creates a session without a user. It reads no file and sends no request yet.
     pub fn new(node: Client, trust: Option<Trust>) -> Self {
-        Self { node, trust, user: Arc::new(()), verifying: Arc::default() }
+        Self { node, trust, user: Arc::new(()), verifying: Arc::default(), sdk: Arc::default() }
     }
 
     /// Returns the session with a user.
@@ -90,6 +92,19 @@ impl Session {
     /// Returns the validator sets that have been verified so far, or `None` if the node is trusted.
     pub fn trusted(&self) -> Result<Option<LightClient>, Error> {
         self.verified(|client| Ok(client.trusted().clone()))
+    }
+
+    /// Returns the SDK's client of the node, which verifies as the session does. `sdk::run` completes its calls.
+    pub(crate) fn sdk(&self) -> Result<&quorate_sdk::Client, Error> {
+        if let Some(client) = self.sdk.get() {
+            return Ok(client);
+        }
+        // The client must not own itself, or it would never be dropped.
+        let session = Self { sdk: Arc::default(), ..self.clone() };
+        let client = connect(self.node.clone(), self.trusted()?, move |proof| {
+            session.verified(|client| client.check_proof(proof)).map(drop)
+        })?;
+        Ok(self.sdk.get_or_init(|| client))
     }
 
     /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted.

@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::links::name;
-use crate::sdk::Sdk;
+use crate::sdk::run;
 use crate::session::{Session, User};
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::state::{AccountView, Organisation};
@@ -24,8 +24,7 @@ pub fn awaiting_consent(
     account: &AccountView,
     height: At,
 ) -> Result<Option<OrganisationId>, Error> {
-    let sdk = Sdk::new(session, None)?;
-    sdk.run(sdk.client.awaiting_consent(account, height))
+    run(session.sdk()?.awaiting_consent(account, height))
 }
 
 /// Asks, warns or fails if one of `accounts` would consent to its organisation when `signers` act for it. The environment

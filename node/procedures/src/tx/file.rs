@@ -3,7 +3,7 @@
 use super::consent;
 use crate::amounts::Units;
 use crate::error::{Error, reject};
-use crate::sdk::Sdk;
+use crate::sdk::run;
 use crate::session::{Session, User};
 use quorate_input::FileKind;
 use quorate_keys::OpenKey;
@@ -38,10 +38,10 @@ pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Re
 
 /// Returns the transaction without surplus signatures, because a relay could remove them and so change its id.
 pub fn to_transaction(mut file: TransactionFile, session: &Session) -> Result<Transaction, Error> {
-    let sdk = Sdk::new(session, Some(file.chain))?;
     // The node reports what is wrong with an account when it gets the transaction.
-    let approvals = (file.keys().len() > 1).then(|| sdk.run(sdk.client.approvals(&file)).ok());
-    if let Some(mut approvals) = approvals.flatten() {
+    if file.keys().len() > 1
+        && let Ok(mut approvals) = run(session.sdk()?.approvals(&file))
+    {
         // A key that acts for none of the accounts gives its consent to a step.
         let acting: BTreeSet<_> =
             approvals.accounts.iter().flat_map(|approval| approval.signed.clone()).collect();
@@ -81,10 +81,9 @@ pub fn review(file: &TransactionFile, online: Option<&Session>) -> Result<Review
     let Some(session) = online else {
         return Ok(Review { description: file.describe(None), approvals: None });
     };
-    let sdk = Sdk::new(session, Some(file.chain))?;
-    let (description, approvals) =
-        (sdk.run(sdk.client.describe(file))?, sdk.run(sdk.client.approvals(file))?);
-    Ok(Review { description, approvals: Some(approvals) })
+    session.chain_id(Some(file.chain), "the file")?;
+    let sdk = session.sdk()?;
+    Ok(Review { description: run(sdk.describe(file))?, approvals: Some(run(sdk.approvals(file))?) })
 }
 
 /// Creates the transaction file that signers pass around, with the symbols and decimals of its assets.
@@ -109,7 +108,6 @@ pub fn sign(
     user: &dyn User,
 ) -> Result<Review, Error> {
     let signers: Vec<_> = keys.iter().map(OpenKey::public).collect();
-    online.map(|session| session.chain_id(Some(file.chain), "the file")).transpose()?;
     let mut review = review(file, online)?;
     if let Some((session, approvals)) = online.zip(review.approvals.as_ref()) {
         signers.iter().try_for_each(|key| approvals.check_signer(*key))?;

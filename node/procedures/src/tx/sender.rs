@@ -7,7 +7,7 @@ use super::report::receipt;
 use crate::error::{Error, bad};
 use crate::links::name;
 use crate::receipts::failure_with_advice;
-use crate::sdk::Sdk;
+use crate::sdk::run;
 use crate::session::Session;
 use quorate_abi::Abi;
 use quorate_keys::OpenKey;
@@ -29,7 +29,6 @@ use std::time::Duration;
 /// An account with the keys that sign its transactions, which can include those of other parties and of a sponsor.
 pub struct Sender<'a> {
     session: &'a Session,
-    sdk: Sdk,
     chain: ChainId,
     account: Account,
     keys: &'a [OpenKey],
@@ -48,9 +47,8 @@ impl<'a> Sender<'a> {
         chain: Option<ChainId>,
     ) -> Result<Self, Error> {
         let chain = session.chain_id(chain, "--chain-id")?;
-        let sdk = Sdk::new(session, Some(chain))?;
-        let account = sdk.client.account_at(account, Vec::new());
-        Ok(Self { session, sdk, chain, account, keys, abi: None, has_consent: Cell::new(false) })
+        let account = session.sdk()?.account_at(account, Vec::new());
+        Ok(Self { session, chain, account, keys, abi: None, has_consent: Cell::new(false) })
     }
 
     /// Returns a body that lacks only its nonce and gas limits. Of all transactions with one `key`, at most one succeeds.
@@ -64,20 +62,17 @@ impl<'a> Sender<'a> {
                 .map_err(|error| Error::Usage(error.to_owned()))?;
         }
         let instructions = List::new(steps).map_err(bad("the steps"))?;
-        Ok(TransactionBody { instructions, ..self.sdk.run(self.account.empty_body())? })
+        Ok(TransactionBody { instructions, ..run(self.account.empty_body())? })
     }
 
     /// Completes and signs a body for other signers, with `nonce` or else the account's next one. Nothing is sent.
     pub fn prepare(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<TransactionFile, Error> {
         self.check(body)?;
-        let complete = self.sdk.run(async {
-            let nonce = match nonce {
-                Some(nonce) => nonce,
-                None => self.account.next_nonce().await?,
-            };
-            let numbered = TransactionBody { nonce, ..body.clone() };
-            self.sdk.client.with_gas(&numbered, |simulated| self.inspect(body, simulated)).await
-        });
+        let nonce = nonce.map_or_else(|| run(self.account.next_nonce()), Ok);
+        let numbered =
+            TransactionBody { nonce: nonce.map_err(|error| self.explain(body, error))?, ..body.clone() };
+        let complete =
+            run(self.session.sdk()?.with_gas(&numbered, |simulated| self.inspect(body, simulated)));
         self.sign(body, complete.map_err(|error| self.explain(body, error))?)
     }
 
@@ -87,7 +82,7 @@ impl<'a> Sender<'a> {
         self.check(body)?;
         if nonce.is_none() && body.instructions.iter().any(|step| step.instruction.gas_limit().is_some()) {
             // This reports a missing account before a simulation does, and the SDK keeps the nonces.
-            self.sdk.run(self.account.pending_nonces()).map_err(|error| self.explain(body, error))?;
+            run(self.account.pending_nonces()).map_err(|error| self.explain(body, error))?;
         }
         let mut notice = None;
         let mut sign = |complete| {
@@ -100,17 +95,17 @@ impl<'a> Sender<'a> {
         let inspect = |simulated: &ReceiptView| self.inspect(body, simulated);
         let sent =
             self.account.send_with(body, sending(nonce, wait), inspect, |complete| ready(sign(complete)));
-        self.sdk.run(sent).map_err(|error| self.explain(body, error))
+        run(sent).map_err(|error| self.explain(body, error))
     }
 
     /// Uses up a nonce with an empty transaction, and returns its id once it is committed.
     pub fn skip_nonce(&self, nonce: Nonce) -> Result<TransactionId, Error> {
-        Ok(self.commit(&self.sdk.run(self.account.empty_body())?, Some(nonce))?.id)
+        Ok(self.commit(&run(self.account.empty_body())?, Some(nonce))?.id)
     }
 
     /// Signs an empty transaction that uses up a nonce, for other signers. Nothing is sent.
     pub fn prepare_skip(&self, nonce: Nonce) -> Result<TransactionFile, Error> {
-        self.prepare(&self.sdk.run(self.account.empty_body())?, Some(nonce))
+        self.prepare(&run(self.account.empty_body())?, Some(nonce))
     }
 
     fn commit(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<CommittedView, Error> {
@@ -127,7 +122,7 @@ impl<'a> Sender<'a> {
     }
 
     fn check(&self, body: &TransactionBody) -> Result<(), Error> {
-        self.sdk.run(self.sdk.client.check_version(body, self.signers()))?;
+        run(self.session.sdk()?.check_version(body, self.signers()))?;
         check_transfers(&self.session.node, &body.instructions)
     }
 
@@ -186,21 +181,21 @@ pub fn commit(
     instruction: Instruction,
 ) -> Result<CommittedView, Error> {
     let sender = Sender::new(session, account, keys, None)?;
-    sender.commit(&sender.sdk.run(sender.account.body(vec![instruction.into()]))?, None)
+    sender.commit(&run(sender.account.body(vec![instruction.into()]))?, None)
 }
 
 /// Sends a transaction file that has its signatures. Sending it again is safe.
 pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<Sent, Error> {
-    let sdk = Sdk::new(session, Some(file.chain))?;
-    sdk.run(sdk.client.check_version(&file.body, file.keys()))?;
+    let sdk = session.sdk()?;
+    run(sdk.check_version(&file.body, file.keys()))?;
     // Wallets and offline signers have not been warned.
     check_consent(session, consenting(&file.body), &file.keys())?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;
-    let mut verdict = sdk.run(sdk.client.send_signed(&transaction, sending(None, wait)));
+    let mut verdict = run(sdk.send_signed(&transaction, sending(None, wait)));
     if let Err(Error::Client(ClientError::Rpc(error))) = &mut verdict
         && error.reason() == "unauthorised"
-        && let Ok(approvals) = sdk.run(sdk.client.approvals(file))
+        && let Ok(approvals) = run(sdk.approvals(file))
     {
         let counts = approvals.accounts.iter().map(|approval| format!("Approvals: {approval}."));
         let findings: Vec<_> = counts.chain(approvals.warnings()).collect();
