@@ -14,12 +14,12 @@ use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
-use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect};
+use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect, unique_marker};
 use quorate_sdk::{Account, Sending, Sent, TransactionFile};
 use quorate_types::codec::List;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{
-    AccountId, ChainId, Instruction, Nonce, PublicKey, Step, TransactionBody, TransactionId,
+    AccountId, ChainId, Height, Instruction, Nonce, PublicKey, Step, TransactionBody, TransactionId,
 };
 use std::cell::Cell;
 use std::future::ready;
@@ -56,13 +56,22 @@ impl<'a> Sender<'a> {
         if !steps.is_empty() {
             // ECDSA keys and external signers are deterministic, so two commands with equal steps would create the same transaction.
             let is_deterministic = self.keys.is_empty() || self.keys.iter().any(|key| key.secret().is_none());
-            let random = is_deterministic.then(getrandom::u64).transpose();
-            let random = random.map_err(|error| Error::system("cannot get random numbers")(error.into()))?;
-            steps = protect(self.account.address(), steps, key, random)
+            steps = protect(self.account.address(), steps, key, is_deterministic.then(random).transpose()?)
                 .map_err(|error| Error::Usage(error.to_owned()))?;
         }
-        let instructions = List::new(steps).map_err(bad("the steps"))?;
-        Ok(TransactionBody { instructions, ..run(self.account.empty_body())? })
+        self.exact_body(steps)
+    }
+
+    /// Returns a body for the chain that was checked, without any added step.
+    fn exact_body(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
+        Ok(TransactionBody {
+            chain: self.chain.into(),
+            account: self.account.address(),
+            nonce: Nonce::ZERO,
+            valid_until: Height::ZERO,
+            sponsor: None,
+            instructions: List::new(steps).map_err(bad("the steps"))?,
+        })
     }
 
     /// Completes and signs a body for other signers, with `nonce` or else the account's next one. Nothing is sent.
@@ -100,12 +109,12 @@ impl<'a> Sender<'a> {
 
     /// Uses up a nonce with an empty transaction, and returns its id once it is committed.
     pub fn skip_nonce(&self, nonce: Nonce) -> Result<TransactionId, Error> {
-        Ok(self.commit(&run(self.account.empty_body())?, Some(nonce))?.id)
+        Ok(self.commit(&self.exact_body(vec![unique_marker(random()?)])?, Some(nonce))?.id)
     }
 
     /// Signs an empty transaction that uses up a nonce, for other signers. Nothing is sent.
     pub fn prepare_skip(&self, nonce: Nonce) -> Result<TransactionFile, Error> {
-        self.prepare(&run(self.account.empty_body())?, Some(nonce))
+        self.prepare(&self.exact_body(vec![unique_marker(random()?)])?, Some(nonce))
     }
 
     fn commit(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<CommittedView, Error> {
@@ -181,7 +190,7 @@ pub fn commit(
     instruction: Instruction,
 ) -> Result<CommittedView, Error> {
     let sender = Sender::new(session, account, keys, None)?;
-    sender.commit(&run(sender.account.body(vec![instruction.into()]))?, None)
+    sender.commit(&sender.exact_body(vec![instruction.into()])?, None)
 }
 
 /// Sends a transaction file that has its signatures. Sending it again is safe.
@@ -202,6 +211,10 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
         error.message = format!("{}. {}", error.message, findings.join(" "));
     }
     verdict
+}
+
+fn random() -> Result<u64, Error> {
+    getrandom::u64().map_err(|error| Error::system("cannot get random numbers")(error.into()))
 }
 
 fn sending(nonce: Option<Nonce>, wait: bool) -> Sending {

@@ -60,7 +60,7 @@ pub enum Fate {
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Undelivered<E> {
-    /// What is known about the transaction.
+    /// The reason why the delivery ended, which determines whether the transaction may be signed again.
     pub fate: Fate,
     /// The result of the last attempt.
     pub cause: E,

@@ -157,11 +157,8 @@ impl Account {
         Ok(Plan { body, options })
     }
 
-    /// Returns a body with exactly these steps and the nonce 0, for [`Self::send_with`].
-    ///
-    /// # Errors
-    /// Fails if there are no steps or too many, or if the chain's id is unknown and no node responds.
-    pub async fn body(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
+    /// Returns a body with exactly these steps and the nonce 0.
+    async fn body(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
         let (chain, instructions) = (self.client.chain_id().await?.into(), List::new(steps)?);
         Ok(TransactionBody {
             chain,
@@ -173,7 +170,7 @@ impl Account {
         })
     }
 
-    /// Returns the body of a transaction that only uses up a nonce. It fails as [`Self::body`] does.
+    /// Returns the body of a transaction that only uses up a nonce. It fails as [`Client::chain_id`] does.
     pub async fn empty_body(&self) -> Result<TransactionBody, Error> {
         self.body(vec![unique_marker(self.client.0.host.random())]).await
     }

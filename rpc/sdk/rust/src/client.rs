@@ -29,8 +29,6 @@ pub struct Settings {
     pub genesis: Option<String>,
     /// Verified validator sets to start from, such as those of a trust file. They take the place of `genesis`.
     pub light_client: Option<LightClient>,
-    /// The chain for which transactions are signed. The default is that of the genesis document, or else of a node.
-    pub chain_id: Option<ChainId>,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
     pub trusted_checkpoint: Option<Pin>,
     /// The time for which a call tries to determine the outcome of a transaction. The default is 60 seconds.
@@ -52,7 +50,6 @@ impl Settings {
             urls,
             genesis: None,
             light_client: None,
-            chain_id: None,
             trusted_checkpoint: None,
             timeout,
             request_timeout,
@@ -122,14 +119,6 @@ impl Client {
         let genesis = genesis
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
         let light = settings.light_client.or_else(|| genesis.map(|genesis| genesis.to_light_client()));
-        let proven_chain = light.as_ref().map(LightClient::chain);
-        if let Some((given, proven)) =
-            settings.chain_id.zip(proven_chain).filter(|(given, proven)| given != proven)
-        {
-            return Err(Error::invalid(format_args!(
-                "the genesis document is for chain {proven}, not {given}"
-            )));
-        }
         let light = match (light, trusted_checkpoint) {
             (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
             (None, Some(_)) => {
@@ -146,7 +135,7 @@ impl Client {
             on_warning,
             consent_checked: Mutex::default(),
             preferred: AtomicUsize::new(0),
-            chain: settings.chain_id.or(proven_chain).map_or_else(OnceLock::new, OnceLock::from),
+            chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
             nonces: Mutex::default(),
             has_version_3: AtomicBool::new(false),
@@ -160,7 +149,7 @@ impl Client {
         self.0.trust.is_some()
     }
 
-    /// Returns the chain's id, from the settings or else from a node.
+    /// Returns the chain's id, from the genesis document or else from a node.
     ///
     /// # Errors
     /// Fails if a node must be asked and none responds.
