@@ -3,9 +3,9 @@
 use crate::error::{Error, reject};
 use crate::session::Session;
 use quorate_rpc_client::types::amount::Unit;
-use quorate_rpc_client::types::description::{AssetLabel, assets_of};
+use quorate_rpc_client::types::description::AssetLabel;
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
-use quorate_types::{AccountId, Amount, AssetId, TransactionBody};
+use quorate_types::{AccountId, Amount, AssetId};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -64,11 +64,6 @@ impl Units {
         let label = self.ask(Asset::new(asset))?.as_ref().and_then(AssetLabel::of);
         self.known.borrow_mut().insert(asset, label.clone());
         Ok(label)
-    }
-
-    /// Returns the issuer, symbol and decimals of each existing non-native asset that a transaction names.
-    pub fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, Error> {
-        assets_of(body).into_iter().filter_map(|asset| self.label(asset).transpose()).collect()
     }
 
     /// Returns the words that name an asset's issuer after its symbol, because different issuers can use the

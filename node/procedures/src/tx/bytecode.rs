@@ -4,7 +4,6 @@ use crate::abi_files;
 use crate::error::Error;
 use quorate_abi::Artifact;
 use quorate_platform::ErrorContext;
-use quorate_types::contracts::CODE_BYTES_MAX;
 use serde_json::Value;
 use std::path::Path;
 use std::str::FromStr;
@@ -31,33 +30,20 @@ impl FromStr for Hex {
 
 /// Reads a file in hex, or the init code of an artifact whose constructor gets `arguments`.
 pub fn read_hex(path: &Path, arguments: &[u8]) -> Result<Vec<u8>, Error> {
-    let mut text = abi_files::text(path)?;
-    if text.trim_start().starts_with('{') {
-        let artifact: Value = serde_json::from_str(&text).map_err(|error| Error::in_file(path, error))?;
-        check_artifact(&artifact, arguments).map_err(|error| Error::in_file(path, error))?;
-        let code = code_in(&artifact["bytecode"]);
-        if code.is_some_and(|code| code.contains("__$")) {
-            // This error names the libraries.
-            Artifact::from_json(&artifact).map_err(|error| Error::in_file(path, error))?;
-        }
-        text = code.ok_or_else(|| Error::in_file(path, "the artifact has no field `bytecode`"))?.to_owned();
+    let text = abi_files::text(path)?;
+    if !text.trim_start().starts_with('{') {
+        return text.parse().map(|Hex(bytes)| bytes).map_err(|error| Error::in_file(path, error));
     }
-    text.parse().map(|Hex(bytes)| bytes).map_err(|error| Error::in_file(path, error))
+    let mut artifact: Value = serde_json::from_str(&text).map_err(|error| Error::in_file(path, error))?;
+    check_arguments(&artifact, arguments).map_err(|error| Error::in_file(path, error))?;
+    // The arguments are encoded already, so the ABI may be missing or unusable.
+    artifact["abi"] = Value::Array(Vec::new());
+    let code = Artifact::from_json(&artifact).and_then(|artifact| artifact.init_code(&[]));
+    code.map_err(|error| Error::in_file(path, error))
 }
 
-/// Returns the hex digits of an artifact's field, in the form of Hardhat or Foundry.
-fn code_in(field: &Value) -> Option<&str> {
-    field.as_str().or_else(|| field["object"].as_str())
-}
-
-/// Rejects a contract that is too large, and arguments that are too short for its constructor.
-fn check_artifact(artifact: &Value, arguments: &[u8]) -> Result<(), String> {
-    let size = code_in(&artifact["deployedBytecode"]).unwrap_or_default().trim_start_matches("0x").len() / 2;
-    if size > CODE_BYTES_MAX {
-        return Err(format!(
-            "the contract has {size} bytes of code, but the limit is {CODE_BYTES_MAX}. Enable the optimiser, or split it"
-        ));
-    }
+/// Rejects arguments that are too short for an artifact's constructor.
+fn check_arguments(artifact: &Value, arguments: &[u8]) -> Result<(), String> {
     let constructor =
         artifact["abi"].as_array().into_iter().flatten().find(|item| item["type"] == "constructor");
     let inputs = constructor.and_then(|item| item["inputs"].as_array()).into_iter().flatten();

@@ -1,7 +1,6 @@
 //! Reads, signs and describes transaction files. A signer is shown a description of the bytes that are signed.
 
 use super::consent;
-use crate::amounts::Units;
 use crate::error::{Error, reject};
 use crate::sdk::run;
 use crate::session::{Session, User};
@@ -10,7 +9,7 @@ use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_json, replace, write_out};
 use quorate_platform::output::table;
-use quorate_rpc_client::types::description::Description;
+use quorate_rpc_client::types::description::{Description, assets_of};
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
 use quorate_sdk::{Approvals, merge_files};
 use quorate_types::crypto::Domain;
@@ -86,18 +85,14 @@ pub fn review(file: &TransactionFile, online: Option<&Session>) -> Result<Review
     Ok(Review { description: run(sdk.describe(file))?, approvals: Some(run(sdk.approvals(file))?) })
 }
 
-/// Creates the transaction file that signers pass around, with the symbols and decimals of its assets.
-pub fn create(
-    path: &Path,
-    file: &mut TransactionFile,
-    session: &Session,
-    units: &Units,
-) -> Result<Review, Error> {
-    file.assets = units.labels(&file.body)?;
-    let review = review(file, Some(session))?;
+/// Creates the transaction file that signers pass around, with the symbols and decimals of its assets. Returns its
+/// description as [`describe`] does.
+pub fn create(path: &Path, mut file: TransactionFile, session: &Session) -> Result<(String, Value), Error> {
+    file.assets = run(session.sdk()?.labels(assets_of(&file.body)))?;
+    let review = review(&file, Some(session))?;
     // An older file may have signatures that nobody else has.
     write_out(path, file.to_json().as_bytes(), |_| false)?;
-    Ok(review)
+    Ok(describe(path, &file, &review, &*session.user))
 }
 
 /// Reviews a file, and adds the signatures of `keys`. With `online`, it refuses to sign a void file or with a wrong key.

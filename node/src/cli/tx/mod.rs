@@ -144,9 +144,7 @@ fn make(
     let Some(path) = &args.out else {
         return print(sender.send(&body, nonce, args.sending.wait), &session, &body, abi, output);
     };
-    let mut file = sender.prepare(&body, nonce)?;
-    let review = file::create(path, &mut file, &session, &units)?;
-    let (text, json) = file::describe(path, &file, &review, &*session.user);
+    let (text, json) = file::create(path, sender.prepare(&body, nonce)?, &session)?;
     Ok(output.answer(&text, &json)?)
 }
 

@@ -8,7 +8,6 @@ use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args};
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
-use quorate_procedures::amounts::Units;
 use quorate_procedures::tx::{Sender, file, status};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
@@ -77,9 +76,7 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
     let sender = Sender::new(&session, address, &keys, None)?;
     if let Some((path, nonce)) = args.out.as_deref().zip(args.nonce) {
-        let mut file = sender.prepare_skip(Nonce(nonce))?;
-        let review = file::create(path, &mut file, &session, &Units::of(&session)?)?;
-        let (text, json) = file::describe(path, &file, &review, &*session.user);
+        let (text, json) = file::create(path, sender.prepare_skip(Nonce(nonce))?, &session)?;
         return Ok(output.answer(&text, &json)?);
     }
     let view = session.node.ask(&PendingNonce { address })?;

@@ -33,8 +33,8 @@ impl Client {
         Ok(description)
     }
 
-    /// Returns the labels of the assets that exist.
-    pub(crate) async fn labels(&self, assets: Vec<AssetId>) -> Result<Vec<AssetLabel>, Error> {
+    /// Returns the labels of the assets that exist, for a transaction file. It fails as [`Self::state`] does.
+    pub async fn labels(&self, assets: Vec<AssetId>) -> Result<Vec<AssetLabel>, Error> {
         let mut labels = Vec::new();
         for id in assets {
             labels.extend(self.state(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
