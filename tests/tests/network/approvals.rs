@@ -118,3 +118,18 @@ fn separate_signers_cancel_a_file_and_see_a_passed_deadline() {
     treasury.online(true, "submit @cancel --wait");
     assert_says(&treasury.online(true, "status --file @one"), &["never", "Unless that transaction"]);
 }
+
+#[test]
+fn a_step_that_must_fail_is_named_before_it_is_signed() {
+    let treasury = Treasury::start();
+    let body = treasury.file("one").body;
+    let signers = format!("--key @ann --key @ben --sponsor {}", body.sponsor.unwrap());
+    let zero = format!("transfer --to {} --amount 0 {signers}", body.account);
+    assert_says(&treasury.online(true, &format!("{zero} --out @zero")), &["an amount of zero"]);
+    assert_says(&treasury.offline(true, "sign @zero"), &["an amount of zero"]);
+
+    // Without a terminal, the command still sends the transaction, and reports its failure.
+    let admin = treasury.devnet.manifest().accounts[0].key_file.display().to_string();
+    let twice = format!("set-keys --with {0} --with {0} --key {admin} --wait", treasury.eve);
+    assert_says(&treasury.online(false, &twice), &["is listed twice", "failed: bad_keys"]);
+}

@@ -11,7 +11,7 @@ use quorate_platform::files::{read_json, replace, write_out};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::description::{Description, assets_of};
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
-use quorate_sdk::{Approvals, merge_files};
+use quorate_sdk::{Approvals, find_mistakes, merge_files};
 use quorate_types::crypto::Domain;
 use quorate_types::transaction::KeyWitness;
 use quorate_types::{AccountId, Address, Instruction, PublicKey, Transaction, TransactionBody};
@@ -78,7 +78,9 @@ pub struct Review {
 /// Describes a file. With `online`, a node confirms the assets' decimals and checks the nonce, keys and thresholds.
 pub fn review(file: &TransactionFile, online: Option<&Session>) -> Result<Review, Error> {
     let Some(session) = online else {
-        return Ok(Review { description: file.describe(None), approvals: None });
+        let mut description = file.describe(None);
+        description.warnings.extend(find_mistakes(&file.body.instructions));
+        return Ok(Review { description, approvals: None });
     };
     session.chain_id(Some(file.chain), "the file")?;
     let sdk = session.sdk()?;

@@ -15,7 +15,7 @@ use quorate_platform::ErrorContext;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect, unique_marker};
-use quorate_sdk::{Account, Sending, Sent, TransactionFile};
+use quorate_sdk::{Account, Sending, Sent, TransactionFile, find_mistakes};
 use quorate_types::codec::List;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{
@@ -89,6 +89,9 @@ impl<'a> Sender<'a> {
     /// body with an idempotency key is always waited for. A transaction that was committed but has failed is an [`Error::Sdk`].
     pub fn send(&self, body: &TransactionBody, nonce: Option<Nonce>, wait: bool) -> Result<Sent, Error> {
         self.check(body)?;
+        for mistake in find_mistakes(&body.instructions) {
+            self.session.user.warn_or_ask(&mistake, "Send it anyway?")?;
+        }
         if nonce.is_none() && body.instructions.iter().any(|step| step.instruction.gas_limit().is_some()) {
             // This reports a missing account before a simulation does, and the SDK keeps the nonces.
             run(self.account.pending_nonces()).map_err(|error| self.explain(body, error))?;

@@ -3,6 +3,7 @@
 use crate::abi_calls::{Contract, ReadContractOptions};
 use crate::client::Client;
 use crate::error::Error;
+use crate::mistakes::find_mistakes;
 use quorate_abi::Abi;
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, Description, assets_of, tokens_of};
@@ -25,6 +26,7 @@ impl Client {
             assets.extend(view.and_then(|view| view.asset));
         }
         let mut description = file.describe(Some(&self.labels(assets).await?));
+        description.warnings.extend(find_mistakes(&file.body.instructions));
         for token in contracts {
             if let Some((symbol, decimals)) = self.reported_unit(token).await {
                 description.add_reported_token(&file.body, token, &symbol, decimals);

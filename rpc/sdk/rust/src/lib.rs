@@ -43,6 +43,7 @@ mod failover;
 mod host;
 mod lists;
 mod lock;
+mod mistakes;
 mod multi_party;
 #[cfg(feature = "native")]
 mod native;
@@ -70,6 +71,7 @@ pub use error::{Error, ErrorKind};
 pub use events::{Checkpoint, Events};
 pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
 pub use lists::{Items, ListCall};
+pub use mistakes::find_mistakes;
 pub use multi_party::sign_file;
 #[cfg(feature = "native")]
 pub use native::{

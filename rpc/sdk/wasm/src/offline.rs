@@ -15,7 +15,9 @@ use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{
     AccountId, Amount, ChainId, Height, PublicKey, Step, Transaction, TransactionBody, Word,
 };
-use quorate_sdk::{Asset, Error, ErrorKind, Proxy, TransactionFile, WholeStatement, merge_files};
+use quorate_sdk::{
+    Asset, Error, ErrorKind, Proxy, TransactionFile, WholeStatement, find_mistakes, merge_files,
+};
 use serde_json::{Value, json};
 
 /// Runs the SDK operation with this name, or returns `None` if it is not one of this module.
@@ -172,6 +174,7 @@ pub(crate) fn file_json(file: &TransactionFile) -> Value {
     let mut content = EncodedTxView::new(file.chain, &file.body, None, file.describe(None));
     let (valid, invalid) = file.signers();
     content.signers = valid;
+    content.description.warnings.extend(find_mistakes(&file.body.instructions));
     content
         .description
         .warnings
