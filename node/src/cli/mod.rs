@@ -48,6 +48,7 @@ use quorate_engine::process::{PROBE_COMMAND, probe_store, restart_process};
 use quorate_ledger::{LedgerError, SledStore};
 use quorate_platform::output::Output;
 use quorate_supervisor::{LAUNCH_COMMAND, MAINTENANCE_COMMAND};
+use quorate_types::text::shown_lines;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -153,9 +154,13 @@ fn parse() -> Result<Cli, ExitCode> {
     let read =
         read.and_then(|matches| Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command)));
     read.map_err(|error| {
+        let text = error.render().to_string();
         if error.use_stderr() && std::env::args_os().any(|argument| argument == "--json") {
             let json = json!({ "error": { "message": gist(&error), "reason": "arguments" } });
             Output::new(true).error("", &json);
+        } else if error.use_stderr() && shown_lines(&text) != text {
+            // The parser would print the invisible characters of a rejected value as they are.
+            Output::new(false).error(text.trim_start_matches("error: ").trim_end(), &json!(null));
         } else {
             let _ = error.print();
         }

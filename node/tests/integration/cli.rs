@@ -53,6 +53,14 @@ fn the_version_names_the_commit() {
 }
 
 #[test]
+fn an_invisible_character_in_a_rejected_value_is_escaped() {
+    let output = quorate(&["tx", "transfer", "--amount", "\u{200e}5.25 EUR"]);
+    let error = String::from_utf8(output.stderr).unwrap();
+    assert!(error.contains(r"\u{200e}5.25 EUR"), "{error}");
+    assert_eq!(output.status.code(), Some(2));
+}
+
+#[test]
 fn completions_and_man_pages_cover_the_visible_commands() {
     for shell in ["bash", "zsh", "fish"] {
         let script = done(&["completions", shell]);

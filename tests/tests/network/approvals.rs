@@ -133,3 +133,15 @@ fn a_step_that_must_fail_is_named_before_it_is_signed() {
     let twice = format!("set-keys --with {0} --with {0} --key {admin} --wait", treasury.eve);
     assert_says(&treasury.online(false, &twice), &["is listed twice", "failed: bad_keys"]);
 }
+
+#[test]
+fn a_payment_that_lacks_a_key_its_account_or_its_digits_names_the_cause() {
+    let treasury = Treasury::start();
+    let body = treasury.file("one").body;
+    let admin = treasury.devnet.manifest().accounts[0].key_file.display().to_string();
+    let pay = |options: &str| treasury.online(false, &format!("transfer --to {} {options}", body.account));
+    let sponsored = format!("--key @ann --sponsor {} --key {admin}", body.sponsor.unwrap());
+    assert_says(&pay(&format!("--amount 1 {sponsored}")), &["1 of 2", "--out FILE"]);
+    assert_says(&pay("--amount 1EUR --key @ben --key @ann"), &["does not exist", "--account"]);
+    assert_says(&pay(&format!("--amount 1.25E+03 {sponsored}")), &["cannot have an exponent"]);
+}

@@ -1,6 +1,7 @@
 //! Looks up the symbols and decimals of assets, and formats amounts with them.
 
 use crate::error::{Error, reject};
+use crate::links;
 use crate::session::Session;
 use quorate_rpc_client::types::amount::Unit;
 use quorate_rpc_client::types::description::AssetLabel;
@@ -132,8 +133,9 @@ impl Units {
     }
 
     /// Returns the asset with this symbol that an account holds.
-    pub(super) fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, Error> {
-        let account: Option<AccountView> = self.ask(Account::new(account))?;
+    pub(super) fn held(&self, holder: AccountId, symbol: &str) -> Result<AssetId, Error> {
+        let account: Option<AccountView> = self.ask(Account::new(holder))?;
+        let exists = account.is_some();
         let (balances, all) =
             account.map_or_else(Default::default, |account| (account.balances, account.holdings));
         if balances.len() < all as usize {
@@ -150,6 +152,14 @@ impl Units {
         }
         match found[..] {
             [asset] => Ok(asset),
+            [] if ["E+", "E-", "e+", "e-"].iter().any(|exponent| symbol.starts_with(exponent)) => {
+                reject("an amount cannot have an exponent. Write out all of its digits")
+            }
+            [] if !exists => reject(format!(
+                "the account {} does not exist, so it holds no asset with the symbol {symbol:?}. If the keys sign for \
+                 another account, name it with --account ADDRESS",
+                links::name(holder)
+            )),
             [] => reject(format!(
                 "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \
                  asset with --asset ID"

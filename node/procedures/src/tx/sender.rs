@@ -15,7 +15,7 @@ use quorate_platform::ErrorContext;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect, unique_marker};
-use quorate_sdk::{Account, Sending, Sent, TransactionFile, find_mistakes};
+use quorate_sdk::{Account, Approvals, Sending, Sent, TransactionFile, find_mistakes};
 use quorate_types::codec::List;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{
@@ -25,6 +25,10 @@ use std::cell::Cell;
 use std::future::ready;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
+
+/// The next step for a sender whose keys are not enough.
+const COLLECT: &str =
+    "If a key is on another machine, collect the signatures in a file with `quorate tx … --out FILE`.";
 
 /// An account with the keys that sign its transactions, which can include those of other parties and of a sponsor.
 pub struct Sender<'a> {
@@ -97,8 +101,10 @@ impl<'a> Sender<'a> {
             run(self.account.pending_nonces()).map_err(|error| self.explain(body, error))?;
         }
         let mut notice = None;
+        let mut signed: Option<TransactionFile> = None;
         let mut sign = |complete| {
-            let transaction = to_transaction(self.sign(body, complete)?, self.session)?;
+            let transaction =
+                to_transaction(signed.insert(self.sign(body, complete)?).clone(), self.session)?;
             if wait || IdempotencyKey::of(body).is_some() {
                 notice.replace(announce_wait(self.session, transaction.id())?);
             }
@@ -107,7 +113,9 @@ impl<'a> Sender<'a> {
         let inspect = |simulated: &ReceiptView| self.inspect(body, simulated);
         let sent =
             self.account.send_with(body, sending(nonce, wait), inspect, |complete| ready(sign(complete)));
-        run(sent).map_err(|error| self.explain(body, error))
+        let verdict = run(sent).map_err(|error| self.explain(body, error));
+        let Some(file) = signed else { return verdict };
+        verdict.map_err(|error| with_approvals(self.session, &file, error, |_| vec![COLLECT.to_owned()]))
     }
 
     /// Uses up a nonce with an empty transaction, and returns its id once it is committed.
@@ -174,7 +182,7 @@ impl<'a> Sender<'a> {
             }
             Error::Client(ClientError::Rpc(mut error)) if error.reason() == "not_found" => {
                 error.message = format!(
-                    "{}. Check --key and --rpc, or ask an admin to register {} with `quorate tx register-account`",
+                    "{}. Check --key, --account and --rpc, or ask an admin to register {} with `quorate tx register-account`",
                     error.message,
                     name(body.account)
                 );
@@ -204,16 +212,26 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     check_consent(session, consenting(&file.body), &file.keys())?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;
-    let mut verdict = run(sdk.send_signed(&transaction, sending(None, wait)));
-    if let Err(Error::Client(ClientError::Rpc(error))) = &mut verdict
-        && error.reason() == "unauthorised"
-        && let Ok(approvals) = run(sdk.approvals(file))
+    let verdict = run(sdk.send_signed(&transaction, sending(None, wait)));
+    verdict.map_err(|error| with_approvals(session, file, error, Approvals::warnings))
+}
+
+/// Adds the count of approvals, such as "1 of 2", and `advice` to a node's rejection of a transaction's signatures.
+fn with_approvals(
+    session: &Session,
+    file: &TransactionFile,
+    mut error: Error,
+    advice: fn(&Approvals) -> Vec<String>,
+) -> Error {
+    if let Error::Client(ClientError::Rpc(rejection)) = &mut error
+        && rejection.reason() == "unauthorised"
+        && let Ok(approvals) = session.sdk().and_then(|sdk| run(sdk.approvals(file)))
     {
         let counts = approvals.accounts.iter().map(|approval| format!("Approvals: {approval}."));
-        let findings: Vec<_> = counts.chain(approvals.warnings()).collect();
-        error.message = format!("{}. {}", error.message, findings.join(" "));
+        let findings: Vec<_> = counts.chain(advice(&approvals)).collect();
+        rejection.message = format!("{}. {}", rejection.message, findings.join(" "));
     }
-    verdict
+    error
 }
 
 fn random() -> Result<u64, Error> {
