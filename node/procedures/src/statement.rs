@@ -2,14 +2,14 @@
 
 use crate::error::Error;
 use crate::links::{ADDRESS_COLUMNS, issuer_name, name};
-use crate::proof::saving::save_part;
+use crate::proof::saving::{save_part, statement_parts};
 use crate::query::{ask, bad_response};
 use crate::session::Session;
 use quorate_platform::output::{plain_json, table};
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::statement::{Csv, Line, STATEMENT_PAGE_MAX, Statement, StatementOf};
-use quorate_rpc_client::types::{Call, display_symbol};
 use quorate_types::{Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -66,7 +66,7 @@ impl StatementPages {
     ) -> Result<Self, Error> {
         session.trusted()?;
         let (params, mut whole) = (json!(call), None::<Self>);
-        for (number, saved) in (1..).zip(session.node.save_proof_parts(StatementOf::METHOD, params.clone())) {
+        for (number, saved) in (1..).zip(statement_parts(session.node.clone(), params.clone())) {
             let saved = saved?;
             let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {
                 Some(verified) => Self::verified(&verified.value)?,

@@ -98,37 +98,6 @@ fn an_error_of_a_node_that_may_have_the_transaction_forbids_signing_again() {
 }
 
 #[test]
-fn a_split_that_does_not_shorten_the_period_ends_the_proof() {
-    let message = "Split the period at 2026-03-01T00:00:00.000Z and prove each part";
-    for period in [json!({ "from": "2026-03" }), json!({ "to": "2026-02" })] {
-        let error = json!({ "code": -32602, "message": message, "data": { "reason": "bad_parameters" } });
-        let (url, _served) = serve("400 Bad Request", json!({ "error": error }).to_string());
-        let client = Client::new(&url).unwrap();
-        let mut parts = client.save_proof_parts("statement", period);
-        assert_eq!(parts.next().unwrap().unwrap_err().reason(), Some("bad_parameters"));
-        assert!(parts.next().is_none());
-    }
-}
-
-#[test]
-fn a_part_that_ends_early_ends_the_proof() {
-    let message = "Split the period at 2026-03-01T00:00:00.000Z and prove each part";
-    let error = json!({ "code": -32602, "message": message, "data": { "reason": "bad_parameters" } });
-    let (url, _served) = serve_by(move |mut stream| {
-        for body in [json!({ "error": error }), json!({ "result": { "period_ended": false } })] {
-            let body = body.to_string();
-            write!(stream, "HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n{body}", body.len()).unwrap();
-            read_request(&mut BufReader::new(&stream));
-        }
-    });
-    let client = Client::new(&url).unwrap();
-    let mut parts = client.save_proof_parts("statement", json!({}));
-    let error = parts.next().unwrap().unwrap_err();
-    assert!(error.to_string().contains("ends before its period"), "{error}");
-    assert!(parts.next().is_none());
-}
-
-#[test]
 fn what_is_no_node_is_said_to_be_none() {
     let (url, _served) = serve("404 Not Found", "<html>".to_owned());
     let error = Client::new(&url).unwrap().status().unwrap_err();

@@ -101,7 +101,6 @@ mod events;
 mod header_chain;
 mod light_client;
 mod proof_files;
-mod statement_proofs;
 mod trust_file;
 
 pub use access::Access;

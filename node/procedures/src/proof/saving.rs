@@ -1,6 +1,8 @@
 //! Writes a proof to its file, or the parts of a large statement's proof to numbered files.
 
 use crate::error::Error;
+use crate::sdk::run;
+use crate::session::Session;
 use quorate_platform::{ErrorContext, files};
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::{Call, SAVED_BYTES_MAX};
@@ -16,8 +18,28 @@ pub fn save(
     path: &Path,
 ) -> Result<Vec<(PathBuf, String)>, Error> {
     files::check_out(path, |text| asks_for(text, method, params))?;
-    let parts = (1..).zip(node.save_proof_parts(method, params.clone()));
+    if method != StatementOf::METHOD {
+        return Ok(vec![(path.to_owned(), save_to(path, &node.save_proof(method, params.clone())?)?)]);
+    }
+    let parts = (1..).zip(statement_parts(node.clone(), params.clone()));
     parts.map(|(number, saved)| save_part(path, params, number, &saved?)).collect()
+}
+
+/// Fetches the proofs of a statement's consecutive parts, without verifying them. An error ends the iteration.
+pub(crate) fn statement_parts(
+    node: Client,
+    params: Value,
+) -> impl Iterator<Item = Result<SavedProof, Error>> {
+    let session = Session::new(node, None);
+    let mut rest = Some(params);
+    std::iter::from_fn(move || {
+        let period = rest.take()?;
+        let part = session.sdk().and_then(|sdk| run(sdk.statement_part(period)));
+        Some(part.map(|(saved, later)| {
+            rest = later;
+            saved
+        }))
+    })
 }
 
 /// Writes one part of the proof of a query with `params`, counted from 1. The only part of a proof goes to `path` itself.

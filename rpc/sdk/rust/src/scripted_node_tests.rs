@@ -82,6 +82,17 @@ async fn a_statement_waits_for_the_split_and_rejects_a_part_that_ends_early() {
 }
 
 #[tokio::test]
+async fn a_split_that_does_not_shorten_the_period_ends_the_proof() {
+    let node = Node(|_, _| {
+        error("bad_parameters", "Split the period at 2026-03-01T00:00:00.000Z and prove each part")
+    });
+    let client = Client::with_host(settings(), node).unwrap();
+    for period in [json!({ "from": "2026-03" }), json!({ "to": "2026-02" })] {
+        assert_eq!(client.statement_part(period).await.unwrap_err().reason(), Some("bad_parameters"));
+    }
+}
+
+#[tokio::test]
 async fn a_given_chain_id_is_used_without_a_node_and_must_agree_with_the_genesis_document() {
     let given = Settings { chain_id: Some(ChainId([3; 32])), ..settings() };
     let node = || Node(|_, _| error("forbidden", "nothing may be asked"));

@@ -6,11 +6,11 @@ use crate::lists::advance;
 use quorate_rpc_types::statement::{
     Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, split_time,
 };
-use quorate_rpc_types::{Call, SavedProof};
+use quorate_rpc_types::{Call, SavedProof, Time};
 use quorate_types::Epoch;
 use quorate_types::proof::LightClient;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// An account statement with all its movements (debits and credits), joined from all pages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -74,11 +74,11 @@ impl Client {
     pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
         (call.cursor, call.limit, call.prove) = (None, None, false);
         if let Some(light) = self.light_client() {
-            let (saved, mut rest) = self.prove_start(call).await?;
+            let (saved, mut rest) = self.statement_part(json!(call)).await?;
             let mut whole = WholeStatement::read_verified(&saved, light.epoch())?;
             while let Some(period) = rest {
                 let saved;
-                (saved, rest) = self.prove_start(period).await?;
+                (saved, rest) = self.statement_part(period).await?;
                 whole.append(WholeStatement::read_verified(&saved, light.epoch())?)?;
             }
             return Ok(whole);
@@ -102,28 +102,33 @@ impl Client {
     /// Fails in the same cases as [`Self::statement`] does for a verifying client.
     pub async fn statement_proofs(&self, mut call: StatementOf) -> Result<Vec<SavedProof>, Error> {
         (call.cursor, call.limit, call.prove) = (None, None, false);
-        let (mut proofs, mut rest) = (Vec::new(), Some(call));
+        let (mut proofs, mut rest) = (Vec::new(), Some(json!(call)));
         while let Some(period) = rest {
             let saved;
-            (saved, rest) = self.prove_start(period).await?;
+            (saved, rest) = self.statement_part(period).await?;
             proofs.push(saved);
         }
         Ok(proofs)
     }
 
-    /// Proves as much of a period as one proof holds, and returns the remaining period too.
-    async fn prove_start(&self, whole: StatementOf) -> Result<(SavedProof, Option<StatementOf>), Error> {
+    /// Proves as much of a statement as one proof holds, and returns the parameters for the rest of its period too.
+    /// `whole` has the parameters of [`StatementOf`], as for [`Self::proof`].
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::statement_proofs`].
+    pub async fn statement_part(&self, whole: Value) -> Result<(SavedProof, Option<Value>), Error> {
         let (mut part, mut rest) = (whole.clone(), None);
         loop {
-            let time = match self.proof(StatementOf::METHOD, json!(part)).await {
+            let [from, to] = ["from", "to"].map(|name| Time::deserialize(&part[name]).ok());
+            let time = match self.proof(StatementOf::METHOD, part.clone()).await {
                 Ok(saved) if rest.is_some() && json!(saved)["result"]["period_ended"] != true => {
                     return Err(Error::unverified("a part of the statement ends before its period does"));
                 }
                 Ok(saved) => return Ok((saved, rest)),
-                Err(error) => error.rpc().and_then(|rpc| split_time(rpc, part.from, part.to)).ok_or(error)?,
+                Err(error) => error.rpc().and_then(|rpc| split_time(rpc, from, to)).ok_or(error)?,
             };
-            part.to = Some(time);
-            rest.insert(whole.clone()).from = Some(time);
+            part["to"] = json!(time);
+            rest.insert(whole.clone())["from"] = json!(time);
         }
     }
 }

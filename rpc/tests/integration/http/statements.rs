@@ -5,8 +5,8 @@ use crate::http::client::get;
 use crate::http::node::{Node, alice, bob, payment};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_rpc::{ServerConfig, Tokens};
-use quorate_rpc_client::Client;
-use quorate_rpc_types::statement::PROVEN_TRANSACTIONS_MAX;
+use quorate_rpc_client::{Client, ClientError};
+use quorate_rpc_types::statement::{PROVEN_TRANSACTIONS_MAX, split_time};
 use serde_json::{Value, json};
 
 /// Starts a node on which Alice has paid Bob 600 times, in 40 blocks. That makes three pages of a statement
@@ -65,13 +65,16 @@ fn a_statement_is_proven_up_to_a_block_that_is_too_large_for_a_proof() {
         },
     );
     let client = Client::new(&node.url("")).unwrap();
-    let mut proofs = client.save_proof_parts("statement", json!({ "address": alice() }));
+    let prove = |params| client.save_proof("statement", params);
+    let Err(ClientError::Rpc(too_large)) = prove(json!({ "address": alice() })) else {
+        panic!("the node has not rejected the whole period");
+    };
+    let time = split_time(&too_large, None, None).unwrap();
 
-    let first = proofs.next().unwrap().unwrap();
+    let first = prove(json!({ "address": alice(), "to": time })).unwrap();
     assert_eq!(json!(first)["result"]["closing"]["height"], 1);
-    let error = proofs.next().unwrap().unwrap_err().to_string();
+    let error = prove(json!({ "address": alice(), "from": time })).unwrap_err().to_string();
     assert!(error.contains("in block 2 are too large"), "{error}");
-    assert!(proofs.next().is_none());
 
     let page = get(&node, &format!("/explorer/proofs/statement?address={}", alice()));
     let links = page.text.split('"').filter(|text| text.starts_with("/explorer/proofs/"));
