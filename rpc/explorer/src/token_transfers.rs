@@ -68,19 +68,9 @@ fn combine(left: Word, right: Word, operation: Operation) -> Option<Word> {
 }
 
 /// Formats a 256-bit number with this many of its digits after the decimal point, without trailing zeros.
-pub(crate) fn with_decimals(mut number: Word, decimals: u8) -> String {
+pub(crate) fn with_decimals(number: Word, decimals: u8) -> String {
     let decimals = usize::from(decimals);
-    let mut digits = Vec::new();
-    while number != Word::ZERO || digits.len() <= decimals {
-        let mut remainder = 0;
-        for byte in &mut number.0 {
-            let part = remainder << 8 | u16::from(*byte);
-            *byte = (part / 10) as u8;
-            remainder = part % 10;
-        }
-        digits.push(char::from(b'0' + remainder as u8));
-    }
-    digits.insert(decimals, '.');
-    let text: String = digits.into_iter().rev().collect();
+    let mut text = format!("{:0>width$}", number.to_decimal(), width = decimals + 1);
+    text.insert(text.len() - decimals, '.');
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

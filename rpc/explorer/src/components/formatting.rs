@@ -63,6 +63,11 @@ pub(crate) fn as_of(height: Height) -> Markup {
     }
 }
 
+/// Shows a transaction's `valid_until`.
+pub(crate) fn expiry(valid_until: Height) -> Markup {
+    html! { @if valid_until == Height::ZERO { "no expiry" } @else { "block height " (valid_until) } }
+}
+
 /// Shows an amount with its decimals. The stylesheet separates the groups of three digits, so a copied amount has no
 /// separators.
 pub(crate) fn decimal(amount: Amount, decimals: u8) -> Markup {

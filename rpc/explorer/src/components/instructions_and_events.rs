@@ -18,54 +18,11 @@ use quorate_types::{AccountId, Digest, OrganisationId, PublicKey};
 pub(crate) const CONDITION: &str = "Condition";
 
 /// Returns a short label for an instruction's type, such as "Create asset".
-pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
-    match instruction {
-        Instruction::RegisterOrganisation { .. } => "Register organisation",
-        Instruction::SetOrganisationStatus { .. } => "Set organisation status",
-        Instruction::RegisterAccount { .. } => "Register account",
-        Instruction::SetAccountKeys { .. } => "Set account keys",
-        Instruction::SetAccountRoles { .. } => "Set account roles",
-        Instruction::SetAccountStatus { .. } => "Set account status",
-        Instruction::SetAccountOrganisation { .. } => "Set account organisation",
-        Instruction::SetParameters { .. } => "Set chain parameters",
-        Instruction::NameAdmin { .. } => "Appoint admin",
-        Instruction::ChangeSeat { .. } => "Validator set change",
-        Instruction::Transfer { .. } => "Transfer",
-        Instruction::CreateAsset { .. } => "Create asset",
-        Instruction::Mint { .. } => "Mint",
-        Instruction::Burn { .. } => "Burn",
-        Instruction::FreezeHolder { .. } => "Freeze or unfreeze holder",
-        Instruction::PutData { .. } => "Write data",
-        Instruction::DeleteData { .. } => "Delete data",
-        Instruction::TransferData { .. } => "Transfer data entry",
-        Instruction::AnchorDocument { .. } => "Anchor document",
-        Instruction::RequireBalance { .. }
-        | Instruction::RequireData { .. }
-        | Instruction::RequireHeightBelow { .. } => CONDITION,
-        #[cfg(feature = "v0_5")]
-        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => CONDITION,
-        #[cfg(feature = "v0_5")]
-        Instruction::SetContracts { .. } => "Set contract settings",
-        #[cfg(feature = "v0_5")]
-        Instruction::Ethereum { .. } => "Ethereum transaction",
-        #[cfg(feature = "v0_5")]
-        Instruction::CallContract { .. } => "Call contract",
-        #[cfg(feature = "v0_5")]
-        Instruction::LinkAddress { .. } => "Link address",
-        #[cfg(feature = "v0_5")]
-        Instruction::RequirePrivate { .. } => CONDITION,
-        #[cfg(feature = "v0_5")]
-        Instruction::SetVaults { .. } => "Set vaults",
-        #[cfg(feature = "v0_5")]
-        Instruction::SetCollection { .. } => "Set collection terms",
-        #[cfg(feature = "v0_5")]
-        Instruction::PutPrivate { .. } => "Commit private record",
-        #[cfg(feature = "v0_5")]
-        Instruction::ErasePrivate { .. } => "Erase private record",
-    }
+pub(crate) fn kind(instruction: &Instruction) -> String {
+    kind_of_type(serde_json::json!(instruction)["type"].as_str().unwrap_or_default())
 }
 
-/// Returns the same words as [`kind`] for an instruction's type in the API, such as `put_data`.
+/// Returns the label for an instruction's type in the API, such as "Write data" for `put_data`.
 pub(crate) fn kind_of_type(name: &str) -> String {
     let words = match name {
         "set_parameters" => "set chain parameters",

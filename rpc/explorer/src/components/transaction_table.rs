@@ -48,7 +48,7 @@ impl Summary {
             directory: "/explorer/transactions",
             block: None,
             sender: transaction.account,
-            kinds: steps.iter().map(|step| kind(&step.instruction).to_owned()).collect(),
+            kinds: steps.iter().map(|step| kind(&step.instruction)).collect(),
             status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
             error: None,
             movements: requested_movements(transaction.account, steps),

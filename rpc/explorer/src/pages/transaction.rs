@@ -3,7 +3,7 @@
 //! It shows one committed transaction with its outcome, instructions and events.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::{block_link, full, signing_key, time};
+use crate::components::formatting::{block_link, expiry, full, signing_key, time};
 use crate::components::instructions_and_events::{event, instruction};
 use crate::components::labels::Labels;
 use crate::components::layout;
@@ -128,16 +128,12 @@ fn origin(
     link: fn(Height) -> Markup,
 ) -> Markup {
     let (transaction, body) = (&record.transaction, record.transaction.body());
-    let until = match body.valid_until {
-        Height::ZERO => html! { "no expiry" },
-        height => html! { "block height " (height) },
-    };
     let mut rows = vec![
         ("Transaction id", full(&transaction.id().to_string())),
         ("Block", html! { (link(record.height)) ", position " (record.index) }),
         ("Sender", labels.account(body.account)),
         ("Nonce", html! { (body.nonce) }),
-        ("Valid until", until),
+        ("Valid until", expiry(body.valid_until)),
         ("Signed by", html! { @for key in transaction.signers() { div { (signing_key(key)) } } }),
         ("Size", html! { (transaction.bytes().len()) " bytes" }),
     ];

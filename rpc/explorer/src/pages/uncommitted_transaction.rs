@@ -1,14 +1,14 @@
 //! The page of a transaction that is in no block under its id. It may be pending, committed under another id,
 //! impossible to commit, or of unknown outcome.
 
-use crate::components::formatting::{full, transaction_link, with_commands};
+use crate::components::formatting::{expiry, full, transaction_link, with_commands};
 use crate::components::instructions_and_events::instruction;
 use crate::components::layout;
 use crate::components::transaction_table::{movements, requested_movements};
 use crate::context::Explorer;
 use maud::{Markup, html};
 use quorate_rpc_types::status::{TxState, TxStatusView};
-use quorate_types::{Height, TransactionId};
+use quorate_types::TransactionId;
 
 /// Returns the status of a transaction if the node knows its content.
 pub(crate) async fn status(explorer: &Explorer, id: TransactionId) -> Option<TxStatusView> {
@@ -29,10 +29,7 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
     rows.extend(status.committed.as_ref().map(|committed| ("Committed as", transaction_link(committed.id))));
     rows.extend(status.replaced_by.map(|other| ("Nonce used by", transaction_link(other))));
     if let Some(transaction) = &status.transaction {
-        let until = match transaction.valid_until {
-            Height::ZERO => html! { "no expiry" },
-            height => html! { "block height " (height) },
-        };
+        let until = expiry(transaction.valid_until);
         let sender = labels.account(transaction.account);
         rows.extend([("Sender", sender), ("Nonce", html! { (transaction.nonce) }), ("Valid until", until)]);
     }
