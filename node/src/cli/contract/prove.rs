@@ -1,9 +1,7 @@
 //! `quorate contract prove` and `logs`, which fetch a proof, and then verify it, save it or both.
 
 use crate::cli::abi_files::{AbiFiles, LayoutFile};
-use crate::cli::node_address::NodeAddress;
-use crate::cli::query::Moment;
-use crate::cli::trust::Trust;
+use crate::cli::query::{Moment, Source};
 use crate::cli::tx::parse_salt;
 use crate::error::CliError;
 use clap::{ArgGroup, Args};
@@ -21,9 +19,7 @@ pub(crate) struct ProofArgs {
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    trust: Trust,
-    #[command(flatten)]
-    node: NodeAddress,
+    source: Source,
 }
 
 #[derive(Debug, Args)]
@@ -60,7 +56,7 @@ pub(crate) struct LogsArgs {
 }
 
 pub(super) fn run(args: &ProveArgs, output: Output) -> Result<(), CliError> {
-    let (layout, session) = (args.layout.read()?, args.proof.trust.session(&args.proof.node)?);
+    let (layout, session) = (args.layout.read()?, args.proof.source.session()?);
     let height = args.moment.height(&session)?;
     let proven = match &args.variable {
         Some(path) => prove::variable(&session, args.address, layout.as_ref(), path, height)?,
@@ -73,7 +69,7 @@ pub(super) fn run(args: &ProveArgs, output: Output) -> Result<(), CliError> {
 
 pub(super) fn logs(args: &LogsArgs, output: Output) -> Result<(), CliError> {
     let abi = args.abis.read()?;
-    let proven = prove::logs(&args.proof.trust.session(&args.proof.node)?, args.id, &abi)?;
+    let proven = prove::logs(&args.proof.source.session()?, args.id, &abi)?;
     args.proof.finish(proven, if args.abis.is_given() { " --abi FILE" } else { "" }, output)
 }
 
@@ -82,7 +78,7 @@ impl ProofArgs {
     fn finish(&self, proven: Proven, options: &str, output: Output) -> Result<(), CliError> {
         let Proven { saved, value, explanation, .. } = proven;
         let header = saved.proof()?.block.header;
-        let (height, is_verified) = (header.height, self.trust.genesis().is_some());
+        let (height, is_verified) = (header.height, self.source.trust.genesis().is_some());
         let mut json = json!({ "height": height, "timestamp_ms": header.timestamp_ms, "verified": is_verified, "value": value });
         for (name, value) in explanation.fields {
             json[name] = value;

@@ -1,9 +1,8 @@
 //! `quorate contract publish`, `unpublish` and `verify-source`.
 
 use crate::cli::account_keys::Unlocking;
-use crate::cli::node_address::NodeAddress;
+use crate::cli::query::Source;
 use crate::cli::terminal::Terminal;
-use crate::cli::trust::Trust;
 use crate::cli::tx::{open_keys, sender};
 use crate::error::CliError;
 use clap::Args;
@@ -31,9 +30,7 @@ pub(crate) struct PublisherArgs {
     #[command(flatten)]
     unlocking: Unlocking,
     #[command(flatten)]
-    trust: Trust,
-    #[command(flatten)]
-    node: NodeAddress,
+    source: Source,
 }
 
 #[derive(Debug, Args)]
@@ -64,18 +61,11 @@ pub(crate) struct VerifySourceArgs {
     #[arg(long, value_name = "ADDRESS")]
     publisher: Option<AccountId>,
     #[command(flatten)]
-    trust: Trust,
-    #[command(flatten)]
-    node: NodeAddress,
+    source: Source,
 }
 
-fn open(
-    trust: &Trust,
-    node: &NodeAddress,
-    address: Address,
-    output: Output,
-) -> Result<Publications, CliError> {
-    Publications::new(trust.session(node)?.reporting(Terminal::new(output)), address)
+fn open(source: &Source, address: Address, output: Output) -> Result<Publications, CliError> {
+    Publications::new(source.session()?.reporting(Terminal::new(output)), address)
 }
 
 pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError> {
@@ -84,9 +74,9 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
     } else {
         build_output::read(&args.artifact, args.root.as_deref())?
     };
-    let PublisherArgs { address, keys, account, unlocking, trust, node } = &args.publisher;
+    let PublisherArgs { address, keys, account, unlocking, source } = &args.publisher;
     let keys = open_keys(keys, unlocking)?;
-    let (account, contract) = (sender(*account, &keys)?, open(trust, node, *address, output)?);
+    let (account, contract) = (sender(*account, &keys)?, open(source, *address, output)?);
     let (check, meaning) = contract.check(&publication, &args.artifact, args.allow_mismatch)?;
     let (bytes, written) = contract.publish(account, &keys, &publication, &args.artifact)?;
     let page = format!("/explorer/contracts/{}/source", address.checksummed());
@@ -107,17 +97,17 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
 pub(super) fn unpublish(args: &PublisherArgs, output: Output) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
-    let contract = open(&args.trust, &args.node, args.address, output)?;
+    let contract = open(&args.source, args.address, output)?;
     contract.unpublish(account, &keys)?;
     let answer = json!({ "address": args.address, "code_hash": contract.code_hash, "publisher": account });
     Ok(output.answer(&format!("removed the publication for {}", args.address.checksummed()), &answer)?)
 }
 
 pub(super) fn verify(args: &VerifySourceArgs, output: Output) -> Result<(), CliError> {
-    let chain = open(&args.trust, &args.node, args.address, output)?;
+    let chain = open(&args.source, args.address, output)?;
     let VerifiedSource { contract, publisher, compiler, comparison, .. } =
         verify_source(&chain, args.publisher, &args.solc)?;
-    let is_proven = args.trust.genesis().is_some();
+    let is_proven = args.source.trust.genesis().is_some();
     let mut rows = vec![
         ("result", verdict(&comparison).to_owned()),
         ("contract", contract.clone()),
