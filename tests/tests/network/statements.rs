@@ -86,6 +86,10 @@ fn lists_have_pages_and_filters_and_earlier_states_are_verified() {
     assert!(entries.contains("orders/2") && !entries.contains("other"), "{entries}");
     let found = books.run("query transactions --memo INVOICE");
     assert!(found.contains("0.05 EUR") && !found.contains("Zürich"), "{found}");
+    let id = books.json("query transactions --memo Zürich")["items"][0]["id"].take();
+    let query = format!("query tx {}", id.as_str().unwrap());
+    assert_says(&books.run(&query), &["Zürich"]);
+    assert!(!books.json(&query).to_string().contains("Zürich"));
 
     let first = books.json("query blocks --order asc --limit 2");
     let second =

@@ -8,6 +8,7 @@ use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
 use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
+use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
@@ -18,7 +19,7 @@ use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
 use quorate_types::receipt::Event;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{AccountId, Nonce, ValidatorIndex};
+use quorate_types::{AccountId, Instruction, Nonce, ValidatorIndex};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -113,6 +114,11 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     ];
     for instruction in &said.instructions {
         rows.push(("instruction", units.in_words(&json!(instruction)).to_string()));
+        if let Instruction::Transfer { memo, .. } = &instruction.instruction
+            && !memo.is_empty()
+        {
+            rows.push(("memo", display_text(memo)));
+        }
     }
     rows.extend(contract_rows(answer, units));
     table(&rows)
