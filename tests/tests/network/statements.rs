@@ -126,6 +126,18 @@ fn lists_have_pages_and_filters_and_earlier_states_are_verified() {
 }
 
 #[test]
+fn an_issued_asset_with_the_native_symbol_is_marked() {
+    let books = Books::start();
+    books.send(1, "create-asset --symbol UNIT --decimals 2 --supply 1.00");
+    let assets = books.json("query assets --symbol UNIT")["items"].take();
+    assert_eq!(assets.as_array().unwrap().len(), 2);
+    for asset in assets.as_array().unwrap() {
+        let text = books.run(&format!("query asset {}", asset["id"].as_str().unwrap()));
+        assert_eq!(text.contains("UNIT (not the native asset)"), !asset["issuer"].is_null(), "{text}");
+    }
+}
+
+#[test]
 fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
     let books = Books::start();
     let payments = books.payments();

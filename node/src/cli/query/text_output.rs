@@ -15,6 +15,7 @@ use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, Validat
 use quorate_rpc_client::types::status::PendingNonceView;
 use quorate_rpc_client::types::sync::{Searched, SyncView};
 use quorate_types::crypto::KeyKind;
+use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
 use quorate_types::receipt::Event;
@@ -182,9 +183,11 @@ pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>) -> St
     let rules =
         [(asset.rules.mint, "mintable"), (asset.rules.burn, "burnable"), (asset.rules.freeze, "freezable")];
     let rules = rules.map(|(is_set, rule)| format!("{}{rule}", if is_set { "" } else { "not " }));
+    let imitates_native = asset.issuer.is_some() && asset.symbol.eq_ignore_ascii_case(NATIVE_SYMBOL);
+    let note = if imitates_native { " (not the native asset)" } else { "" };
     let mut rows = vec![
         ("asset", asset.id.to_string()),
-        ("symbol", display_symbol(&asset.symbol)),
+        ("symbol", display_symbol(&asset.symbol) + note),
         ("issuer", issuer_name(asset.issuer)),
         ("supply", format!("{}, {most}", unit.count(asset.supply))),
         ("decimals", asset.decimals.to_string()),

@@ -133,6 +133,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Returns an asset's symbol, and names another of the same issuer that differs only as `EURO` does from `EUR0`.
+    /// It also marks an issued asset that has the native asset's symbol.
     fn marked_symbol(&self, asset: &Asset) -> String {
         let exists = |twin: &String| match (asset.issuer, Text::new(twin.as_str())) {
             (Some(issuer), Ok(twin)) => self.entry(StateKey::Asset(asset_id(issuer, &twin))).is_some(),
@@ -141,6 +142,9 @@ impl<'a> Labels<'a> {
         let symbol = display_symbol(&asset.symbol);
         match ascii_twins(&asset.symbol).find(exists) {
             Some(twin) => format!("{symbol} (not the look-alike {})", shown(&twin)),
+            None if asset.issuer.is_some() && asset.symbol.eq_ignore_ascii_case(NATIVE_SYMBOL) => {
+                format!("{symbol} (not the native asset)")
+            }
             None => symbol,
         }
     }

@@ -69,5 +69,6 @@ fn a_symbol_that_looks_like_another_of_its_issuer_is_marked() {
     };
     assert!(!create("EURO").contains("look-alike"));
     assert_has(&create("EUR0"), &["EUR0 (not the look-alike EURO)"]);
+    assert_has(&create("UNIT"), &["UNIT (not the native asset)"]);
     assert_has(&create("\u{415}URO"), &[r"(look-alike, spelt &quot;\u{415}URO&quot;)"]);
 }
