@@ -9,7 +9,7 @@ use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::instruction::{INSTRUCTIONS_MAX, Instruction};
-use quorate_types::{AccountId, Amount, AssetId, Height, Nonce, Transaction, TransactionBody, TransactionId};
+use quorate_types::{AccountId, Amount, AssetId, Height, Nonce, Transaction, TransactionId};
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -168,23 +168,18 @@ fn fund(
     })?;
     let held = found.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
     let amount = Amount(share(held.map_or(0, |balance| balance.amount.0), poor.len(), low)?);
-    let (mut nonce, mut transactions) = (found.nonce, Vec::new());
-    for part in poor.chunks(INSTRUCTIONS_MAX) {
-        let transfer = |to: &AccountId| {
-            let (to, asset, memo) = (*to, AssetId::NATIVE, Bytes::default());
-            Instruction::Transfer { to, asset, amount, memo }
-        };
-        let made = TransactionBody::new(network.chain, funder, nonce, part.iter().map(transfer).collect())
-            .and_then(|body| Transaction::sign(body, network.chain, &[&network.funder]));
-        let transaction = made.map_err(|error| {
-            BenchError::Invalid(format!(
-                "cannot build the transaction that funds the sending accounts: {}",
-                error.0
-            ))
-        })?;
-        transactions.push(transaction);
-        nonce = nonce.next();
-    }
+    let transfer = |to: &AccountId| {
+        let (to, asset, memo) = (*to, AssetId::NATIVE, Bytes::default());
+        Instruction::Transfer { to, asset, amount, memo }
+    };
+    let sign = patiently(stop, || node.client.signer(network.chain, &network.funder))?;
+    let signed = poor.chunks(INSTRUCTIONS_MAX).map(|part| sign(part.iter().map(transfer).collect()));
+    let transactions = signed.collect::<Result<Vec<_>, _>>().map_err(|error| {
+        BenchError::Invalid(format!(
+            "cannot build the transaction that funds the sending accounts: {}",
+            error.0
+        ))
+    })?;
     let all = poor.len();
     output.progress(&format!("funding {all} sending accounts with {amount} units each"));
     transactions.chunks(FUNDING_BATCH).try_for_each(|batch| commit(network, batch, stop))

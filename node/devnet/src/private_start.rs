@@ -10,7 +10,7 @@ use quorate_rpc_client::types::private::{CollectionOf, MemberVault, PrivateStatu
 use quorate_rpc_client::{Access, Client};
 use quorate_types::codec::{List, Text};
 use quorate_types::private::{VaultAddress, VaultDescriptor};
-use quorate_types::{ChainId, CollectionId, Instruction, Transaction, TransactionBody};
+use quorate_types::{ChainId, CollectionId, Instruction};
 use std::time::{Duration, Instant};
 
 /// How long the start waits for the private data vaults to reach each other. A user may have stopped one or
@@ -66,16 +66,14 @@ impl PrivateStart {
     /// unless the collection exists.
     fn publish(&self, node: &Client) -> Result<(), DevnetError> {
         let Some(sender) = self.setup.organisations.first() else { return Ok(()) };
+        let key = KeyFile::load(&sender.key_file, KeyKind::Account)?;
         // If an earlier attempt commits after this line, the new transaction has a used nonce.
-        let nonce = node.account(sender.account)?.nonce;
+        let sign = node.signer(self.chain, key.secret())?;
         match node.ask(&CollectionOf::new(self.setup.collection)) {
             Err(error) if error.reason() == Some("not_found") => {}
             found => return Ok(found.map(drop)?),
         }
-        let key = KeyFile::load(&sender.key_file, KeyKind::Account)?;
-        let body =
-            TransactionBody::new(self.chain, sender.account, nonce, self.steps()?).map_err(unencodable)?;
-        let transaction = Transaction::sign(body, self.chain, &[key.secret()]).map_err(unencodable)?;
+        let transaction = sign(self.steps()?).map_err(unencodable)?;
         let committed = node.deliver(&transaction, true, Duration::ZERO)?;
         committed.and_then(|committed| committed.receipt.error).map_or(Ok(()), |error| {
             Err(DevnetError::State(format!("the transaction that creates the collection failed: {error}")))

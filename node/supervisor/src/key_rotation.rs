@@ -18,9 +18,8 @@ use quorate_rpc_client::types::block::Commit;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::crypto::{Domain, SecretKey, signed_bytes, verify_strict};
 use quorate_types::decision::Approval;
-use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::{Card, KEYS_KEPT_MS, SeatChange, Validator};
-use quorate_types::{AccountId, Amount, AssetId, ChainId, Instruction, Signature, TimestampMs, Transaction};
+use quorate_types::{Amount, AssetId, ChainId, Instruction, Signature, TimestampMs};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
@@ -258,10 +257,8 @@ impl Supervisor {
     }
 
     fn submit(&self, node: &Client, instruction: Instruction) -> Result<(), SupervisorError> {
-        let (key, account) = (self.orders.account.secret(), AccountId::from(self.orders.account.public()));
-        let body = TransactionBody::new(self.chain, account, node.account(account)?.nonce, vec![instruction])
-            .map_err(usage)?;
-        node.deliver(&Transaction::sign(body, self.chain, &[key]).map_err(usage)?, false, Duration::ZERO)?;
+        let sign = node.signer(self.chain, self.orders.account.secret())?;
+        node.deliver(&sign(vec![instruction]).map_err(usage)?, false, Duration::ZERO)?;
         Ok(())
     }
 

@@ -1,15 +1,46 @@
-//! Delivers a transaction to one trusted node, by the rules of `quorate-sdk-logic`.
+//! Signs transactions and delivers them to one trusted node, by the rules of `quorate-sdk-logic`.
 
 use crate::client::Client;
 use crate::error::ClientError;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::CommittedView;
-use quorate_sdk_logic::{Delivery, Failure, Fate, Origin, Transport, Wait, block_on};
-use quorate_types::Transaction;
+use quorate_rpc_types::state::Account;
+use quorate_rpc_types::status::PendingNonceView;
+use quorate_sdk_logic::{Delivery, Failure, Fate, Nonces, Origin, Transport, Wait, block_on};
+use quorate_types::codec::DecodeError;
+use quorate_types::crypto::SecretKey;
 use quorate_types::proof::Proof;
+use quorate_types::{AccountId, ChainId, Instruction, Transaction, TransactionBody};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 impl Client {
+    /// Returns a function that signs consecutive transactions of the account whose address is the public key of `key`.
+    ///
+    /// The first one gets the account's committed nonce, even if a transaction with that nonce is pending. A repeated
+    /// attempt therefore competes with an earlier one that is not committed yet, instead of following it.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::account`].
+    pub fn signer<'a>(
+        &self,
+        chain: ChainId,
+        key: &'a SecretKey,
+    ) -> Result<impl Fn(Vec<Instruction>) -> Result<Transaction, DecodeError> + use<'a>, ClientError> {
+        let address = AccountId::from(key.public());
+        let account = self.ask(&Account::new(address))?;
+        let nonces = Arc::<Nonces>::default();
+        let committed = PendingNonceView::new(account.value.nonce, &[], None, account.height);
+        nonces.observe(&committed, Duration::ZERO);
+        Ok(move |steps: Vec<Instruction>| -> Result<Transaction, DecodeError> {
+            let reserved = nonces.reserve();
+            let body = TransactionBody::new(chain, address, reserved.nonce, steps)?;
+            let transaction = Transaction::sign(body, chain, &[key])?;
+            reserved.submitted();
+            Ok(transaction)
+        })
+    }
+
     /// Submits a transaction until the node has accepted it or, with `wait`, until it is committed. Returns its receipt
     /// if the commit was seen. No attempt starts after `patience`.
     ///
@@ -67,7 +98,7 @@ impl Transport for Direct<'_> {
 mod tests {
     use super::*;
     use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
-    use quorate_types::{Height, Instruction, Nonce, TransactionBody};
+    use quorate_types::{Height, Nonce};
 
     fn deliver(script: Script, nonce: u64) -> Result<Option<CommittedView>, ClientError> {
         let (chain, key) = (genesis().to_light_client().chain(), payer());
@@ -75,6 +106,25 @@ mod tests {
         let body = TransactionBody::new(chain, key.public().into(), Nonce(nonce), vec![step]).unwrap();
         let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
         Client::new(&ScriptedNode::start(script).url)?.deliver(&transaction, true, Duration::ZERO)
+    }
+
+    #[test]
+    fn a_signer_counts_from_the_committed_nonce_and_skips_none() {
+        let (chain, key) = (genesis().to_light_client().chain(), payer());
+        let node = ScriptedNode::start(Script::Honest);
+        let client = Client::new(&node.url).unwrap();
+        let steps = || vec![Instruction::RequireHeightBelow { height: Height(9) }];
+        let next_nonce = || client.signer(chain, &key).unwrap()(steps()).unwrap().body().nonce;
+
+        let sign = client.signer(chain, &key).unwrap();
+        let first = sign(steps()).unwrap();
+        assert!(sign(Vec::new()).is_err());
+        let second = sign(steps()).unwrap();
+        assert_eq!([first.body().nonce, second.body().nonce], [FIRST_NONCE, FIRST_NONCE + 1].map(Nonce));
+        assert_eq!(next_nonce(), first.body().nonce);
+        client.deliver(&first, true, Duration::ZERO).unwrap();
+        assert_eq!(next_nonce(), second.body().nonce);
+        assert!(!node.take_calls().iter().any(|method| method == "pending_nonce"));
     }
 
     #[test]
