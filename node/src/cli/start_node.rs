@@ -13,6 +13,7 @@ use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
 use quorate_procedures::node::load_config;
 use quorate_types::proof::Pin;
+use serde::Serialize;
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -26,13 +27,15 @@ use tokio::sync::oneshot;
 ///
 /// Options take precedence over environment variables, which take precedence over HOME/config.toml. Relative
 /// paths in settings are resolved from the node directory.
-#[derive(Debug, Args)]
+#[derive(Debug, Args, Serialize)]
 pub(crate) struct NodeArgs {
     /// The node directory (HOME), which contains config.toml, genesis.json, keys/ and data/.
     #[arg(long, env = "QUORATE_HOME", value_name = "DIR", overrides_with = "home")]
+    #[serde(skip)]
     pub(super) home: PathBuf,
     /// The directory with the supervisor's clean copies of the configuration, genesis document and tokens.
     #[arg(long, hide = true, value_name = "DIR")]
+    #[serde(skip)]
     clean: Option<PathBuf>,
     /// The display name of the node [default: the validator's name].
     #[arg(long, env = "QUORATE_NAME")]
@@ -68,17 +71,21 @@ pub(crate) struct NodeArgs {
     rpc_requests_per_second: Option<u32>,
     /// A PEM file with the API's TLS certificate chain. The node reloads it when it changes.
     #[arg(long, env = "QUORATE_TLS_CERTIFICATE", value_name = "FILE", requires = "tls_key")]
+    #[serde(skip)]
     tls_certificate: Option<PathBuf>,
     /// A PEM file with the private key of the API's TLS certificate.
     #[arg(long, env = "QUORATE_TLS_KEY", value_name = "FILE", requires = "tls_certificate")]
+    #[serde(skip)]
     tls_key: Option<PathBuf>,
     /// A PEM file with a certificate authority. API clients must then present a certificate that it has
     /// signed (mutual TLS).
     #[arg(long, env = "QUORATE_TLS_CLIENT_CA", value_name = "FILE", requires = "tls_certificate")]
+    #[serde(skip)]
     tls_client_ca: Option<PathBuf>,
     /// The key file of an account from which anyone who can reach the explorer may send transactions. Use
     /// this only on test networks.
     #[arg(long = "demo-account", env = "QUORATE_DEMO_ACCOUNTS", value_name = "FILE", value_delimiter = ',')]
+    #[serde(skip)]
     demo_accounts: Option<Vec<PathBuf>>,
     /// Peers to admit in addition to the validators, each by its network key and optional address. This
     /// overrides `peers` in config.toml, and the node then does not reload that setting.
@@ -95,9 +102,11 @@ pub(crate) struct NodeArgs {
     /// A PEM file with the certificate that the node presents to its remote signer, followed by its private
     /// key.
     #[arg(long, env = "QUORATE_SIGNER_IDENTITY", value_name = "FILE")]
+    #[serde(skip)]
     signer_identity: Option<PathBuf>,
     /// A PEM file with the certificate authority that signed the remote signer's certificate.
     #[arg(long, env = "QUORATE_SIGNER_CA", value_name = "FILE")]
+    #[serde(skip)]
     signer_ca: Option<PathBuf>,
     /// The number of recent heights whose state can be queried, from 2 to 4096 [default: 32, or 1024 with
     /// ethereum_listen].
@@ -172,49 +181,22 @@ pub(crate) struct NodeArgs {
     log_json: Option<bool>,
     /// Stop when standard input is closed, so that the node exits together with its parent process.
     #[arg(long, overrides_with = "stop_on_stdin_eof")]
+    #[serde(skip)]
     stop_on_stdin_eof: bool,
 }
 
-/// Converts the command-line options and environment variables into settings.
-pub(super) fn flags(args: NodeArgs) -> ConfigFile {
-    let mut settings = ConfigFile::default();
-    settings.name = args.name;
-    settings.rpc_listen = args.rpc_listen;
-    settings.p2p_listen = args.p2p_listen;
-    settings.admin_listen = args.admin_listen;
-    settings.probe_listen = args.probe_listen;
-    settings.ethereum_listen = args.ethereum_listen;
-    settings.rpc_hosts = args.rpc_hosts;
-    settings.rpc_origins = args.rpc_origins;
-    settings.rpc_requests_per_second = args.rpc_requests_per_second;
+/// Converts each command-line option or environment variable into the setting that has the name of its field.
+pub(super) fn flags(args: NodeArgs) -> Result<ConfigFile, CliError> {
+    let by_name = serde_json::to_value(&args).and_then(serde_json::from_value);
+    let mut settings: ConfigFile = by_name.map_err(CliError::other)?;
+    // Paths bypass serde, which rejects those that are not UTF-8.
     settings.tls_certificate = args.tls_certificate;
     settings.tls_key = args.tls_key;
     settings.tls_client_ca = args.tls_client_ca;
     settings.demo_accounts = args.demo_accounts;
-    settings.peers = args.peers;
-    settings.trust = args.trust;
-    settings.signer = args.signer;
     settings.signer_identity = args.signer_identity;
     settings.signer_ca = args.signer_ca;
-    settings.retain_states = args.retain_states;
-    settings.history = args.history;
-    settings.workers = args.workers;
-    settings.retain_blocks = args.retain_blocks;
-    settings.retain_time = args.retain_time;
-    settings.state_transfer = args.state_transfer;
-    settings.verify_all = args.verify_all;
-    settings.transfer_bytes_per_second = args.transfer_bytes_per_second;
-    settings.base_distance_bytes = args.base_distance_bytes;
-    settings.memory_bytes = args.memory_bytes;
-    settings.cache_bytes = args.cache_bytes;
-    settings.index = args.index;
-    settings.scrub_interval_s = args.scrub_interval_s;
-    settings.compact_journal = args.compact_journal;
-    settings.disk_reserve_bytes = args.disk_reserve_bytes;
-    settings.keep_pool = args.keep_pool;
-    settings.log = args.log;
-    settings.log_json = args.log_json;
-    settings
+    Ok(settings)
 }
 
 fn bytes(text: &str) -> Result<u64, &'static str> {
@@ -243,7 +225,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
     let has_peer_option = args.peers.is_some();
-    let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
+    let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args)?);
     purge_at_once(&settings.memory()?)?;
     let (log, _written) = Log::start(&settings).map_err(CliError::other)?;
     warn_of_misspelt_variables();
@@ -291,6 +273,31 @@ fn stdin_end() -> Result<oneshot::Receiver<()>, CliError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use clap::FromArgMatches;
+    use std::ffi::OsString;
+    use std::os::unix::ffi::OsStringExt;
+
+    #[test]
+    fn every_setting_but_the_vault_is_set_by_its_option() {
+        let command = NodeArgs::augment_args(clap::Command::new("node"));
+        let path = OsString::from_vec(b"caf\xe9".to_vec());
+        let mut words = vec![OsString::from("node")];
+        for option in command.get_arguments().filter(|option| option.get_env().is_some()) {
+            let value: OsString = match option.get_value_names().map(|names| names[0].as_str()) {
+                Some("FILE" | "DIR") => path.clone(),
+                Some("ADDRESS:PORT") => "[::1]:7".into(),
+                Some("BOOL") => "false".into(),
+                Some("EPOCH:HASH") => format!("7:{}", "ab".repeat(32)).into(),
+                _ => "7".into(),
+            };
+            words.extend([format!("--{}", option.get_long().unwrap()).into(), value]);
+        }
+        let matches = command.try_get_matches_from(words).unwrap();
+        let settings = flags(NodeArgs::from_arg_matches(&matches).unwrap()).unwrap();
+        assert_eq!(format!("{settings:?}").matches("None").count(), 1, "{settings:?}");
+        assert_eq!((settings.workers, settings.history), (Some(7), Some(false)));
+        assert_eq!(settings.tls_key, Some(PathBuf::from(path)));
+    }
 
     #[test]
     fn only_a_near_miss_of_a_setting_counts_as_misspelt() {

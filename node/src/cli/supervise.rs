@@ -200,7 +200,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let cell = Sandbox::new(home.clone(), args.user, args.root.as_deref().map(found).transpose()?);
     let folder =
         Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
-    let (_lock, taken, settings) = folder.prepare(&cell, program.as_ref(), flags(node))?;
+    let (_lock, taken, settings) = folder.prepare(&cell, program.as_ref(), flags(node)?)?;
     let _log = Log::start(&settings).map_err(CliError::other)?;
     if let Some(warning) = warning {
         tracing::warn!("{warning}");
