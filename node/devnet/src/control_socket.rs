@@ -107,14 +107,10 @@ pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, De
         let current = Manifest::load(dir)?.validators.into_iter().find(|seat| seat.index == index);
         let gone = has_exited(pid) || current.is_none_or(|seat| seat.pid != pid);
         if gone || Instant::now() >= deadline {
-            let log = dir.join(Plan::name(index)).join("node.log");
             let name = Plan::name(index);
+            let tail = log_tail(&dir.join(&name).join("node.log"));
             let problem = if gone { "has exited" } else { "its API does not respond" };
-            let text = format!(
-                "{name} was started (process {pid}), but {problem}. The last lines of {} are:\n{}",
-                log.display(),
-                log_tail(&log).trim_end()
-            );
+            let text = format!("{name} was started (process {pid}), but {problem}. {tail}");
             return Err(DevnetError::State(text));
         }
         std::thread::sleep(ASK_EVERY);

@@ -21,7 +21,6 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::PathBuf;
 use std::time::Duration;
 use tokio::net::{UnixListener, UnixStream};
-use tokio::sync::mpsc;
 
 /// How long validators may take to stop before they are killed.
 const STOP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -109,7 +108,7 @@ impl<'a> Supervisor<'a> {
             tokio::select! {
                 () = &mut stop => return Ok(()),
                 (index, status) = first_ended(&mut self.validators) => self.on_ended(index, &status)?,
-                Some(report) = next(&mut reports) => self.on_report(report)?,
+                Some(report) = reports.recv() => self.on_report(report)?,
                 connection = self.control.accept() => {
                     let failed = "cannot accept a connection on the devnet's control socket";
                     let (stream, _) = connection.map_err(DevnetError::system(failed))?;
@@ -168,10 +167,7 @@ impl<'a> Supervisor<'a> {
         let log = self.validators.get(usize::from(index)).map(Validator::log).unwrap_or_default();
         let tail = validator_process::log_tail(&log);
         Err(DevnetError::State(format!(
-            "{name} exited ({status}) during startup, and too few validators remain for a quorum. The last \
-             lines of {} are:\n{}",
-            log.display(),
-            tail.trim_end()
+            "{name} exited ({status}) during startup, and too few validators remain for a quorum. {tail}"
         )))
     }
 
@@ -282,12 +278,4 @@ fn free_ethereum_address(plan: Plan, index: u16, output: Output) -> Option<Socke
 /// Waits until a validator exits, and returns its index and exit status. Never completes if none is running.
 async fn first_ended(validators: &mut [Validator]) -> (u16, String) {
     select_all(validators.iter_mut().map(|validator| Box::pin(validator.ended()))).await.0
-}
-
-/// Waits for the next readiness report. Never completes after the last one.
-async fn next(reports: &mut mpsc::Receiver<Report>) -> Option<Report> {
-    match reports.recv().await {
-        Some(report) => Some(report),
-        None => std::future::pending().await,
-    }
 }

@@ -6,7 +6,7 @@
 use crate::error::DevnetError;
 use crate::paths::{account_path, identity_path};
 use crate::topology::Plan;
-use crate::validator_process;
+use crate::validator_process::run_program;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{folder_of, unnamed_in};
@@ -152,18 +152,13 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<String, Devn
 }
 
 fn add_token(home: &Path, name: &str, path: &Path) -> Result<(), DevnetError> {
-    let program = validator_process::program()?;
-    let mut command = validator_process::command(&program);
-    command.args(["token", "add", name, "--collection", "all", "--private", "read,write,erase", "--home"]);
-    let done = command.arg(home).output().map_err(DevnetError::file("start", &program))?;
-    if !done.status.success() {
-        let cause = String::from_utf8_lossy(&done.stderr);
-        return Err(DevnetError::State(format!("`quorate token add` failed: {}", cause.trim_end())));
-    }
+    let words = ["token", "add", name, "--collection", "all", "--private", "read,write,erase", "--home"];
+    let arguments: Vec<_> = words.into_iter().map(Path::new).chain([home]).collect();
+    let secret = run_program(&arguments, false)?;
     let tokens = folder_of(path);
     std::fs::create_dir_all(tokens).map_err(DevnetError::file("create the directory", tokens))?;
     // `interruption::create_file` would install a signal handler that ends the devnet before its validators.
     let mut file = unnamed_in(tokens, 0o600).map_err(DevnetError::file("write", path))?;
-    let written = file.write_all(&done.stdout).and_then(|()| file.persist(path)?.sync_all());
+    let written = file.write_all(&secret).and_then(|()| file.persist(path)?.sync_all());
     written.map_err(DevnetError::file("write", path))
 }

@@ -7,13 +7,13 @@ use crate::keys_and_genesis::{furnish, keep_identity};
 use crate::manifest::{Manifest, Seat};
 use crate::paths::{account_path, identity_path};
 use crate::topology::Plan;
-use crate::{directory, readiness, validator_process};
+use crate::validator_process::run_program;
+use crate::{directory, readiness};
 use quorate_genesis::{HotKeys, OwnKeys, member};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::{Output, command_line};
 use serde_json::{Value, json};
 use std::path::Path;
-use std::process::Stdio;
 
 /// A helper that runs `quorate` commands against a devnet, as an operator would.
 struct Operator<'a> {
@@ -44,26 +44,9 @@ impl<'a> Operator<'a> {
         Ok(self.output.text(&format!("\n$ quorate {}", command_line(arguments)))?)
     }
 
-    /// Runs this program with the given arguments and returns its standard output. With `shown`, the output
-    /// goes to the terminal instead.
-    fn call(arguments: &[&str], shown: bool) -> Result<Vec<u8>, DevnetError> {
-        let program = validator_process::program()?;
-        let to = || if shown { Stdio::inherit() } else { Stdio::piped() };
-        let done = validator_process::command(&program).args(arguments).stdout(to()).stderr(to()).output();
-        let done = done.map_err(DevnetError::file("start", &program))?;
-        if done.status.success() {
-            return Ok(done.stdout);
-        }
-        let (command, said) = (arguments[..2].join(" "), String::from_utf8_lossy(&done.stderr));
-        let why = said.rsplit_once("error: ").map_or("see its output above", |(_, why)| why.trim_end());
-        Err(DevnetError::State(format!(
-            "`quorate {command}` failed: {why}. Fix the cause, and then repeat the `quorate devnet` command"
-        )))
-    }
-
     fn run(&self, arguments: &[&str]) -> Result<(), DevnetError> {
         self.show(arguments)?;
-        Self::call(arguments, !self.output.is_json()).map(drop)
+        run_program(arguments, !self.output.is_json()).map(drop)
     }
 
     fn home(&self, index: u16) -> String {
@@ -96,7 +79,7 @@ impl<'a> Operator<'a> {
 
     /// Returns the JSON output of `quorate validator status`.
     fn status(&self) -> Result<Value, DevnetError> {
-        let said = Self::call(&["validator", "status", "--json", "--rpc", &self.member()?.rpc], false)?;
+        let said = run_program(&["validator", "status", "--json", "--rpc", &self.member()?.rpc], false)?;
         serde_json::from_slice(&said).map_err(|error| DevnetError::State(error.to_string()))
     }
 

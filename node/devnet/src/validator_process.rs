@@ -5,11 +5,12 @@ use crate::topology::Plan;
 use quorate_platform::ErrorContext;
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+use std::ffi::OsStr;
 use std::fs::OpenOptions;
 use std::io::{Read, Seek, SeekFrom};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::{ExitStatus, Stdio};
+use std::process::Stdio;
 use tokio::process::{Child, ChildStdin, Command};
 
 /// The number of bytes from the end of a validator's log that are shown when it fails to start.
@@ -117,7 +118,7 @@ impl Validator {
         let Some(running) = &mut self.running else { return std::future::pending().await };
         let status = running.child.wait().await;
         self.running = None;
-        (self.index, status.map_or_else(|error| error.to_string(), describe))
+        (self.index, status.map_or_else(|error| error.to_string(), |status| status.to_string()))
     }
 
     /// Asks the process to stop.
@@ -137,7 +138,7 @@ impl Validator {
     }
 }
 
-/// Returns the last lines of a validator's log.
+/// Returns a sentence that quotes the last lines of a validator's log.
 pub(crate) fn log_tail(log: &Path) -> String {
     let read = || -> std::io::Result<String> {
         let mut file = std::fs::File::open(log)?;
@@ -147,7 +148,7 @@ pub(crate) fn log_tail(log: &Path) -> String {
         file.take(LOG_TAIL_BYTES).read_to_end(&mut bytes)?;
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     };
-    read().unwrap_or_default()
+    format!("The last lines of {} are:\n{}", log.display(), read().unwrap_or_default().trim_end())
 }
 
 /// Checks whether a process has exited, and its parent has noticed that.
@@ -161,8 +162,26 @@ pub(crate) fn program() -> Result<PathBuf, DevnetError> {
     std::env::current_exe().map_err(DevnetError::system("cannot find the path of the running program"))
 }
 
+/// Runs this program with the given arguments and returns its standard output. With `shown`, the output
+/// goes to the terminal instead.
+pub(crate) fn run_program(arguments: &[impl AsRef<OsStr>], shown: bool) -> Result<Vec<u8>, DevnetError> {
+    let program = program()?;
+    let to = || if shown { Stdio::inherit() } else { Stdio::piped() };
+    let done = command(&program).args(arguments).stdout(to()).stderr(to()).output();
+    let done = done.map_err(DevnetError::file("start", &program))?;
+    if done.status.success() {
+        return Ok(done.stdout);
+    }
+    let words: Vec<_> = arguments.iter().take(2).map(|word| word.as_ref().to_string_lossy()).collect();
+    let (command, said) = (words.join(" "), String::from_utf8_lossy(&done.stderr));
+    let why = said.rsplit_once("error: ").map_or("see its output above", |(_, why)| why.trim_end());
+    Err(DevnetError::State(format!(
+        "`quorate {command}` failed: {why}. Fix the cause, and then repeat the `quorate devnet` command"
+    )))
+}
+
 /// Returns a command that runs `program` without the environment variables that are meant for a single node.
-pub(crate) fn command(program: &Path) -> std::process::Command {
+fn command(program: &Path) -> std::process::Command {
     let mut command = std::process::Command::new(program);
     for (name, _) in std::env::vars_os() {
         let name = name.to_string_lossy();
@@ -171,8 +190,4 @@ pub(crate) fn command(program: &Path) -> std::process::Command {
         }
     }
     command
-}
-
-fn describe(status: ExitStatus) -> String {
-    status.to_string()
 }
