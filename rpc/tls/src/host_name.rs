@@ -31,6 +31,7 @@ pub(crate) fn verify(certificate: &Certificate, host: &str) -> Result<(), Certif
         return Ok(());
     }
     names.extend(addresses.iter().flatten().map(IpAddr::to_string));
+    names.sort_unstable();
     names.dedup();
     Err(certificate.rejected(format_args!("is for the hosts {names:?}, and not for {host}")))
 }

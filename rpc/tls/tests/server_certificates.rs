@@ -128,6 +128,19 @@ fn the_host_is_matched_as_in_libpq() {
 }
 
 #[test]
+fn a_rejection_lists_each_host_once() {
+    let server = issue("localhost", None, |parameters| {
+        authority(parameters);
+        let alternatives = ["localhost", "other.example"].map(str::to_owned);
+        parameters.subject_alt_names = CertificateParams::new(alternatives).unwrap().subject_alt_names;
+    });
+    assert_rejected(
+        connect(&server, "127.0.0.1", &[&server]),
+        r#"hosts ["localhost", "other.example"], and"#,
+    );
+}
+
+#[test]
 fn every_certificate_of_a_chain_is_checked() {
     let unknown_extension: Change = |it| {
         it.custom_extensions.push(CustomExtension::from_oid_content(&[1, 2, 3, 4, 5], vec![5, 0]));
