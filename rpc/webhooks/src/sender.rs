@@ -28,6 +28,8 @@ pub struct Sender {
     agent: Agent,
     uri: Uri,
     secrets: Vec<Secret>,
+    /// Whether the target has its own certificate authority.
+    has_ca: bool,
 }
 
 impl Sender {
@@ -46,7 +48,8 @@ impl Sender {
         let connector =
             ().chain(TcpConnector::default()).chain(TlsConnector::new(target.authorities.clone()));
         let agent = Agent::with_parts(config, connector, CachingResolver::new(ADDRESSES_FRESH_FOR));
-        Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone() }
+        let has_ca = target.settings().ca.is_some();
+        Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone(), has_ca }
     }
 
     /// Makes one attempt with a fresh timestamp and signature, and returns the HTTP status. Blocks for up to 20 seconds.
@@ -64,7 +67,8 @@ impl Sender {
             .header("webhook-id", &message.id)
             .header("webhook-timestamp", timestamp_s)
             .header("webhook-signature", signatures.join(" "));
-        let (head, body) = request.send(&message.body[..]).map_err(describe)?.into_parts();
+        let response = request.send(&message.body[..]).map_err(|error| describe(error, self.has_ca))?;
+        let (head, body) = response.into_parts();
         // The status alone decides. The body is read only so that the connection can be used again.
         let _ = io::copy(&mut body.into_reader().take(RESPONSE_BYTES_MAX as u64), &mut io::sink());
         if head.status.is_success() {
@@ -75,12 +79,16 @@ impl Sender {
     }
 }
 
-fn describe(error: ureq::Error) -> Failure {
+fn describe(error: ureq::Error, has_ca: bool) -> Failure {
     Failure::new(match error {
         ureq::Error::Timeout(_) => format!("the receiver did not respond within {} s", TIMEOUT.as_secs()),
         ureq::Error::HostNotFound => "the receiver's host name was not found".to_owned(),
         ureq::Error::Io(error) => match CertificateError::behind(&error) {
-            Some(reason) => format!("the receiver's TLS certificate was rejected: {reason}"),
+            Some(reason) if has_ca => format!("the receiver's TLS certificate was rejected: {reason}"),
+            Some(reason) => format!(
+                "the receiver's TLS certificate was rejected: {reason}. To trust a self-signed certificate or a \
+                 private authority, add the webhook with --receiver-ca FILE"
+            ),
             None => format!("the connection to the receiver failed: {error}"),
         },
         // These messages can quote the URL or the response.

@@ -204,6 +204,7 @@ fn a_self_signed_certificate_is_accepted_only_if_it_is_the_authority_and_names_t
     {
         let failure = exchange_over_tls(server, authority).unwrap_err().to_string();
         assert!(failure.contains("TLS certificate was rejected"), "{failure}");
+        assert_eq!(failure.contains("--receiver-ca"), authority.is_none(), "{failure}");
     }
 }
 
