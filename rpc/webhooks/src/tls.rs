@@ -8,6 +8,7 @@ use std::fmt;
 use std::io::{self, Read, Write};
 use std::sync::Arc;
 use ureq::Error;
+use ureq::unversioned::transport::time::{Duration, Instant};
 use ureq::unversioned::transport::{
     Buffers, ConnectionDetails, Connector, Either, LazyBuffers, NextTimeout, Transport, TransportAdapter,
 };
@@ -37,12 +38,23 @@ impl<Plain: Transport> Connector<Plain> for TlsConnector {
         let host = details.uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let host = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
         let mut socket = TransportAdapter::new(plain.boxed(), Arc::clone(&details.current_time));
-        socket.set_timeout(details.timeout);
+        socket.set_timeout(remaining(details.timeout, details.now, (details.current_time)()));
         let mut connection = ClientConnection::new(self.config.clone()?, host)?;
         connection.complete_io(&mut socket)?;
         let buffers =
             LazyBuffers::new(details.config.input_buffer_size(), details.config.output_buffer_size());
         Ok(Some(Either::B(TlsTransport { stream: StreamOwned::new(connection, socket), buffers })))
+    }
+}
+
+/// Returns the rest of a time limit that started at `began`, so that the TCP and TLS handshakes share one limit.
+fn remaining(timeout: NextTimeout, began: Instant, now: Instant) -> NextTimeout {
+    match (timeout.after, began, now) {
+        (Duration::Exact(limit), Instant::Exact(began), Instant::Exact(now)) => {
+            let after = limit.saturating_sub(now.saturating_duration_since(began));
+            NextTimeout { after: Duration::Exact(after), ..timeout }
+        }
+        _ => timeout,
     }
 }
 
@@ -82,5 +94,18 @@ impl Transport for TlsTransport {
 impl fmt::Debug for TlsTransport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("TlsTransport").finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tls_handshake_gets_only_the_time_that_connecting_has_left() {
+        let began = Instant::now();
+        let timeout = NextTimeout { after: Duration::from_secs(20), ..NextTimeout::default() };
+        let left = |seconds| remaining(timeout, began, began + Duration::from_secs(seconds)).after;
+        assert_eq!([0, 15, 21].map(left), [20, 5, 0].map(Duration::from_secs));
     }
 }
