@@ -16,7 +16,7 @@ use quorate_types::proof::{Hexed, Pin};
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::path::Path;
 
 /// The number of members' nodes that a new node is given as peers for its first start. One would be enough if
@@ -54,6 +54,12 @@ pub fn describe_quorum(set: &ValidatorSet) -> String {
 /// Joins the names of validators with commas.
 pub fn validator_names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> String {
     seats.into_iter().map(|seat| &*seat.name).collect::<Vec<_>>().join(", ")
+}
+
+/// Compares two JSON objects, and returns each field of `new` that differs, with its old and its new value.
+pub fn differences(old: &Value, new: &Value) -> Vec<(String, [Value; 2])> {
+    let changed = new.as_object().into_iter().flatten().filter(|(name, value)| old[name] != **value);
+    changed.map(|(name, value)| (name.clone(), [old[name].clone(), value.clone()])).collect()
 }
 
 impl ChainState {
@@ -197,11 +203,9 @@ impl ChainState {
     }
 
     fn parameter_changes(&self, parameters: &Parameters, rules: u16) -> Rows {
-        let (now, then) = (json!(self.parameters), json!(parameters));
-        let other = now.as_object().into_iter().flatten().filter(|(name, value)| **value != then[name]);
-        let mut rows: Rows = other
-            .map(|(name, value)| ("parameter", format!("{name}: {value} becomes {}", then[name])))
-            .collect();
+        let changed = differences(&json!(self.parameters), &json!(parameters)).into_iter();
+        let mut rows: Rows =
+            changed.map(|(name, [old, new])| ("parameter", format!("{name}: {old} becomes {new}"))).collect();
         if rules != self.rules.version {
             rows.push(("protocol", format!("version {} becomes {rules}", self.rules.version)));
         }

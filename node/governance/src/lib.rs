@@ -11,7 +11,7 @@ mod error;
 mod quorum_check;
 mod trusted_checkpoint;
 
-pub use chain_state::{ChainState, Rows, describe_quorum, validator_address, validator_names};
+pub use chain_state::{ChainState, Rows, describe_quorum, differences, validator_address, validator_names};
 pub use compatibility::can_decode;
 pub use error::GovernanceError;
 pub use quorum_check::Reachability;

@@ -31,12 +31,6 @@ pub fn changed_parameters(now: &Parameters, path: &Path) -> Result<Parameters, E
     serde_json::from_value(all).map_err(|error| Error::in_file(path, error))
 }
 
-/// Compares two JSON objects, and returns each field of `new` that differs, with its old and its new value.
-pub fn differences(old: &Value, new: &Value) -> Vec<(String, [Value; 2])> {
-    let changed = new.as_object().into_iter().flatten().filter(|(name, value)| old[name] != **value);
-    changed.map(|(name, value)| (name.clone(), [old[name].clone(), value.clone()])).collect()
-}
-
 /// Rejects a new chain whose parameters could prevent a vote to change them. `previous` are the parameters of the chain that it
 /// succeeds, or else its own.
 ///

@@ -1,12 +1,13 @@
 //! Creates and checks genesis documents, for a new chain or for the successor of one that has permanently lost its quorum.
 
 use crate::chain_settings::{
-    changed_parameters, check_new_chain, contract_warnings, differences, missing_chain_id, slow_blocks,
+    changed_parameters, check_new_chain, contract_warnings, missing_chain_id, slow_blocks,
 };
 use crate::error::{Error, reject};
 use crate::links;
 use crate::session::User;
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor, member};
+use quorate_governance::differences;
 use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPolicy, last_block};
 use quorate_input::FileKind;
 use quorate_ledger::tools::{History, HistoryError, write_history};
