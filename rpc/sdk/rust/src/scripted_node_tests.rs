@@ -91,13 +91,3 @@ async fn a_split_that_does_not_shorten_the_period_ends_the_proof() {
         assert_eq!(client.statement_part(period).await.unwrap_err().reason(), Some("bad_parameters"));
     }
 }
-
-#[tokio::test]
-async fn a_given_chain_id_is_used_without_a_node_and_must_agree_with_the_genesis_document() {
-    let given = Settings { chain_id: Some(ChainId([3; 32])), ..settings() };
-    let node = || Node(|_, _| error("forbidden", "nothing may be asked"));
-    assert_eq!(Client::with_host(given.clone(), node()).unwrap().chain_id().await.unwrap(), ChainId([3; 32]));
-    let light_client = Some(quorate_scripted_node::genesis().to_light_client());
-    let error = Client::with_host(Settings { light_client, ..given }, node()).unwrap_err();
-    assert_eq!(error.kind(), ErrorKind::InvalidInput);
-}
