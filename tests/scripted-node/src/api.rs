@@ -35,6 +35,8 @@ pub enum Script {
     HidesStatus,
     /// The node behaves like release 0.4, and finds no transaction by its id, as if it had lost a surplus signature.
     OldAndOtherId,
+    /// The node behaves like release 0.4, commits the transaction, fails to respond, and prunes the block at once.
+    OldAndPruned,
     /// The node names another chain in every `status` response but the first.
     SwitchesChain,
 }
@@ -92,7 +94,11 @@ impl Api {
             || Transaction::from_bytes(&hex::decode(params["tx"].as_str().unwrap()).unwrap()).unwrap();
         let is_old = matches!(
             self.script,
-            Script::Old | Script::OldAndOvertaken | Script::OldAndOtherId | Script::FeignsAge
+            Script::Old
+                | Script::OldAndOvertaken
+                | Script::OldAndOtherId
+                | Script::OldAndPruned
+                | Script::FeignsAge
         );
         match method {
             "status" => Ok(self.node_status()),
@@ -100,7 +106,8 @@ impl Api {
             "broadcast_tx_sync" | "broadcast_tx_commit" => self.submit(&given()),
             "tx" => {
                 let found = self.blocks.iter().find(|block| json!(block.transaction.id()) == params["id"]);
-                let is_hidden = matches!(self.script, Script::FeignsAge | Script::OldAndOtherId);
+                let is_hidden =
+                    matches!(self.script, Script::FeignsAge | Script::OldAndOtherId | Script::OldAndPruned);
                 let block = found.filter(|_| !is_hidden).ok_or("not_found")?.clone();
                 Ok(json!(BlockAnswer { value: block.answer, proof: Some(block.proof) }))
             }
@@ -155,7 +162,8 @@ impl Api {
             return Err("nonce_gap");
         }
         let is_first = body.nonce.0 == FIRST_NONCE;
-        if body.nonce == self.nonce() {
+        let is_new = body.nonce == self.nonce();
+        if is_new {
             if is_first
                 && matches!(self.script, Script::Overtaken | Script::OldAndOvertaken | Script::EqualPayment)
             {
@@ -171,6 +179,7 @@ impl Api {
             .ok_or("wrong_nonce")?;
         match self.script {
             Script::FalseRejection(reason) if is_first => Err(reason),
+            Script::OldAndPruned if is_first => Err(if is_new { "stopping" } else { "wrong_nonce" }),
             Script::ForgedConflict | Script::FeignsAge if is_first => Err("nonce_taken"),
             _ => Ok(json!(block.answer.committed)),
         }

@@ -5,7 +5,7 @@
 
 use crate::failure::{Failure, has_reason, is_nonce_conflict, is_of_node};
 use crate::transport::Transport;
-use crate::verdict::{Status, status};
+use crate::verdict::{Status, status, status_after};
 use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::{CommittedView, TransactionAnswer};
 use quorate_rpc_types::status::{StatusReason, TxState, TxStatusView};
@@ -78,7 +78,10 @@ pub struct Delivery {
     wait: Wait,
     timeout: Duration,
     fail_fast: bool,
+    /// Whether a node may have the transaction, which a dishonest one may even after a rejection.
     may_exist: bool,
+    /// Whether a node may have the transaction even if all nodes are honest.
+    may_be_accepted: bool,
     conflict: Option<RpcError>,
 }
 
@@ -86,7 +89,15 @@ impl Delivery {
     /// Creates a delivery that starts no further attempt after `timeout`.
     #[must_use]
     pub const fn new(origin: Origin, wait: Wait, timeout: Duration) -> Self {
-        Self { origin, wait, timeout, fail_fast: false, may_exist: false, conflict: None }
+        Self {
+            origin,
+            wait,
+            timeout,
+            fail_fast: false,
+            may_exist: false,
+            may_be_accepted: false,
+            conflict: None,
+        }
     }
 
     /// Sets whether the first rejection ends the delivery even if it is temporary, and a node's own time limit too.
@@ -98,7 +109,7 @@ impl Delivery {
     /// Sets whether a node may already have the transaction, in which case no rejection is final.
     #[must_use]
     pub fn may_exist(self, may_exist: bool) -> Self {
-        Self { may_exist, ..self }
+        Self { may_exist, may_be_accepted: may_exist, ..self }
     }
 
     /// Submits the transaction to the nodes in turn, until its outcome is known or the time is over.
@@ -186,8 +197,9 @@ impl Delivery {
         time_left: Duration,
     ) -> Result<Option<Status>, T::Error> {
         let is_awaited = self.wait != Wait::No;
-        let mut is_nonce_lost = false;
-        match self.submit(transport, node, transaction).await {
+        let submitted = self.submit(transport, node, transaction).await;
+        self.may_be_accepted |= submitted.as_ref().err().is_none_or(Failure::may_have_arrived);
+        match submitted {
             Ok(_) if !is_awaited => return Ok(None),
             Ok(Some(committed)) if !transport.is_verifying() => {
                 return Ok(Some(trust_commit(transport, node, transaction, committed).await));
@@ -203,7 +215,6 @@ impl Delivery {
                 if is_own_copy && !is_awaited {
                     return Ok(None);
                 }
-                is_nonce_lost = !is_own_copy && !has_reason(&error, "nonce_taken");
                 self.conflict = error.rpc().cloned();
             }
             Err(error) => {
@@ -215,6 +226,7 @@ impl Delivery {
                 return match status(transport, node, transaction, Duration::ZERO).await {
                     Ok(Status::Open(view)) if view.reason != StatusReason::SameContent => {
                         self.may_exist |= view.reason == StatusReason::Queued;
+                        self.may_be_accepted |= view.reason == StatusReason::Queued;
                         Err(error)
                     }
                     Ok(status) if self.may_exist || matches!(status, Status::Committed(_)) => {
@@ -225,17 +237,9 @@ impl Delivery {
             }
         }
         self.may_exist = true;
-        match status(transport, node, transaction, PATIENCE.min(time_left)).await? {
-            // A node of release 0.4 names no winner. Only a submission makes it look for a copy that has lost a surplus
-            // signature, and so has another id.
-            Status::Open(mut view)
-                if view.reason == StatusReason::NonceUsed && is_nonce_lost && !transport.is_verifying() =>
-            {
-                view.status = TxState::Never;
-                Ok(Some(Status::Never(view)))
-            }
-            status => Ok(Some(status)),
-        }
+        // Others may have submitted a transaction with a fixed nonce.
+        let was_refused = self.origin != Origin::Fixed && !self.may_be_accepted;
+        status_after(transport, node, transaction, PATIENCE.min(time_left), was_refused).await.map(Some)
     }
 
     /// Submits the transaction, and returns the node's unverified receipt if it has waited for the commit.

@@ -90,6 +90,17 @@ pub async fn status<T: Transport>(
     transaction: &Transaction,
     wait: Duration,
 ) -> Result<Status, T::Error> {
+    status_after(transport, node, transaction, wait, false).await
+}
+
+/// Asks as [`status`] does. `was_refused` says that the nodes have refused every copy of the transaction, by their own word.
+pub(crate) async fn status_after<T: Transport>(
+    transport: &mut T,
+    node: usize,
+    transaction: &Transaction,
+    wait: Duration,
+    was_refused: bool,
+) -> Result<Status, T::Error> {
     let wait_ms = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
     let call = SignedTxStatus { tx: hex::encode(transaction.bytes()), wait_ms, prove: true };
     match transport.call(node, call).await {
@@ -98,18 +109,20 @@ pub async fn status<T: Transport>(
         }
         Ok(view) => Ok(Status::Open(Box::new(view))),
         Err(error) if has_reason(&error, "unknown_method") => {
-            status_of_0_4(transport, node, transaction).await
+            status_of_0_4(transport, node, transaction, was_refused).await
         }
         Err(error) => Err(error),
     }
 }
 
 /// Asks a node of release 0.4, which cannot prove that another transaction has used the nonce. Any node can claim to
-/// be that old, so the status is then unknown.
+/// be that old, and an honest one may have pruned the transaction. The status is then unknown, unless trusted nodes have
+/// refused every copy.
 async fn status_of_0_4<T: Transport>(
     transport: &mut T,
     node: usize,
     transaction: &Transaction,
+    was_refused: bool,
 ) -> Result<Status, T::Error> {
     let body = transaction.body();
     // The account is read first, so that the lookup by id cannot miss a transaction that has used the nonce.
@@ -129,11 +142,13 @@ async fn status_of_0_4<T: Transport>(
     match transport.call(node, Tx { id: transaction.id(), prove: true }).await {
         Ok(found) => judge(transport, node, transaction, &*required(found.proof)?).await,
         Err(error) if !has_reason(&error, "not_found") => Err(error),
+        Err(_) if was_refused && !transport.is_verifying() => {
+            let message = "Another transaction has used its nonce.";
+            Ok(Status::Never(view(TxState::Never, StatusReason::NonceUsed, message)))
+        }
         Err(_) => {
-            let reason =
-                if transport.is_verifying() { StatusReason::NoHistory } else { StatusReason::NonceUsed };
             let message = "Its nonce is used, but the node is too old to prove by which transaction.";
-            Ok(Status::Open(view(TxState::Unknown, reason, message)))
+            Ok(Status::Open(view(TxState::Unknown, StatusReason::NoHistory, message)))
         }
     }
 }

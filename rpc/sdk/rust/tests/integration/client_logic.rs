@@ -1,6 +1,7 @@
 //! Tests the SDK's nonces, retries and verdicts against a scripted node.
 
 use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
+use quorate_sdk::api::status::StatusReason;
 use quorate_sdk::types::{Height, Nonce, Transaction};
 use quorate_sdk::{Account, Client, Error, ErrorKind, Receipt, SendOptions, Sending, Sent, steps};
 use std::sync::Arc;
@@ -62,11 +63,18 @@ async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
 
 #[tokio::test]
 async fn an_accepted_payment_that_an_old_node_cannot_find_is_not_signed_again() {
-    let node = ScriptedNode::start(Script::OldAndOtherId);
-    let trusting = Client::builder([&node.url]).timeout(Duration::from_secs(1)).build().unwrap();
-    let error = send(trusting.account(Arc::new(payer())), SendOptions::default()).await.unwrap_err();
-    assert_eq!(error.kind(), ErrorKind::OutcomeUnknown, "{error}");
-    assert_eq!(node.paid_nonces(), [0]);
+    for script in [Script::OldAndOtherId, Script::OldAndPruned] {
+        let node = ScriptedNode::start(script);
+        let trusting = Client::builder([&node.url]).timeout(Duration::from_secs(5)).build().unwrap();
+        let error = send(trusting.account(Arc::new(payer())), SendOptions::default()).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::OutcomeUnknown, "{error}");
+        assert_eq!(node.paid_nonces(), [0]);
+
+        let paid = &node.payments()[0];
+        let error = trusting.send_signed(paid, Sending::default()).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::OutcomeUnknown, "{error}");
+        assert_eq!(trusting.status_of(paid).await.unwrap().reason, StatusReason::NoHistory);
+    }
 }
 
 #[tokio::test]
