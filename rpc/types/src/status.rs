@@ -72,7 +72,7 @@ pub enum TxState {
     Committed,
     /// The transaction is in this node's mempool.
     Pending,
-    /// The transaction can never be committed, so it is safe to make the payment with a new one.
+    /// The transaction can never be committed. It is safe to make the payment with a new one, unless `replaced_by` has made it.
     Never,
     /// This node cannot tell. Another node may have the transaction, and it may still be committed.
     Unknown,

@@ -116,6 +116,7 @@ fn separate_signers_cancel_a_file_and_see_a_passed_deadline() {
     assert_says(&treasury.online(true, &skip), &["no other effect", "1 of 2"]);
     treasury.online(true, "sign @cancel --online --key @ben");
     treasury.online(true, "submit @cancel --wait");
+    assert_says(&treasury.online(false, &format!("{skip}-again")), &["too late to cancel"]);
     assert_says(&treasury.online(true, "status --file @one"), &["never", "Unless that transaction"]);
 }
 

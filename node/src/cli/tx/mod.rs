@@ -73,7 +73,8 @@ pub(crate) enum TxCommand {
     /// Show what became of a transaction or a payment.
     ///
     /// The status is committed, pending, never or unknown. Only after never, or after a committed transaction has failed,
-    /// is it safe to make the payment with a new transaction. The command reports what the node says, without a proof.
+    /// is it safe to make the payment with a new transaction, unless the transaction that took its nonce made the
+    /// same payment. The command reports what the node says, without a proof.
     Status(status::StatusArgs),
     /// Get past stuck nonces by using them for empty transactions.
     ///

@@ -45,7 +45,8 @@ pub(crate) struct SkipArgs {
     /// Use up only this nonce, to cancel a transaction that no mempool holds [default: all stuck nonces].
     #[arg(long, value_name = "N")]
     nonce: Option<u64>,
-    /// Write the empty transaction to a file for the account's other signers, instead of sending it.
+    /// Write the empty transaction to a file for the account's other signers. Nothing is cancelled until that file is
+    /// submitted.
     #[arg(long, value_name = "FILE", requires = "nonce")]
     out: Option<PathBuf>,
     #[command(flatten)]
@@ -75,11 +76,16 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
     let address = sender(args.account, &keys)?;
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
     let sender = Sender::new(&session, address, &keys, None)?;
+    let view = session.node.ask(&PendingNonce { address })?;
     if let Some((path, nonce)) = args.out.as_deref().zip(args.nonce) {
+        if Nonce(nonce) < view.nonce {
+            return reject(format!(
+                "the nonce {nonce} is used, so it is too late to cancel. Check the payment with `quorate tx status`"
+            ));
+        }
         let (text, json) = file::create(path, sender.prepare_skip(Nonce(nonce))?, &session)?;
         return Ok(output.answer(&text, &json)?);
     }
-    let view = session.node.ask(&PendingNonce { address })?;
     let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
     let (mut lines, mut skipped) = (Vec::new(), Vec::new());
     for nonce in nonces {
