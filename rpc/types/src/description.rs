@@ -86,7 +86,7 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     let mut warnings = Vec::new();
     match body.valid_until {
         Height::ZERO if body.instructions.iter().any(is_deadline) => warnings.push(format!(
-            "The transaction fails after the deadline in its steps, but can be submitted until the sender uses nonce {}.",
+            "The transaction fails after the deadline in its steps. Whoever holds it can submit it at any time, until the sender uses nonce {}.",
             body.nonce
         )),
         Height::ZERO => warnings.push(format!(

@@ -111,6 +111,12 @@ fn separate_signers_cancel_a_file_and_see_a_passed_deadline() {
     let shown = treasury.online(true, &format!("{late} --key @ann --out @late"));
     assert_says(&shown, &["fails after the deadline", "the deadline has passed"]);
     assert!(!shown.contains("never expires"), "{shown}");
+    fs::write(treasury.devnet.beside("low.json"), r#"[{ "type": "require_height_below", "height": 2 }]"#)
+        .unwrap();
+    assert_says(
+        &treasury.online(true, "steps @low.json --key @ann --out @low"),
+        &["the deadline has passed"],
+    );
 
     let skip = format!("skip-nonce --nonce {} --key @ann --out @cancel", body.nonce);
     assert_says(&treasury.online(true, &skip), &["no other effect", "1 of 2"]);

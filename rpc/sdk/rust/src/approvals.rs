@@ -114,8 +114,16 @@ impl Approvals {
         self.void.iter().chain(&self.notes).cloned().chain(foreign).collect()
     }
 
-    /// Compares a transaction with the state of its sender at `height`.
-    fn check_sender(&mut self, body: &TransactionBody, sender: &AccountView, height: Height) {
+    /// Compares a transaction with the state of its sender at `height`, and with the local clock.
+    fn check_sender(&mut self, body: &TransactionBody, sender: &AccountView, height: Height, now_ms: u64) {
+        let has_passed = |step: &Step| match step.instruction {
+            Instruction::RequireTimeBefore { time_ms } => time_ms.0 <= now_ms,
+            Instruction::RequireHeightBelow { height: limit } => limit <= height.next(),
+            _ => false,
+        };
+        if body.instructions.iter().any(has_passed) {
+            self.notes.push("The transaction will fail, because the deadline has passed.".to_owned());
+        }
         let (nonce, next) = (body.nonce, sender.nonce);
         if nonce < next {
             self.void = Some(format!(
@@ -148,13 +156,6 @@ impl Client {
             }
             read => read?,
         };
-        let now = self.0.host.unix_ms();
-        let has_passed = |step: &Step| matches!(step.instruction, Instruction::RequireTimeBefore { time_ms } if time_ms.0 <= now);
-        if file.body.instructions.iter().any(has_passed) {
-            approvals.notes.push(
-                "By this machine's clock, the deadline has passed, so the transaction will fail.".to_owned(),
-            );
-        }
         approvals.recount(file);
         Ok(approvals)
     }
@@ -167,7 +168,9 @@ impl Client {
             }
             let found = self.state(Account::new(id)).await?;
             match &found.value {
-                Some(sender) if id == body.account => approvals.check_sender(body, sender, found.height),
+                Some(sender) if id == body.account => {
+                    approvals.check_sender(body, sender, found.height, self.0.host.unix_ms())
+                }
                 Some(_) => {}
                 None => approvals.notes.push(format!("The account {} does not exist yet.", id.bech32m())),
             }
