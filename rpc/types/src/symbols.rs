@@ -17,6 +17,17 @@ pub fn display_symbol(symbol: &str) -> String {
     format!("{}{}", shown(symbol), look_alike_note(symbol))
 }
 
+/// Returns the symbols that result from mistaking one ASCII character for a similar one, in one place or in all.
+/// [`display_symbol`] cannot mark these, because each is ordinary unless its issuer also has the other.
+pub fn ascii_look_alikes(symbol: &str) -> impl Iterator<Item = String> {
+    const SIMILAR: [(&str, &str); 5] = [("O", "0"), ("I", "l"), ("I", "1"), ("l", "1"), ("m", "rn")];
+    let mistakes = SIMILAR.into_iter().flat_map(|(one, other)| [(one, other), (other, one)]);
+    mistakes.filter(|(written, _)| symbol.contains(written)).flat_map(move |(written, read)| {
+        let at_one_place = move |(at, _)| [&symbol[..at], read, &symbol[at + written.len()..]].concat();
+        symbol.match_indices(written).map(at_one_place).chain([symbol.replace(written, read)])
+    })
+}
+
 /// Returns the note that follows a symbol which could be taken for another, or an empty text.
 pub(crate) fn look_alike_note(symbol: &str) -> String {
     if can_imitate(symbol) {

@@ -9,7 +9,7 @@ use crate::components::formatting::{decimal, readable, short, shortened};
 use crate::decoder::Decoder;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
-use quorate_rpc_types::display_symbol;
+use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
@@ -140,7 +140,7 @@ impl<'a> Labels<'a> {
             _ => false,
         };
         let symbol = display_symbol(&asset.symbol);
-        match ascii_twins(&asset.symbol).find(exists) {
+        match ascii_look_alikes(&asset.symbol).find(exists) {
             Some(twin) => format!("{symbol} (not the look-alike {})", shown(&twin)),
             None if asset.issuer.is_some() && asset.symbol.eq_ignore_ascii_case(NATIVE_SYMBOL) => {
                 format!("{symbol} (not the native asset)")
@@ -202,14 +202,4 @@ impl<'a> Labels<'a> {
             (self.issuer_line(asset))
         }
     }
-}
-
-/// Returns the symbols that result from mistaking one ASCII character for a similar one, in one place or in all.
-fn ascii_twins(symbol: &str) -> impl Iterator<Item = String> {
-    const SIMILAR: [(&str, &str); 5] = [("O", "0"), ("I", "l"), ("I", "1"), ("l", "1"), ("m", "rn")];
-    let mistakes = SIMILAR.into_iter().flat_map(|(one, other)| [(one, other), (other, one)]);
-    mistakes.filter(|(written, _)| symbol.contains(written)).flat_map(move |(written, read)| {
-        let at_one_place = move |(at, _)| [&symbol[..at], read, &symbol[at + written.len()..]].concat();
-        symbol.match_indices(written).map(at_one_place).chain([symbol.replace(written, read)])
-    })
 }

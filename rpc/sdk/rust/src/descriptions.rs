@@ -5,10 +5,14 @@ use crate::client::Client;
 use crate::error::Error;
 use crate::mistakes::find_mistakes;
 use quorate_abi::Abi;
+use quorate_rpc_types::ascii_look_alikes;
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, Description, assets_of, tokens_of};
 use quorate_rpc_types::state::Asset;
 use quorate_rpc_types::transaction_file::TransactionFile;
+use quorate_types::codec::Text;
+use quorate_types::state::asset_id;
+use quorate_types::text::shown;
 use quorate_types::{Address, AssetId};
 
 impl Client {
@@ -25,7 +29,11 @@ impl Client {
             let view = self.state(EthereumAddress::new(AnyAddress::Ethereum(token))).await?.value;
             assets.extend(view.and_then(|view| view.asset));
         }
-        let mut description = file.describe(Some(&self.labels(assets).await?));
+        let labels = self.labels(assets).await?;
+        let mut description = file.describe(Some(&labels));
+        for label in &labels {
+            description.warnings.extend(self.look_alike_warning(label).await?);
+        }
         description.warnings.extend(find_mistakes(&file.body.instructions));
         for token in contracts {
             if let Some((symbol, decimals)) = self.reported_unit(token).await {
@@ -42,6 +50,23 @@ impl Client {
             labels.extend(self.state(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
         }
         Ok(labels)
+    }
+
+    /// Warns if an asset's issuer has another whose symbol differs only as `EURO` does from `EUR0`.
+    async fn look_alike_warning(&self, label: &AssetLabel) -> Result<Option<String>, Error> {
+        let twins: Vec<_> =
+            ascii_look_alikes(&label.symbol).filter_map(|twin| Text::new(twin).ok()).collect();
+        for twin in twins {
+            if self.state(Asset::new(asset_id(label.issuer, &twin))).await?.value.is_some() {
+                return Ok(Some(format!(
+                    "The issuer of {} also has the look-alike {}. Check that {} is the asset that you mean.",
+                    shown(&label.symbol),
+                    shown(&twin),
+                    label.id()
+                )));
+            }
+        }
+        Ok(None)
     }
 
     /// Calls a contract for its symbol and decimals, which ERC-20 makes optional.
