@@ -26,6 +26,10 @@ use std::str::FromStr;
 /// The word that marks a number of an asset's smallest units.
 const UNITS: &str = "units";
 
+/// The error for a text that is not an amount.
+const SYNTAX: &str = "expected an amount such as \"5.25 EUR\" or \"525 units\", with the digits 0 to 9, a point \
+                      before any decimals, and no sign, exponent or thousands separators";
+
 /// The symbol and decimals with which an asset's amounts are written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -119,14 +123,13 @@ impl FromStr for WrittenAmount {
         let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (number, rest) = text.split_at(end);
         let is_number = number.split('.').count() <= 2 && number.split('.').all(|part| !part.is_empty());
-        if !is_number || continues_number(rest) {
-            return Err(
-                "expected an amount such as \"5.25 EUR\" or \"525 units\", with the digits 0 to 9, a point \
-                        before any decimals, and no sign or thousands separators"
-                    .to_owned(),
-            );
-        }
         let suffix = rest.trim_start();
+        let word = suffix.split_whitespace().next().unwrap_or_default();
+        // A symbol may start with a digit, as 1INCH does. In `1 000 EUR`, the digits belong to the number.
+        let is_group = word.starts_with(|c: char| c.is_ascii_digit()) && !word.contains(char::is_alphabetic);
+        if !is_number || is_group || suffix.starts_with([',', '\'', '_', '+', '-', '.']) {
+            return Err(SYNTAX.to_owned());
+        }
         if suffix == UNITS && number.contains('.') {
             return Err(
                 "an asset's smallest unit cannot be divided. Write a whole number, as in \"525 units\""
@@ -135,18 +138,6 @@ impl FromStr for WrittenAmount {
         }
         Ok(Self { number: number.to_owned(), suffix: suffix.to_owned() })
     }
-}
-
-/// Returns whether the text after the leading digits is more of the number, in any script, instead of a symbol.
-fn continues_number(rest: &str) -> bool {
-    let word = rest.split_whitespace().next().unwrap_or_default();
-    let before_letters = word.split(char::is_alphabetic).next().unwrap_or_default();
-    let is_attached = !rest.starts_with(char::is_whitespace);
-    // A symbol may start with a digit, as 1INCH does. In `1 000 EUR`, the digits belong to the number.
-    let is_group = word.starts_with(char::is_numeric) && before_letters == word;
-    is_group
-        || word.starts_with([',', '\'', '_', '+', '-', '.'])
-        || (is_attached && before_letters.contains(char::is_numeric))
 }
 
 impl WrittenAmount {
@@ -160,6 +151,20 @@ impl WrittenAmount {
     #[must_use]
     pub fn symbol(&self) -> Option<&str> {
         Some(self.suffix.as_str()).filter(|suffix| !suffix.is_empty() && *suffix != UNITS)
+    }
+
+    /// Explains a symbol that matches no asset, if it looks like more of the number, as in `1’000` or `1.25E+03`.
+    ///
+    /// # Errors
+    /// Fails with that explanation. It does not apply if an asset has this symbol, which can be as odd as `$1`.
+    pub fn check_stray_symbol(&self) -> Result<(), String> {
+        let mut before_letters = self.suffix.chars().take_while(|c| !c.is_alphabetic());
+        let is_exponent = ["E+", "E-", "e+", "e-"].iter().any(|start| self.suffix.starts_with(start));
+        let is_like_1inch = self.suffix.starts_with(|c: char| c.is_ascii_digit());
+        if is_exponent || (!is_like_1inch && before_letters.any(char::is_numeric)) {
+            return Err(SYNTAX.to_owned());
+        }
+        Ok(())
     }
 
     /// Converts the amount to smallest units. It is never rounded. `unit` is `None` if the asset is unknown.
@@ -179,6 +184,7 @@ impl WrittenAmount {
             format!("cannot convert the amount {number}, because the asset is unknown. Check the asset id")
         })?;
         if let Some(other) = self.symbol().filter(|symbol| *symbol != unit.symbol) {
+            self.check_stray_symbol()?;
             return Err(format!(
                 "the asset's symbol is {:?}, but the amount is given in {other:?}",
                 unit.symbol

@@ -150,7 +150,7 @@ fn a_payment_that_lacks_a_key_its_account_or_its_digits_names_the_cause() {
     let sponsored = format!("--key @ann --sponsor {} --key {admin}", body.sponsor.unwrap());
     assert_says(&pay(&format!("--amount 1 {sponsored}")), &["1 of 2", "--out FILE"]);
     assert_says(&pay("--amount 1EUR --key @ben --key @ann"), &["does not exist", "--account"]);
-    assert_says(&pay(&format!("--amount 1.25E+03 {sponsored}")), &["cannot have an exponent"]);
+    assert_says(&pay(&format!("--amount 1.25E+03 {sponsored}")), &["no sign, exponent"]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::error::{Error, reject};
 use crate::links;
 use crate::session::Session;
-use quorate_rpc_client::types::amount::Unit;
+use quorate_rpc_client::types::amount::{Unit, WrittenAmount};
 use quorate_rpc_client::types::description::AssetLabel;
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
 use quorate_types::{AccountId, Amount, AssetId};
@@ -132,8 +132,9 @@ impl Units {
         }
     }
 
-    /// Returns the asset with this symbol that an account holds.
-    pub(super) fn held(&self, holder: AccountId, symbol: &str) -> Result<AssetId, Error> {
+    /// Returns the asset with the amount's symbol that an account holds, or the native asset if there is no symbol.
+    pub(super) fn held(&self, holder: AccountId, written: &WrittenAmount) -> Result<AssetId, Error> {
+        let Some(symbol) = written.symbol() else { return Ok(AssetId::NATIVE) };
         let account: Option<AccountView> = self.ask(Account::new(holder))?;
         let exists = account.is_some();
         let (balances, all) =
@@ -150,11 +151,11 @@ impl Units {
                 found.push(asset);
             }
         }
+        if found.is_empty() {
+            written.check_stray_symbol().map_err(Error::Usage)?;
+        }
         match found[..] {
             [asset] => Ok(asset),
-            [] if ["E+", "E-", "e+", "e-"].iter().any(|exponent| symbol.starts_with(exponent)) => {
-                reject("an amount cannot have an exponent. Write out all of its digits")
-            }
             [] if !exists => reject(format!(
                 "the account {} does not exist, so it holds no asset with the symbol {symbol:?}. If the keys sign for \
                  another account, name it with --account ADDRESS",

@@ -15,11 +15,7 @@ impl Units {
         asset: Option<AssetId>,
         account: AccountId,
     ) -> Result<(AssetId, Amount), Error> {
-        let asset = match (asset, written.symbol()) {
-            (Some(asset), _) => asset,
-            (None, Some(symbol)) => self.held(account, symbol)?,
-            (None, None) => AssetId::NATIVE,
-        };
+        let asset = asset.map_or_else(|| self.held(account, written), Ok)?;
         let amount = match self.unit(asset) {
             Ok(unit) => self.read_in(written, unit.as_ref())?,
             // Smallest units can be read without the asset's decimals.

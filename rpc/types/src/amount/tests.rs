@@ -75,3 +75,15 @@ fn a_displayed_amount_is_read_back_in_strict_mode_with_any_decimals() {
         }
     }
 }
+
+#[test]
+fn a_symbol_that_looks_like_more_digits_counts_only_for_the_asset_that_has_it() {
+    for symbol in ["$1", "½", "E+03"] {
+        let text = format!("5{symbol}");
+        assert_eq!(
+            read(&text, Some(&Unit::new(symbol, 2)), Mode::Strict),
+            Ok(Reading::unambiguous(Amount(500)))
+        );
+        assert_eq!(read(&text, Some(&Unit::new("EUR", 2)), Mode::Strict), Err(SYNTAX.to_owned()));
+    }
+}
