@@ -126,7 +126,7 @@ export class Reader {
 
   async #readAt(url: string, method: string, given: Freshness): Promise<ProvenResponse> {
     const isState = !HISTORY.includes(method);
-    const isLatest = given.height === "latest" || (isState && given.height === undefined);
+    const isLatest = (given.height ?? "latest") === "latest" && method !== "tx" && method !== "block_by_hash";
     const minHeight = Math.max(given.min_height ?? 0, isLatest ? this.#seen : 0);
     const params = { ...given, ...(isState ? { min_height: minHeight } : {}), prove: true };
     const { result, error } = await this.#call(url, method, params);

@@ -62,3 +62,11 @@ test("the latest state is never older than a proof file that the reader has veri
   await reader.verify((await receipt.proof()).content);
   await assert.rejects(reader.read("account", { address: payee }), Unverified);
 });
+
+test("the latest block is never older than one that the reader has seen", async (context) => {
+  const lying = await liar(context, (params) => ({ ...params, height: 1 }), (text) => text);
+  const reader = new Reader(lying, { genesis });
+  assert.equal((await reader.read("header")).height, 1);
+  await reader.verify((await (await payer.transfer(payer.address, client.native.amount("1"))).proof()).content);
+  await assert.rejects(reader.read("header"), /older than a block that was seen before/);
+});
