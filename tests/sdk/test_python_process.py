@@ -117,6 +117,11 @@ def test_the_cache_is_used_only_if_it_is_intact_and_private(tmp_path: Path, monk
     file.chmod(0o666)
     assert _compiler._load(engine, file) is None
     file.chmod(0o644)
+    link = tmp_path / "link"
+    link.symlink_to(file)
+    assert _compiler._load(engine, link) is None
+    status = tuple(file.stat())
+    assert not _compiler._is_private(os.stat_result((*status[:4], os.geteuid() + 1, *status[5:])))
     file.write_bytes(file.read_bytes() + b"\0")
     assert _compiler._load(engine, file) is None
     file.parent.chmod(0o777)

@@ -84,9 +84,14 @@ def _cache_file(wasm: bytes) -> Path | None:
     return directory / f"core-{digest.hexdigest()[:32]}.bin"
 
 
+def _open_in_place(name: str, flags: int) -> int:
+    """Opens a file without following a symbolic link or waiting for a pipe."""
+    return os.open(name, flags | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0))
+
+
 def _load(engine: wasmtime.Engine, file: Path) -> wasmtime.Module | None:
     """Loads a cached module, unless it is missing, damaged or open to other users."""
-    with contextlib.suppress(OSError, wasmtime.WasmtimeError), file.open("rb") as content:
+    with contextlib.suppress(OSError, wasmtime.WasmtimeError), open(file, "rb", opener=_open_in_place) as content:
         # Whoever can write to a directory above could have replaced the one that was checked.
         if not _is_private(os.fstat(content.fileno())):
             return None
