@@ -198,7 +198,9 @@ impl Delivery {
     ) -> Result<Option<Status>, T::Error> {
         let is_awaited = self.wait != Wait::No;
         let submitted = self.submit(transport, node, transaction).await;
-        self.may_be_accepted |= submitted.as_ref().err().is_none_or(Failure::may_have_arrived);
+        let failure = submitted.as_ref().err();
+        self.may_be_accepted |=
+            failure.is_none_or(|error| error.may_have_arrived() || has_reason(error, "commit_timeout"));
         match submitted {
             Ok(_) if !is_awaited => return Ok(None),
             Ok(Some(committed)) if !transport.is_verifying() => {
