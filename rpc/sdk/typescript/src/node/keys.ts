@@ -1,5 +1,6 @@
 /** Passphrases, external signing commands and PKCS#11 tokens in Node.js. */
 import { spawn } from "node:child_process";
+import { createRequire } from "node:module";
 import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
 import { shared } from "../core.js";
@@ -89,7 +90,9 @@ async function pkcs11({ module, token, label }: Pkcs11Key, isEcdsa: boolean, pin
   try {
     // The name is in a variable, so that bundlers leave this optional add-on alone.
     const name = "pkcs11js";
-    const addOn = (await import(/* webpackIgnore: true */ name)) as { default: { PKCS11: new () => Library } };
+    // Unlike `import`, `require` also searches NODE_PATH.
+    const fromNodePath = (): unknown => ({ default: createRequire(process.execPath)(name) as unknown });
+    const addOn = (await import(/* webpackIgnore: true */ name).catch(fromNodePath)) as { default: { PKCS11: new () => Library } };
     library = new addOn.default.PKCS11();
   } catch {
     throw new SignerFailed("signing through PKCS#11 needs the package pkcs11js. Install it beside this one");
