@@ -10,11 +10,9 @@ use crate::error::{Error, bad, reject};
 use crate::query::{Read, bad_response, read};
 use crate::session::{Session, User};
 use quorate_genesis::Genesis;
-use quorate_input::duration::ambiguity_warning;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::private::{CollectionOf, CollectionView};
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::SecretKey;
@@ -114,49 +112,37 @@ pub fn sign(
 }
 
 /// The differences from a collection's current terms, or from the defaults of a new collection.
-#[derive(Debug, Default, clap::Args)]
-#[non_exhaustive]
-pub struct Changes {
-    /// Propose the next version of the collection with this id. `quorate private status` shows the ids of your collections.
-    #[arg(long, value_name = "ID")]
-    pub collection: Option<CollectionId>,
-    /// The collection's name, of at most 64 bytes.
-    #[arg(long, value_name = "TEXT", required_unless_present = "collection")]
-    pub name: Option<String>,
-    /// An organisation that writes and reads. Repeat the option for each one, including your own.
-    #[arg(long, visible_alias = "writer", value_name = "ORGANISATION", value_delimiter = ',')]
-    pub member: Vec<OrganisationId>,
-    /// An organisation that only reads, such as a permanent auditor.
-    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',')]
-    pub reader: Vec<OrganisationId>,
-    /// A member that leaves the collection.
-    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',', requires = "collection")]
-    pub remove: Vec<OrganisationId>,
-    /// The time of the oldest records that a member may read, such as 2027-01-31, or `all` [default: now for a member that
-    /// joins an existing collection].
-    #[arg(long, value_name = "ORGANISATION=TIME", value_parser = since)]
-    pub since: Vec<(OrganisationId, TimestampMs)>,
-    /// The number of members that must store a record before it is committed [default: 2, or 1 with a single member].
-    #[arg(long, value_name = "N")]
+#[derive(Debug, Default)]
+pub struct Changes<'a> {
+    /// The collection's name.
+    pub name: Option<&'a str>,
+    /// The organisations that write and read.
+    pub member: &'a [OrganisationId],
+    /// The organisations that only read.
+    pub reader: &'a [OrganisationId],
+    /// The members that leave.
+    pub remove: &'a [OrganisationId],
+    /// The time of the oldest records that a member may read.
+    pub since: &'a [(OrganisationId, TimestampMs)],
+    /// The number of members that must store a record before it is committed.
     pub copies: Option<u8>,
-    /// The number of members that must agree to erase a record [default: all members].
-    #[arg(long, value_name = "N")]
+    /// The number of members that must agree to erase a record.
     pub erasers: Option<u8>,
-    /// The time after which a new record expires and is deleted, such as 90days, or `never` [default: never].
-    #[arg(long, value_name = "DURATION")]
-    pub lifetime: Option<String>,
-    /// The latest time at which the terms can be adopted [default: in seven days].
-    #[arg(long, value_name = "TIME")]
-    pub until: Option<Time>,
+    /// The time in milliseconds after which a new record expires, or 0 for never.
+    pub lifetime_ms: Option<u64>,
+    /// The latest time at which the terms can be adopted.
+    pub until_ms: Option<TimestampMs>,
 }
 
-/// Returns the unsigned terms of a new collection, or the next ones of an existing one, and their review.
-pub fn propose(session: &Session, changes: &Changes) -> Result<(TermsFile, String), Error> {
-    let lifetime_ms =
-        changes.lifetime.as_deref().map(|text| lifetime_ms(text, &*session.user)).transpose()?;
+/// Returns the unsigned terms of a new collection, or the next ones of the collection `id`, and their review.
+pub fn propose(
+    session: &Session,
+    id: Option<CollectionId>,
+    changes: &Changes<'_>,
+) -> Result<(TermsFile, String), Error> {
     let (chain_id, chains) = chains_of(session)?;
     let (mut previous, mut previous_signatures, mut joining) = (None, Vec::new(), TimestampMs::ZERO);
-    if let Some(id) = changes.collection {
+    if let Some(id) = id {
         let unknown = Error::Usage(format!("the chain has no collection {id}. Check --collection and --rpc"));
         let found = match read(session, CollectionOf::new(id)) {
             Err(Error::Client(error)) if error.reason() == Some("not_found") => return Err(unknown),
@@ -171,13 +157,13 @@ pub fn propose(session: &Session, changes: &Changes) -> Result<(TermsFile, Strin
         check_joining_time(changes, &view.terms, joining)?;
         (previous, previous_signatures) = (Some(view.terms), view.signatures.to_vec());
     }
-    let terms = terms(changes, lifetime_ms, previous.as_ref(), joining)?;
+    let terms = terms(changes, previous.as_ref(), joining)?;
     terms.check(now().max(joining)).map_err(|error| Error::Usage(format!("invalid terms: {error}")))?;
     if terms.until_ms <= now() {
         return reject("--until must be in the future");
     }
     terms.members.iter().try_for_each(|member| check_organisation(session, member.organisation))?;
-    let collection = changes.collection.unwrap_or_else(|| terms.id());
+    let collection = id.unwrap_or_else(|| terms.id());
     let file =
         TermsFile { chain_id, collection, terms, previous, previous_signatures, signatures: Vec::new() };
     file.check().map_err(|problem| Error::Usage(format!("invalid terms: {problem}")))?;
@@ -185,7 +171,7 @@ pub fn propose(session: &Session, changes: &Changes) -> Result<(TermsFile, Strin
     Ok((file, review))
 }
 
-impl Changes {
+impl Changes<'_> {
     fn has_since(&self, id: OrganisationId) -> bool {
         self.since.iter().any(|(named, _)| *named == id)
     }
@@ -193,7 +179,7 @@ impl Changes {
 
 /// Fails unless the changes restate all terms of a private data collection. This applies if the signatures on its
 /// current terms are invalid, so that only the version number is taken from terms that may be forged.
-fn check_nothing_is_copied(changes: &Changes, unverified: &Terms) -> Result<(), Error> {
+fn check_nothing_is_copied(changes: &Changes<'_>, unverified: &Terms) -> Result<(), Error> {
     let is_stated = |id: &OrganisationId| {
         changes.remove.contains(id)
             || ((changes.member.contains(id) || changes.reader.contains(id)) && changes.has_since(*id))
@@ -202,7 +188,7 @@ fn check_nothing_is_copied(changes: &Changes, unverified: &Terms) -> Result<(), 
         ("--name", changes.name.is_some()),
         ("--copies", changes.copies.is_some()),
         ("--erasers", changes.erasers.is_some()),
-        ("--lifetime", changes.lifetime.is_some()),
+        ("--lifetime", changes.lifetime_ms.is_some()),
     ];
     let member = unverified.members.iter().map(|member| member.organisation).find(|id| !is_stated(id));
     let mut steps = Vec::from_iter(member.map(|id| {
@@ -225,9 +211,9 @@ fn check_nothing_is_copied(changes: &Changes, unverified: &Terms) -> Result<(), 
 
 /// Fails if a new member's access to a private data collection would start at a block time that is long past,
 /// which would give it existing records.
-fn check_joining_time(changes: &Changes, previous: &Terms, joining: TimestampMs) -> Result<(), Error> {
+fn check_joining_time(changes: &Changes<'_>, previous: &Terms, joining: TimestampMs) -> Result<(), Error> {
     let is_stale = now().0.saturating_sub(joining.0) > STALE_BLOCK_MS;
-    let mut named = changes.member.iter().chain(&changes.reader);
+    let mut named = changes.member.iter().chain(changes.reader);
     let newcomer = named.find(|id| is_stale && previous.member(**id).is_none() && !changes.has_since(**id));
     newcomer.map_or(Ok(()), |id| {
         reject(format!(
@@ -238,12 +224,7 @@ fn check_joining_time(changes: &Changes, previous: &Terms, joining: TimestampMs)
     })
 }
 
-fn terms(
-    changes: &Changes,
-    lifetime_ms: Option<u64>,
-    previous: Option<&Terms>,
-    joining: TimestampMs,
-) -> Result<Terms, Error> {
+fn terms(changes: &Changes<'_>, previous: Option<&Terms>, joining: TimestampMs) -> Result<Terms, Error> {
     let members = members(changes, previous, joining)?;
     // A count that had its default value follows the number of members. Any other count is kept if it still fits.
     let count = |get: fn(&Terms) -> u8, default: fn(usize) -> usize| {
@@ -252,40 +233,42 @@ fn terms(
             chosen.map_or_else(|| default(members.len()), |terms| members.len().min(get(terms).into()));
         u8::try_from(count).unwrap_or(u8::MAX)
     };
-    let name = changes.name.as_deref().or(previous.map(|terms| &*terms.name)).unwrap_or_default();
+    let name = changes.name.or(previous.map(|terms| &*terms.name)).unwrap_or_default();
     Ok(Terms {
         name: Text::new(name).map_err(bad("--name"))?,
         version: previous.map_or(1, |terms| terms.version.saturating_add(1)),
         copies: changes.copies.unwrap_or_else(|| count(|terms| terms.copies, |members| members.min(2))),
         erasers: changes.erasers.unwrap_or_else(|| count(|terms| terms.erasers, |members| members)),
-        lifetime_ms: lifetime_ms.or(previous.map(|terms| terms.lifetime_ms)).unwrap_or(0),
-        until_ms: changes
-            .until
-            .map_or_else(|| TimestampMs(now().0.saturating_add(SIGNING_TIME_MS)), Time::last),
+        lifetime_ms: changes.lifetime_ms.or(previous.map(|terms| terms.lifetime_ms)).unwrap_or(0),
+        until_ms: changes.until_ms.unwrap_or_else(|| TimestampMs(now().0.saturating_add(SIGNING_TIME_MS))),
         members: List::new(members).map_err(bad("the members"))?,
     })
 }
 
 /// Applies the changes to a private data collection's previous member organisations, and returns
 /// the new members in ascending order.
-fn members(changes: &Changes, previous: Option<&Terms>, joining: TimestampMs) -> Result<Vec<Member>, Error> {
+fn members(
+    changes: &Changes<'_>,
+    previous: Option<&Terms>,
+    joining: TimestampMs,
+) -> Result<Vec<Member>, Error> {
     let mut named = BTreeSet::new();
     if let Some(id) =
-        changes.member.iter().chain(&changes.reader).chain(&changes.remove).find(|id| !named.insert(**id))
+        changes.member.iter().chain(changes.reader).chain(changes.remove).find(|id| !named.insert(**id))
     {
         return reject(format!("{id} is named twice. Give it one of --member, --reader and --remove"));
     }
     let before = previous.iter().flat_map(|terms| terms.members.iter());
     let mut members: BTreeMap<_, _> = before.map(|member| (member.organisation, *member)).collect();
-    for organisation in changes.member.iter().chain(&changes.reader).copied() {
+    for organisation in changes.member.iter().chain(changes.reader).copied() {
         let new = Member { organisation, writes: false, since_ms: joining };
         members.entry(organisation).or_insert(new).writes = changes.member.contains(&organisation);
     }
     let no_member = |option, id| Error::Usage(format!("{option} names {id}, which is not a member"));
-    for id in &changes.remove {
+    for id in changes.remove {
         members.remove(id).ok_or_else(|| no_member("--remove", *id))?;
     }
-    for (id, since) in &changes.since {
+    for (id, since) in changes.since {
         members.get_mut(id).ok_or_else(|| no_member("--since", *id))?.since_ms = *since;
     }
     if !(1..=MEMBERS_MAX).contains(&members.len()) {
@@ -295,26 +278,4 @@ fn members(changes: &Changes, previous: Option<&Terms>, joining: TimestampMs) ->
         ));
     }
     Ok(members.into_values().collect())
-}
-
-fn lifetime_ms(text: &str, user: &dyn User) -> Result<u64, Error> {
-    if text == "never" {
-        return Ok(0);
-    }
-    if let Some(warning) = ambiguity_warning("--lifetime", text) {
-        user.progress(&format!("warning: {warning}"));
-    }
-    let milliseconds =
-        humantime::parse_duration(text).ok().and_then(|time| u64::try_from(time.as_millis()).ok());
-    milliseconds.filter(|ms| *ms > 0).ok_or_else(|| {
-        Error::Usage(format!(
-            "invalid --lifetime {text:?}. Give a duration such as 90days or 12h, or `never`"
-        ))
-    })
-}
-
-fn since(text: &str) -> Result<(OrganisationId, TimestampMs), String> {
-    let (id, time) = text.split_once('=').ok_or("expected an organisation's id, `=`, and a time or `all`")?;
-    let time = if time == "all" { TimestampMs::ZERO } else { time.parse::<Time>()?.start() };
-    Ok((id.parse().map_err(|error| format!("invalid organisation id: {error}"))?, time))
 }

@@ -7,6 +7,7 @@ use crate::cli::query::{Paging, Source};
 use crate::cli::terminal::Terminal;
 use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
+use quorate_input::duration::ambiguity_warning;
 use quorate_platform::files::{replace, write_out};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_procedures::private::collection::{self, Changes, check_against_chain, lineage, read_collection};
@@ -14,8 +15,9 @@ use quorate_procedures::private::organisation::quote;
 use quorate_procedures::private::terms_file::TermsFile;
 use quorate_procedures::private::terms_text;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::private::{CollectionRow, CollectionView, ListCollections};
-use quorate_types::{CollectionId, OrganisationId};
+use quorate_types::{CollectionId, OrganisationId, TimestampMs};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -61,8 +63,37 @@ pub(crate) struct ProposeArgs {
     /// The terms file to create.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    #[command(flatten)]
-    changes: Changes,
+    /// Propose the next version of the collection with this id. `quorate private status` shows the ids of your collections.
+    #[arg(long, value_name = "ID")]
+    collection: Option<CollectionId>,
+    /// The collection's name, of at most 64 bytes.
+    #[arg(long, value_name = "TEXT", required_unless_present = "collection")]
+    name: Option<String>,
+    /// An organisation that writes and reads. Repeat the option for each one, including your own.
+    #[arg(long, visible_alias = "writer", value_name = "ORGANISATION", value_delimiter = ',')]
+    member: Vec<OrganisationId>,
+    /// An organisation that only reads, such as a permanent auditor.
+    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',')]
+    reader: Vec<OrganisationId>,
+    /// A member that leaves the collection.
+    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',', requires = "collection")]
+    remove: Vec<OrganisationId>,
+    /// The time of the oldest records that a member may read, such as 2027-01-31, or `all` [default: now for a member that
+    /// joins an existing collection].
+    #[arg(long, value_name = "ORGANISATION=TIME", value_parser = since)]
+    since: Vec<(OrganisationId, TimestampMs)>,
+    /// The number of members that must store a record before it is committed [default: 2, or 1 with a single member].
+    #[arg(long, value_name = "N")]
+    copies: Option<u8>,
+    /// The number of members that must agree to erase a record [default: all members].
+    #[arg(long, value_name = "N")]
+    erasers: Option<u8>,
+    /// The time after which a new record expires and is deleted, such as 90days, or `never` [default: never].
+    #[arg(long, value_name = "DURATION")]
+    lifetime: Option<String>,
+    /// The latest time at which the terms can be adopted [default: in seven days].
+    #[arg(long, value_name = "TIME")]
+    until: Option<Time>,
     #[command(flatten)]
     chain: Source,
 }
@@ -123,8 +154,19 @@ fn show(id: CollectionId, chain: &Source, output: Output) -> Result<(), CliError
 }
 
 fn propose(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
-    let session = args.chain.session()?.reporting(Terminal::new(output));
-    let (file, review) = collection::propose(&session, &args.changes)?;
+    let changes = Changes {
+        name: args.name.as_deref(),
+        member: &args.member,
+        reader: &args.reader,
+        remove: &args.remove,
+        since: &args.since,
+        copies: args.copies,
+        erasers: args.erasers,
+        lifetime_ms: args.lifetime.as_deref().map(|text| lifetime_ms(text, output)).transpose()?,
+        until_ms: args.until.map(Time::last),
+    };
+    let session = args.chain.session()?;
+    let (file, review) = collection::propose(&session, args.collection, &changes)?;
     write_out(&args.out, &file.to_bytes(), |_| false)?;
     print_signers(&review, &file, &args.out, Some(&session.node), output)
 }
@@ -189,4 +231,26 @@ fn submit(paths: &[PathBuf], sender: &SenderArgs, chain: &Source, output: Output
     let mut result = file.summary();
     sender.open()?.commit(&session.node, file.instruction()?, &mut result, Terminal::new(output))?;
     Ok(output.answer(&table(&terms_text::rows(file.collection, &file.terms, node)), &result)?)
+}
+
+fn lifetime_ms(text: &str, output: Output) -> Result<u64, CliError> {
+    if text == "never" {
+        return Ok(0);
+    }
+    if let Some(warning) = ambiguity_warning("--lifetime", text) {
+        output.progress(&format!("warning: {warning}"));
+    }
+    let milliseconds =
+        humantime::parse_duration(text).ok().and_then(|time| u64::try_from(time.as_millis()).ok());
+    milliseconds.filter(|ms| *ms > 0).ok_or_else(|| {
+        CliError::Usage(format!(
+            "invalid --lifetime {text:?}. Give a duration such as 90days or 12h, or `never`"
+        ))
+    })
+}
+
+fn since(text: &str) -> Result<(OrganisationId, TimestampMs), String> {
+    let (id, time) = text.split_once('=').ok_or("expected an organisation's id, `=`, and a time or `all`")?;
+    let time = if time == "all" { TimestampMs::ZERO } else { time.parse::<Time>()?.start() };
+    Ok((id.parse().map_err(|error| format!("invalid organisation id: {error}"))?, time))
 }
