@@ -11,6 +11,7 @@ use quorate_platform::files::{folder_of, read_bytes};
 use quorate_platform::interruption::create_file;
 use quorate_platform::output::table;
 use quorate_rpc_client::types::key_signature::kind_label;
+use quorate_rpc_client::types::state::AccountView;
 use quorate_types::crypto::{KeyKind, SecretKey};
 use quorate_types::{AccountId, PublicKey};
 use serde_json::{Value, json};
@@ -132,4 +133,9 @@ pub fn describe(path: Option<&Path>, public: PublicKey) -> (String, Value) {
         json["key_file"] = json!(path);
     }
     (table(&rows), json)
+}
+
+/// Checks whether a key signs for the account `id`. An account that lists no keys has the key of its address.
+pub(crate) fn is_key_of(account: &AccountView, id: AccountId, key: PublicKey) -> bool {
+    account.keys.iter().any(|listed| listed.key == key) || (account.keys.is_empty() && id == key.into())
 }

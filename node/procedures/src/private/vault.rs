@@ -1,6 +1,7 @@
 //! Writes, lists, erases and describes private records through a node's vault, and reads that vault's status.
 
 use super::organisation::{label, labelled, quote};
+use crate::account_keys::is_key_of;
 use crate::error::{Error, reject};
 use crate::query::{ask, bad_response};
 use crate::session::User;
@@ -86,11 +87,7 @@ pub fn check_keys(node: &Client, id: AccountId, keys: &[OpenKey]) -> Result<(), 
         }
         _ => error.into(),
     })?;
-    let is_listed = |key: &OpenKey| match &account.keys[..] {
-        [] => AccountId::from(key.public()) == id,
-        keys => keys.iter().any(|listed| listed.key == key.public()),
-    };
-    if keys.iter().all(is_listed) {
+    if keys.iter().all(|key| is_key_of(&account, id, key.public())) {
         return Ok(());
     }
     reject(format!("a --key does not belong to the account {address}. Check --key and --account"))

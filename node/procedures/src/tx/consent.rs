@@ -1,5 +1,6 @@
 //! Applies the SDK's rule of consent to an organisation, and lets the user answer.
 
+use crate::account_keys::is_key_of;
 use crate::error::Error;
 use crate::links::name;
 use crate::sdk::run;
@@ -7,7 +8,7 @@ use crate::session::{Session, User};
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::state::{AccountView, Organisation};
 use quorate_sdk::Consent;
-use quorate_types::state::{AccountKey, AccountStatus};
+use quorate_types::state::AccountStatus;
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
 
@@ -37,12 +38,8 @@ pub fn check_consent(
     let (node, policy) = (&session.node, policy()?);
     let question = format!("To answer in advance, set {VARIABLE} to the organisation's id. Continue?");
     for id in accounts {
-        let acts = |keys: &[AccountKey], signer: &PublicKey| match keys {
-            [] => AccountId::from(*signer) == id,
-            keys => keys.iter().any(|listed| listed.key == *signer),
-        };
         let warning = match node.account(id) {
-            Ok(account) if signers.iter().any(|signer| acts(&account.keys, signer)) => {
+            Ok(account) if signers.iter().any(|signer| is_key_of(&account, id, *signer)) => {
                 // An entry that cannot be read counts as no consent.
                 let awaiting =
                     awaiting_consent(session, &account, At::Latest).unwrap_or(account.organisation);

@@ -11,10 +11,10 @@ use quorate_platform::files::{read_json, replace, write_out};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::description::{Description, assets_of};
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
-use quorate_sdk::{Approvals, find_mistakes, merge_files};
+use quorate_sdk::{Approvals, find_mistakes, merge_files, signer_name};
 use quorate_types::crypto::Domain;
 use quorate_types::transaction::KeyWitness;
-use quorate_types::{AccountId, Address, Instruction, PublicKey, Transaction, TransactionBody};
+use quorate_types::{AccountId, Instruction, PublicKey, Transaction, TransactionBody};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -169,10 +169,7 @@ fn wallets(body: &TransactionBody) -> Vec<String> {
 pub fn describe(path: &Path, file: &TransactionFile, review: &Review, user: &dyn User) -> (String, Value) {
     let Review { description, approvals } = review;
     let (valid, invalid) = file.signers();
-    let name = |key: &PublicKey| {
-        AccountId(key.0).wallet_address().map_or_else(|| key.to_string(), Address::checksummed)
-    };
-    let names = |keys: &[PublicKey]| keys.iter().map(name).collect::<Vec<_>>().join("\n");
+    let names = |keys: &[PublicKey]| keys.iter().copied().map(signer_name).collect::<Vec<_>>().join("\n");
     let mut rows = vec![("chain", file.chain.to_string()), ("content", description.lines.join("\n"))];
     rows.extend(wallets(&file.body).into_iter().map(|line| ("wallet", line)));
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));

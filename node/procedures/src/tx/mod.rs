@@ -14,6 +14,6 @@ mod sender;
 pub mod steps;
 
 pub use consent::{awaiting_consent, check_consent};
-pub use quorate_sdk::Sent;
+pub use quorate_sdk::{Sent, signer_name};
 pub use report::{describe, status};
 pub use sender::{Sender, commit, submit};

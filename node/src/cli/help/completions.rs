@@ -4,10 +4,8 @@ use crate::error::CliError;
 use crate::version::VERSION;
 use clap::{Args, Command, ValueHint};
 use clap_complete::Shell;
-use quorate_platform::ErrorContext;
-use quorate_platform::output::Output;
+use quorate_platform::output::{Output, print_bytes};
 use serde_json::json;
-use std::io::{ErrorKind, Write};
 
 #[derive(Debug, Args)]
 pub(crate) struct CompletionsArgs {
@@ -30,10 +28,7 @@ pub(crate) fn run(args: &CompletionsArgs, root: &Command, output: Output) -> Res
         return Ok(output.answer("", &json!({ "script": String::from_utf8_lossy(&script) }))?);
     }
     // `Output` escapes control characters, which would change the script.
-    match std::io::stdout().write_all(&script) {
-        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
-        written => written.map_err(CliError::system("cannot write to standard output")),
-    }
+    Ok(print_bytes(&script).map(drop)?)
 }
 
 /// Tells shells which values are directories or no paths at all, and replaces value names such as `HOST:PORT`. The

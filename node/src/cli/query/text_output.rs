@@ -4,6 +4,7 @@ use quorate_platform::output::table;
 use quorate_procedures::amounts::{Unit, Units};
 use quorate_procedures::links::issuer_name;
 use quorate_procedures::receipts::{failure, private_event_row};
+use quorate_procedures::tx::signer_name;
 use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
 use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
 use quorate_rpc_client::types::display_symbol;
@@ -354,10 +355,10 @@ fn contract_rows(answer: &TransactionAnswer, units: &Units) -> Vec<(&'static str
     let mut rows =
         Vec::from_iter(transaction.ethereum_hash().map(|hash| ("ethereum hash", hash.to_string())));
     for (key, kind) in transaction.signers.iter().zip(transaction.signer_kinds()) {
-        let name = AccountId(key.0)
-            .wallet_address()
-            .map_or_else(|| key.to_string(), |address| address.checksummed());
-        rows.extend((kind != KeyKind::Ed25519).then(|| ("signer", format!("{name} ({})", word(&kind)))));
+        rows.extend(
+            (kind != KeyKind::Ed25519)
+                .then(|| ("signer", format!("{} ({})", signer_name(*key), word(&kind)))),
+        );
     }
     rows.extend(answer.committed.receipt.events.iter().filter_map(private_event_row));
     for event in &answer.committed.receipt.events {

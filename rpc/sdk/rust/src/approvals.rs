@@ -47,7 +47,8 @@ pub struct Approvals {
 }
 
 /// Returns a key's name, which for a wallet is its Ethereum address.
-fn name(key: PublicKey) -> String {
+#[must_use]
+pub fn signer_name(key: PublicKey) -> String {
     AccountId(key.0).wallet_address().map_or_else(|| key.to_string(), Address::checksummed)
 }
 
@@ -61,7 +62,7 @@ impl fmt::Display for Approval {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} of {} for {}", self.weight, self.threshold, self.account.bech32m())?;
         if self.weight < u32::from(self.threshold) {
-            let missing: Vec<_> = self.missing.iter().copied().map(name).collect();
+            let missing: Vec<_> = self.missing.iter().copied().map(signer_name).collect();
             write!(f, ", not yet signed by {}", missing.join(", "))?;
         }
         Ok(())
@@ -97,7 +98,7 @@ impl Approvals {
             Error::invalid(format_args!(
                 "nothing was signed, because the key {} belongs to none of the transaction's accounts, and nodes would \
                  reject the transaction with its signature. Use another key",
-                name(key)
+                signer_name(key)
             ))
         })
     }
@@ -105,7 +106,7 @@ impl Approvals {
     /// Returns the obstacles to the transaction's commit, apart from missing signatures.
     #[must_use]
     pub fn warnings(&self) -> Vec<String> {
-        let foreign = self.foreign.iter().copied().map(name).map(|key| {
+        let foreign = self.foreign.iter().copied().map(signer_name).map(|key| {
             format!(
                 "The key {key} belongs to none of the transaction's accounts, so nodes reject the transaction. Remove its \
                  signature, for example with: quorate tx unsign FILE --signer {key}"

@@ -63,7 +63,7 @@ mod verification;
 pub use abi_calls::{Contract, ReadContractOptions};
 pub use account::{Account, SendOptions};
 pub use amount::{Asset, AssetAmount};
-pub use approvals::{Approval, Approvals, merge_files};
+pub use approvals::{Approval, Approvals, merge_files, signer_name};
 pub use client::{Client, Settings};
 pub use consent_policy::Consent;
 pub use delivery::{Sending, Sent};
