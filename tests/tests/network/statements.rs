@@ -112,10 +112,6 @@ fn lists_have_pages_and_filters_and_earlier_states_are_verified() {
         &books.run(&format!("query asset eur --at {time} {GENESIS}")),
         &["1000.00 EUR", payer, "proven"],
     );
-    books.send(1, "create-asset --symbol eur --decimals 2 --supply 7.00");
-    assert_says(&books.run("query asset EUR"), &["1000.00 EUR"]);
-    assert_says(&books.run("query asset eur"), &["7.00 eur"]);
-    assert_says(&fail(&books.online("query asset Eur")), &["several assets have the symbol"]);
     assert_says(&fail(&books.online("query asset USD")), &["no asset has the symbol"]);
     assert_says(&fail(&books.online("query holders USD")), &["no asset has the symbol"]);
     assert_says(&fail(&books.online("query blocks --cursor x")), &["cursor"]);

@@ -54,8 +54,7 @@ impl FromStr for AssetArg {
 }
 
 impl AssetArg {
-    /// Returns the asset's id. A symbol must belong to exactly one asset, because any issuer can reuse it. Its case
-    /// is ignored unless an asset has exactly that spelling.
+    /// Returns the asset's id. A symbol must belong to exactly one asset, because any issuer can reuse it.
     pub fn find(&self, client: &Client) -> Result<AssetId, Error> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),
@@ -68,10 +67,7 @@ impl AssetArg {
         let mut call = ListAssets::default();
         call.symbol = Some(symbol.clone());
         call.limit = Some(10);
-        let mut page = client.ask(&call)?;
-        if page.items.iter().any(|asset| *asset.symbol == **symbol) {
-            page.items.retain(|asset| *asset.symbol == **symbol);
-        }
+        let page = client.ask(&call)?;
         let choice = |asset: &AssetView| {
             let issuer = issuer_name(asset.issuer);
             format!("  {}  {} issued by {issuer}", asset.id, display_symbol(&asset.symbol))
