@@ -157,9 +157,11 @@ fn a_payment_that_lacks_a_key_its_account_or_its_digits_names_the_cause() {
 fn a_review_names_the_look_alike_of_the_same_issuer() {
     let treasury = Treasury::start();
     let admin = treasury.devnet.manifest().accounts[0].key_file.display().to_string();
+    let to = treasury.file("one").body.account;
     let review_with = |symbol: &str| {
         treasury.online(true, &format!("create-asset --symbol {symbol} --supply 9 --key {admin} --wait"));
-        treasury.online(true, &format!("burn --amount 1EURO --key {admin} --out @with-{symbol}"))
+        treasury
+            .online(true, &format!("transfer --to {to} --amount 1EURO --key {admin} --out @with-{symbol}"))
     };
     assert!(!review_with("EURO").contains("look-alike"));
     assert_says(&review_with("EUR0"), &["The issuer of EURO also has the look-alike EUR0"]);

@@ -122,8 +122,8 @@ impl Approvals {
             Instruction::RequireHeightBelow { height: limit } => limit <= height.next(),
             _ => false,
         };
-        if body.instructions.iter().any(has_passed) {
-            self.notes.push("The transaction will fail, because the deadline has passed.".to_owned());
+        if body.nonce >= sender.nonce && body.instructions.iter().any(has_passed) {
+            self.notes.push("By the chain's height or this machine's clock, the deadline has passed, so the transaction will fail.".to_owned());
         }
         let (nonce, next) = (body.nonce, sender.nonce);
         if nonce < next {
