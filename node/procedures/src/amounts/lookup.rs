@@ -151,7 +151,8 @@ impl Units {
                 found.push(asset);
             }
         }
-        if found.is_empty() {
+        // A stranger can send the account an asset whose symbol is the rest of a mistyped number.
+        if found.is_empty() || self.strict {
             written.check_stray_symbol().map_err(Error::Usage)?;
         }
         match found[..] {
