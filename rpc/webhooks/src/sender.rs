@@ -86,7 +86,7 @@ fn describe(error: ureq::Error, has_ca: bool) -> Failure {
         ureq::Error::Io(error) => match CertificateError::behind(&error) {
             Some(reason) if has_ca => format!("the receiver's TLS certificate was rejected: {reason}"),
             Some(reason) => format!(
-                "the receiver's TLS certificate was rejected: {reason}. To trust a self-signed certificate or a \
+                "the receiver's TLS certificate was rejected: {reason}. If it is self-signed or from a \
                  private authority, add the webhook with --receiver-ca FILE"
             ),
             None => format!("the connection to the receiver failed: {error}"),
