@@ -76,9 +76,8 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
     let address = sender(args.account, &keys)?;
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
     let sender = Sender::new(&session, address, &keys, None)?;
-    let view = session.node.ask(&PendingNonce { address })?;
     if let Some((path, nonce)) = args.out.as_deref().zip(args.nonce) {
-        if Nonce(nonce) < view.nonce {
+        if Nonce(nonce) < session.node.account(address)?.nonce {
             return reject(format!(
                 "the nonce {nonce} is used, so it is too late to cancel. Check the payment with `quorate tx status`"
             ));
@@ -86,6 +85,7 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
         let (text, json) = file::create(path, sender.prepare_skip(Nonce(nonce))?, &session)?;
         return Ok(output.answer(&text, &json)?);
     }
+    let view = session.node.ask(&PendingNonce { address })?;
     let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
     let (mut lines, mut skipped) = (Vec::new(), Vec::new());
     for nonce in nonces {
