@@ -35,8 +35,8 @@ pub enum Script {
     HidesStatus,
     /// The node behaves like release 0.4, and finds no transaction by its id, as if it had lost a surplus signature.
     OldAndOtherId,
-    /// The node behaves like release 0.4, commits the transaction, fails to respond, and prunes the block at once.
-    OldAndPruned,
+    /// The node behaves like release 0.4, commits the transaction, fails with this reason, and prunes the block at once.
+    OldAndPruned(&'static str),
     /// The node names another chain in every `status` response but the first.
     SwitchesChain,
 }
@@ -97,7 +97,7 @@ impl Api {
             Script::Old
                 | Script::OldAndOvertaken
                 | Script::OldAndOtherId
-                | Script::OldAndPruned
+                | Script::OldAndPruned(_)
                 | Script::FeignsAge
         );
         match method {
@@ -106,8 +106,10 @@ impl Api {
             "broadcast_tx_sync" | "broadcast_tx_commit" => self.submit(&given()),
             "tx" => {
                 let found = self.blocks.iter().find(|block| json!(block.transaction.id()) == params["id"]);
-                let is_hidden =
-                    matches!(self.script, Script::FeignsAge | Script::OldAndOtherId | Script::OldAndPruned);
+                let is_hidden = matches!(
+                    self.script,
+                    Script::FeignsAge | Script::OldAndOtherId | Script::OldAndPruned(_)
+                );
                 let block = found.filter(|_| !is_hidden).ok_or("not_found")?.clone();
                 Ok(json!(BlockAnswer { value: block.answer, proof: Some(block.proof) }))
             }
@@ -179,7 +181,7 @@ impl Api {
             .ok_or("wrong_nonce")?;
         match self.script {
             Script::FalseRejection(reason) if is_first => Err(reason),
-            Script::OldAndPruned if is_first => Err(if is_new { "stopping" } else { "wrong_nonce" }),
+            Script::OldAndPruned(reason) if is_first => Err(if is_new { reason } else { "wrong_nonce" }),
             Script::ForgedConflict | Script::FeignsAge if is_first => Err("nonce_taken"),
             _ => Ok(json!(block.answer.committed)),
         }
@@ -226,5 +228,5 @@ impl Api {
 }
 
 fn error(reason: &str) -> Value {
-    json!({ "code": 1, "message": reason, "data": { "reason": reason } })
+    json!({ "code": 1, "message": reason, "data": { "reason": reason, "known": "never" } })
 }

@@ -63,7 +63,9 @@ async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
 
 #[tokio::test]
 async fn an_accepted_payment_that_an_old_node_cannot_find_is_not_signed_again() {
-    for script in [Script::OldAndOtherId, Script::OldAndPruned] {
+    for script in
+        [Script::OldAndOtherId, Script::OldAndPruned("stopping"), Script::OldAndPruned("commit_timeout")]
+    {
         let node = ScriptedNode::start(script);
         let trusting = Client::builder([&node.url]).timeout(Duration::from_secs(5)).build().unwrap();
         let error = send(trusting.account(Arc::new(payer())), SendOptions::default()).await.unwrap_err();
