@@ -20,7 +20,7 @@ import wasmtime
 
 from ._files import MIB
 
-#: The number of compiled modules that stay in the cache. Each takes about 15 MiB.
+#: The number of compiled modules that stay in the cache. Each takes about 8 MiB.
 CACHED_MODULES = 4
 #: The number of compiler threads under a limit of the address space, of which each thread takes 64 MiB.
 LIMITED_THREADS = 4
