@@ -57,8 +57,9 @@ pub enum Error {
     },
     /// A transaction was sent, but its outcome could not be determined.
     #[error(
-        "cannot tell whether transaction {id} with nonce {nonce} will be committed: {source}. Repeating the command can \
-         send a second transaction, such as a second payment. To see what became of this one, run: quorate tx status {id}"
+        "cannot tell whether transaction {id} with nonce {nonce} will be committed: {cause}. Repeating the command can \
+         send a second transaction, such as a second payment. To see what became of this one, run: quorate tx status {id}",
+        cause = .source.to_string().trim_end_matches('.')
     )]
     Unknown {
         /// The transaction's id.
