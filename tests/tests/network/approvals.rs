@@ -123,6 +123,8 @@ fn separate_signers_cancel_a_file_and_see_a_passed_deadline() {
     treasury.online(true, "sign @cancel --online --key @ben");
     treasury.online(true, "submit @cancel --wait");
     assert_says(&treasury.online(false, &format!("{skip}-again")), &["too late to cancel"]);
+    let shown = treasury.online(true, "sign @late --online");
+    assert!(shown.contains("The file is void") && !shown.contains("has passed"), "{shown}");
     assert_says(&treasury.online(true, "status --file @one"), &["never", "Unless that transaction"]);
 }
 
@@ -165,4 +167,15 @@ fn a_review_names_the_look_alike_of_the_same_issuer() {
     };
     assert!(!review_with("EURO").contains("look-alike"));
     assert_says(&review_with("EUR0"), &["The issuer of EURO also has the look-alike EUR0"]);
+}
+
+#[test]
+fn strict_mode_selects_no_asset_by_the_rest_of_a_number() {
+    let treasury = Treasury::start();
+    let admin = treasury.devnet.manifest().accounts[0].key_file.display().to_string();
+    treasury.online(true, &format!("create-asset --symbol E+03 --supply 9 --key {admin} --wait"));
+    let pay =
+        format!("transfer --to {} --amount 1E+03 --key {admin} --wait", treasury.file("one").body.account);
+    assert_says(&treasury.online(false, &format!("{pay} --strict-amounts")), &["exponent", "--asset ID"]);
+    assert_says(&treasury.online(true, &pay), &["1 E+03", "success"]);
 }

@@ -153,7 +153,9 @@ impl Units {
         }
         // A stranger can send the account an asset whose symbol is the rest of a mistyped number.
         if found.is_empty() || self.strict {
-            written.check_stray_symbol().map_err(Error::Usage)?;
+            let advice =
+                if found.is_empty() { "" } else { ". If this is a symbol, name the asset with --asset ID" };
+            written.check_stray_symbol().map_err(|cause| Error::Usage(cause + advice))?;
         }
         match found[..] {
             [asset] => Ok(asset),
