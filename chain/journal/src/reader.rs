@@ -193,6 +193,16 @@ impl Reader {
         size
     }
 
+    /// Returns the uncompressed bytes between a position and the journal's end, including the unused ends of closed
+    /// segments. This call does no I/O.
+    #[must_use]
+    pub fn bytes_since(&self, from: Position) -> u64 {
+        let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let closed = catalog.segments.range(from.segment.min(catalog.end.segment)..catalog.end.segment);
+        let closed_bytes: u64 = closed.map(|(_, segment)| segment.bytes).sum();
+        (closed_bytes + catalog.end.offset).saturating_sub(from.offset)
+    }
+
     /// Returns whether the record at a position lies in a compressed segment.
     #[must_use]
     pub fn is_compressed(&self, position: Position) -> bool {

@@ -33,7 +33,8 @@ const BUFFER_KEPT_BYTES: usize = 1024 * 1024;
 pub struct Options {
     /// Size of a segment's file in bytes, which is reserved at its creation. It must be a multiple of 512.
     pub segment_bytes: u64,
-    /// Longest payload [`Journal::append`] takes, in bytes.
+    /// Longest payload [`Journal::append`] takes, in bytes. A record that is too long for a segment of `segment_bytes`
+    /// starts a segment of a multiple of that size.
     pub record_bytes_max: u64,
 }
 
@@ -56,8 +57,11 @@ impl Options {
             return Err(Error::Options("segment_bytes must be a multiple of 512 and at most 1 GiB"));
         }
         let overhead = SEGMENT_HEADER_BYTES + RECORD_HEADER_BYTES + ALIGNMENT;
-        if self.segment_bytes < overhead || self.record_bytes_max > self.segment_bytes - overhead {
-            return Err(Error::Options("a record of record_bytes_max must fit into a segment"));
+        if self.segment_bytes < overhead {
+            return Err(Error::Options("a segment must have room for a record"));
+        }
+        if self.record_bytes_max > SEGMENT_BYTES_MAX - overhead {
+            return Err(Error::Options("a record of record_bytes_max must fit into a segment of 1 GiB"));
         }
         Ok(())
     }
@@ -158,7 +162,7 @@ impl Journal {
             _ => return Err(Error::TooLarge { bytes, max }),
         };
         if self.tail + record_bytes(bytes) > self.segment.bytes {
-            self.start_segment()?;
+            self.start_segment_for(record_bytes(bytes))?;
         }
         self.synced_sequence = self.durability.synced();
         let header = RecordHeader {
@@ -289,10 +293,16 @@ impl Journal {
     /// # Errors
     /// Fails like [`Self::append`].
     pub fn start_segment(&mut self) -> Result<(), Error> {
+        self.start_segment_for(0)
+    }
+
+    /// Begins a segment that has room for a first record of `first_record_bytes`.
+    fn start_segment_for(&mut self, first_record_bytes: u64) -> Result<(), Error> {
         self.sync()?;
+        let needed = SEGMENT_HEADER_BYTES + first_record_bytes;
         let header = SegmentHeader {
             number: self.number + 1,
-            bytes: self.options.segment_bytes,
+            bytes: needed.next_multiple_of(self.options.segment_bytes).min(SEGMENT_BYTES_MAX),
             first_sequence: self.next_sequence,
             identity: self.identity,
             owner: self.owner,

@@ -12,7 +12,7 @@ use crate::tail::{Batch, Cursor, Slice};
 use index_repair::IndexRepair;
 use quorate_types::Height;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 /// The size of one step of writing commits to the state store, which takes about a millisecond.
@@ -29,7 +29,7 @@ const REPAIR_POLL: Duration = Duration::from_secs(1);
 const FILES_POLL: Duration = Duration::from_secs(3);
 /// While commits wait to be written, they get this multiple of the time that the rebuild of an index file gets.
 const REPAIR_PAUSE_FACTOR: u32 = 4;
-/// Number of blocks after which a checkpoint (a sync) of the state store is due.
+/// Default number of blocks after which a checkpoint (a sync) of the state store is due.
 pub(super) const CHECKPOINT_HEIGHTS: u64 = 2_000;
 /// Journal bytes after which a checkpoint (a sync) of the state store is due.
 pub(super) const CHECKPOINT_BYTES: u64 = 64 * 1024 * 1024;
@@ -69,6 +69,8 @@ pub(super) struct WriteBehind {
     /// Whether index files are to be merged or removed.
     merging: AtomicBool,
     closing: AtomicBool,
+    /// The number of blocks after which a checkpoint is due.
+    pub(super) checkpoint_heights: AtomicU64,
 }
 
 impl WriteBehind {
@@ -85,7 +87,8 @@ impl WriteBehind {
                 tree_at: None,
             },
         );
-        Self { write_state, shared, merging, closing: AtomicBool::new(false) }
+        let checkpoint_heights = AtomicU64::new(CHECKPOINT_HEIGHTS);
+        Self { write_state, shared, merging, closing: AtomicBool::new(false), checkpoint_heights }
     }
 
     /// Writes at most `max` pending entries into the store, and advances the merges and rebuilds of index
@@ -138,7 +141,8 @@ impl WriteBehind {
         };
         self.shared.room.notify_all();
         let (height, bytes) = write_state.checkpointed;
-        let due = batch.applied.height.0 >= height + CHECKPOINT_HEIGHTS
+        let interval = self.checkpoint_heights.load(Ordering::Relaxed);
+        let due = batch.applied.height.0 >= height.saturating_add(interval)
             || batch.journal_bytes >= bytes + CHECKPOINT_BYTES
             || write_state.runs.is_checkpoint_due();
         if due {

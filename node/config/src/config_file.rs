@@ -182,6 +182,18 @@ pub struct ConfigFile {
     ///
     /// Default: true.
     pub compact_journal: Option<bool>,
+    /// The size of new journal segments in bytes, which is a multiple of 4096 up to 67108864. Pruning, compression
+    /// and repair work on whole segments. A record that does not fit gets a larger segment. Sizes below 1048576 make
+    /// so many files that they suit only test networks.
+    ///
+    /// Default: 67108864.
+    pub journal_segment_bytes: Option<u64>,
+    /// The number of blocks after which the state store and the index of lists and history are saved, which is at
+    /// least 1. A start after a crash replays the later blocks, and pruning keeps them. A small value makes the node
+    /// write more.
+    ///
+    /// Default: 2000 for the state store, and once a minute for the index.
+    pub checkpoint_blocks: Option<u32>,
     /// The free disk space in bytes below which the node pauses. Set it to 0 to disable the check.
     ///
     /// Default: 536870912.
@@ -271,6 +283,8 @@ impl ConfigFile {
             index: over.index.or(self.index),
             scrub_interval_s: over.scrub_interval_s.or(self.scrub_interval_s),
             compact_journal: over.compact_journal.or(self.compact_journal),
+            journal_segment_bytes: over.journal_segment_bytes.or(self.journal_segment_bytes),
+            checkpoint_blocks: over.checkpoint_blocks.or(self.checkpoint_blocks),
             disk_reserve_bytes: over.disk_reserve_bytes.or(self.disk_reserve_bytes),
             keep_pool: over.keep_pool.or(self.keep_pool),
             log: over.log.or(self.log),

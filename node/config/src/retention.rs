@@ -14,6 +14,8 @@ pub(crate) const DISK_RESERVE_BYTES: u64 = 512 * 1024 * 1024;
 /// The lowest permitted snapshot upload rate, in bytes per second. At a lower rate, requests would time out
 /// before they are served.
 const TRANSFER_BYTES_PER_SECOND_MIN: u32 = 512 * 1024;
+/// The size of a file system page in bytes. The repair of a segment without a header relies on whole pages.
+const PAGE_BYTES: u64 = 4096;
 
 /// The settings for state snapshots, pruning and state transfer.
 #[derive(Clone, Copy, Debug)]
@@ -33,6 +35,8 @@ pub struct Retention {
     pub transfer_bytes_per_second: u32,
     /// Whether the journal stores long values once and compresses its closed segments, which needs data format 9.
     pub compact_journal: bool,
+    /// The number of blocks after which the state store and the history index are saved, if the operator has set it.
+    pub checkpoint_blocks: Option<u32>,
 }
 
 /// The default of `retain_states` on a node with the Ethereum API. Ethereum tools read the state at a block number that
@@ -58,6 +62,22 @@ impl ConfigFile {
         }
         if let Some(index) = &self.index {
             options.index = index.parse().map_err(ConfigError::Invalid)?;
+        }
+        if let Some(bytes) = self.journal_segment_bytes {
+            let default = options.segments.segment_bytes;
+            if !(PAGE_BYTES..=default).contains(&bytes) || !bytes.is_multiple_of(PAGE_BYTES) {
+                return Err(ConfigError::Invalid(format!(
+                    "journal_segment_bytes = {bytes} is not valid. Set it to a multiple of {PAGE_BYTES}, from \
+                     {PAGE_BYTES} to {default}"
+                )));
+            }
+            options.segments.segment_bytes = bytes;
+        }
+        match self.checkpoint_blocks {
+            Some(0) => return Err(ConfigError::Invalid("checkpoint_blocks must be at least 1".to_owned())),
+            // A checkpoint covers only the blocks that have reached the store.
+            Some(blocks) => options.lag_heights = options.lag_heights.min(blocks),
+            None => {}
         }
         let memory = self.memory()?;
         // The ledger gives half of this value to the store.
@@ -123,6 +143,7 @@ impl ConfigFile {
             verify_all,
             transfer_bytes_per_second,
             compact_journal: self.compact_journal.unwrap_or(true),
+            checkpoint_blocks: self.checkpoint_blocks,
         })
     }
 }
@@ -139,6 +160,23 @@ mod tests {
     fn the_journal_is_compact_unless_the_operator_turns_that_off() {
         assert!(keeping("").unwrap().compact_journal);
         assert!(!keeping("compact_journal = false").unwrap().compact_journal);
+    }
+
+    #[test]
+    fn segments_and_checkpoints_can_be_small_without_limiting_a_block() {
+        let ledger = |text: &str| toml::from_str::<ConfigFile>(text).unwrap().ledger();
+        let small = ledger("journal_segment_bytes = 4096\ncheckpoint_blocks = 8").unwrap();
+        assert_eq!((small.segments.segment_bytes, small.lag_heights), (4096, 8));
+        assert_eq!(small.segments.record_bytes_max, LedgerOptions::default().segments.record_bytes_max);
+        assert_eq!(keeping("checkpoint_blocks = 8").unwrap().checkpoint_blocks, Some(8));
+        for (text, says) in [
+            ("journal_segment_bytes = 0", "from 4096 to 67108864"),
+            ("journal_segment_bytes = 5000", "a multiple of 4096"),
+            ("journal_segment_bytes = 67112960", "from 4096 to 67108864"),
+            ("checkpoint_blocks = 0", "at least 1"),
+        ] {
+            assert!(ledger(text).unwrap_err().to_string().contains(says), "{text}");
+        }
     }
 
     #[test]

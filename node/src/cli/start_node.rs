@@ -163,6 +163,13 @@ pub(crate) struct NodeArgs {
     /// the data directory afterwards [default: true].
     #[arg(long, env = "QUORATE_COMPACT_JOURNAL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     compact_journal: Option<bool>,
+    /// The size of new journal segments in bytes, which is a multiple of 4096 up to 67108864 [default: 67108864].
+    #[arg(long, env = "QUORATE_JOURNAL_SEGMENT_BYTES", value_name = "BYTES")]
+    journal_segment_bytes: Option<u64>,
+    /// The number of blocks after which the state store and the index of lists and history are saved
+    /// [default: 2000 for the state store, and once a minute for the index].
+    #[arg(long, env = "QUORATE_CHECKPOINT_BLOCKS", value_name = "BLOCKS")]
+    checkpoint_blocks: Option<u32>,
     /// The free disk space in bytes below which the node pauses. 0 disables the check [default: 536870912].
     #[arg(long, env = "QUORATE_DISK_RESERVE_BYTES", value_name = "BYTES")]
     disk_reserve_bytes: Option<u64>,

@@ -364,9 +364,11 @@ impl Pass<'_> {
         self.publish(height);
         while !(self.is_over)() {
             self.store.check()?;
+            let mut is_due = attempted.elapsed() >= FLUSH_EVERY;
             if let Some(block) = self.worker.reader.block_with_changes(height.next())? {
                 indexer.apply(&block)?;
                 height = height.next();
+                is_due |= height.0.is_multiple_of(u64::from(self.worker.options.save_blocks));
                 self.publish(height);
             } else {
                 self.worker.is_damaged.store(false, Ordering::Relaxed);
@@ -375,7 +377,7 @@ impl Pass<'_> {
             if is_unsaved(height) && self.store.is_full() {
                 self.flush(Some(height))?;
                 attempted = Instant::now();
-            } else if is_unsaved(height) && attempted.elapsed() >= FLUSH_EVERY {
+            } else if is_unsaved(height) && is_due {
                 // Without disk space, indexing continues until the memory is full.
                 self.try_flush(Some(height))?;
                 attempted = Instant::now();

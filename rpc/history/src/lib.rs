@@ -76,6 +76,9 @@ pub struct Options {
     /// The pause between two passes of the background check that reads all of the index's files. The first pass begins
     /// at the start. The default is zero, which turns the check off.
     pub scrub_interval: Duration,
+    /// The number of blocks after which the index is saved, in addition to once a minute and whenever its memory is
+    /// full. The default is zero, which adds nothing.
+    pub save_blocks: u32,
     directory: PathBuf,
     genesis: Box<dyn Fn() -> Result<GenesisState, String> + Send + Sync>,
 }
@@ -93,6 +96,7 @@ impl Options {
             reserve_bytes: 0,
             memory_bytes: 128 * 1024 * 1024,
             scrub_interval: Duration::ZERO,
+            save_blocks: 0,
             directory,
             genesis: Box::new(genesis),
         }

@@ -135,7 +135,7 @@ fn payloads_over_the_bound_and_impossible_options_are_refused() {
     assert!(matches!(refused, Err(Error::TooLarge { bytes: 2049, max: 2048 })));
     append(&mut journal, 1, 1);
     assert_eq!(assert_prefix(&journal, &[longest, 1]), 2);
-    for (segment_bytes, record_bytes_max) in [(4096, 4000), (4000, 10), (0, 0), (1 << 31, 10)] {
+    for (segment_bytes, record_bytes_max) in [(4096, 1 << 30), (4000, 10), (0, 0), (1 << 31, 10)] {
         let options = Options { segment_bytes, record_bytes_max };
         assert!(matches!(open_with(&disk, options), Err(Error::Options(_))));
     }
@@ -147,6 +147,23 @@ fn payloads_over_the_bound_and_impossible_options_are_refused() {
     append(&mut journal, 0, tight.record_bytes_max as usize);
     append(&mut journal, 1, tight.record_bytes_max as usize);
     assert_eq!(journal.end().segment, 2);
+}
+
+#[test]
+fn a_record_that_is_longer_than_a_segment_starts_a_larger_one() {
+    let (disk, options) = (MemDisk::new(1), Options { record_bytes_max: 20_000, ..SMALL });
+    let sizes = [10_000, 100, 2_000, 20_000];
+    let (mut journal, _) = open_with(&disk, options).unwrap();
+    let positions: Vec<_> =
+        (0..).zip(sizes).map(|(index, bytes)| append(&mut journal, index, bytes)).collect();
+    // The first segment stays empty.
+    assert_eq!(positions.iter().map(|position| position.segment).collect::<Vec<_>>(), [2, 2, 3, 4]);
+    journal.sync().unwrap();
+    drop(journal);
+    let (journal, _) = open_with(&disk, options).unwrap();
+    assert_eq!(assert_prefix(&journal, &sizes), 4);
+    assert_eq!(journal.disk_bytes(), (1 + 3 + 1 + 6) * 4096);
+    assert_eq!(journal.reader().bytes_since(positions[0]), (3 + 1) * 4096 + 48 + 20_000);
 }
 
 #[test]

@@ -33,9 +33,8 @@ impl Reader {
     /// kept. The bytes are counted before compression, so they are an upper bound for the space on disk.
     #[must_use]
     pub fn bytes_since(&self, height: Height) -> Option<u64> {
-        let (from, end) = (self.shared.block_place(height).ok()??.commit, self.shared.journal.end());
-        let segments = end.segment.saturating_sub(from.segment) * self.shared.options.segments.segment_bytes;
-        Some((segments + end.offset).saturating_sub(from.offset))
+        let from = self.shared.block_place(height).ok()??.commit;
+        Some(self.shared.journal.bytes_since(from))
     }
 
     /// Returns the error for a missing block at or below the tip: `Pruned` if it was pruned, and `Damaged`

@@ -120,6 +120,19 @@ fn the_store_lags_by_a_bounded_number_of_heights_and_bytes() {
 }
 
 #[test]
+fn a_checkpoint_follows_after_the_chosen_number_of_blocks() {
+    let mut opened = memory(&MemDisk::new(55), &MemoryStore::default()).unwrap();
+    opened.ledger.set_checkpoint_blocks(3);
+    for height in 1..=7 {
+        committed_to(&mut opened.ledger, height);
+        opened.ledger.sync().unwrap();
+        while opened.ledger.write_behind(100).unwrap() {}
+        let checkpoint = opened.ledger.shared.store.applied().map_or(0, |applied| applied.height.0);
+        assert_eq!(checkpoint, height / 3 * 3);
+    }
+}
+
+#[test]
 fn the_history_is_bounded_in_bytes() {
     let mut opened = memory(&MemDisk::new(54), &MemoryStore::default()).unwrap();
     committed_to(&mut opened.ledger, 1);

@@ -7,6 +7,7 @@ use crate::scrub::Scrub;
 use crate::tail::Batch;
 use crate::write_behind::WriteBehind;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Sender, channel};
 use std::thread::JoinHandle;
 
@@ -80,6 +81,12 @@ impl Ledger {
         self.sync()?;
         let tree = self.version.tree().clone();
         self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes))
+    }
+
+    /// Sets the number of blocks after which the store takes a checkpoint by itself, once it has written them. It is
+    /// 2,000 after opening. The store lags by up to [`LedgerOptions::lag_heights`] blocks, so keep that no higher.
+    pub fn set_checkpoint_blocks(&self, blocks: u32) {
+        self.write_behind.checkpoint_heights.store(u64::from(blocks), Ordering::Relaxed);
     }
 
     /// Advances the scrub (the check of all stored data) by one Merkle tree leaf or block, and returns

@@ -56,6 +56,7 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
     options.memory_bytes = usize::try_from(config.memory.history_index_bytes).unwrap_or(usize::MAX);
     options.reserve_bytes = config.disk_reserve_bytes;
     options.scrub_interval = config.ledger.scrub_interval;
+    options.save_blocks = config.retention.checkpoint_blocks.unwrap_or(0);
     Follower::start(reader, options)
         .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))
 }

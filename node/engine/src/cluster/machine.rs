@@ -51,8 +51,6 @@ pub(super) struct Machine {
     running: Option<Running>,
     pub(super) clock: SimulatedClock,
     pub(super) settings: ConfigFile,
-    /// The size of the journal's segments, if it is not the default.
-    pub(super) segment_bytes: Option<u64>,
     /// Whether the test has damaged the node's files, so that a start may rebuild the store.
     pub(super) is_damaged: bool,
 }
@@ -94,7 +92,6 @@ impl Machine {
             running: None,
             clock: SimulatedClock::default(),
             settings: settings(),
-            segment_bytes: None,
             is_damaged: false,
         }
     }
@@ -105,11 +102,7 @@ impl Machine {
         let (mut threads, clock) = (Builder::new_multi_thread(), self.clock.clone());
         threads.worker_threads(1).thread_name("node").on_thread_start(move || clock.enter());
         let runtime = threads.enable_all().build().unwrap();
-        let mut config = NodeConfig::load(self.home.path(), None, &self.settings).unwrap();
-        if let Some(segment_bytes) = self.segment_bytes {
-            config.ledger.segments =
-                quorate_journal::Options { segment_bytes, record_bytes_max: segment_bytes / 2 };
-        }
+        let config = NodeConfig::load(self.home.path(), None, &self.settings).unwrap();
         let place = (self.seat, self.wires.clone());
         let started = runtime.spawn(open(Arc::new(config), self.disks.clone(), place, self.is_damaged));
         let started = started.await.unwrap().unwrap_or_else(|error| panic!("a node does not start: {error}"));

@@ -145,6 +145,9 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
              reaches the block that adds the key, which `quorate validator join` or `renew` creates"
         );
     }
+    if let Some(blocks) = config.retention.checkpoint_blocks {
+        opened.ledger.set_checkpoint_blocks(blocks);
+    }
     // This comes last, so that a start that is refused leaves the data format as it was.
     opened.ledger.set_compact_journal(config.retention.compact_journal)?;
     Ok(Stored {

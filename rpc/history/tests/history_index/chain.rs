@@ -127,6 +127,8 @@ pub(crate) struct Chain {
     pub(crate) memory_bytes: usize,
     /// The free disk space that the index leaves to the ledger.
     pub(crate) reserve_bytes: u64,
+    /// The number of blocks after which the index is saved, or 0.
+    pub(crate) save_blocks: u32,
     pending: Vec<Transaction>,
     nonces: BTreeMap<u8, u64>,
     directory: TempDir,
@@ -161,6 +163,7 @@ impl Chain {
             random: StdRng::seed_from_u64(seed),
             memory_bytes: 24 * 1024,
             reserve_bytes: 0,
+            save_blocks: 0,
             pending: Vec::new(),
             nonces: BTreeMap::new(),
             directory,
@@ -181,6 +184,7 @@ impl Chain {
         options.history = history;
         options.memory_bytes = self.memory_bytes;
         options.reserve_bytes = self.reserve_bytes;
+        options.save_blocks = self.save_blocks;
         options.scrub_interval = Duration::from_secs(1);
         let follower = Follower::start(self.reader.clone(), options).unwrap();
         self.index = Some((follower.history(), follower));

@@ -46,6 +46,17 @@ fn a_damaged_index_is_rebuilt_and_never_gives_a_wrong_result() {
 }
 
 #[test]
+fn the_index_is_saved_after_the_chosen_number_of_blocks() {
+    let mut chain = Chain::new(20);
+    chain.memory_bytes = 128 * 1024 * 1024;
+    chain.save_blocks = 5;
+    chain.start_index(true);
+    chain.grow(10);
+    until("genesis and two ranges of blocks have a run each", || runs(&chain).len() == 3);
+    check_lists(&chain);
+}
+
+#[test]
 fn the_scrub_finds_a_damaged_page_that_no_query_reads() {
     let mut chain = Chain::new(20);
     chain.start_index(true);

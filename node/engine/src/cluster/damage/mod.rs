@@ -45,7 +45,7 @@ impl Trial {
         let (chain, mut machines) =
             members::found(1..=3, Parameters::default(), &Wires::default(), (true, seed));
         for machine in &mut machines {
-            machine.segment_bytes = Some(4 * 1024);
+            machine.settings.journal_segment_bytes = Some(4 * 1024);
             machine.settings.base_distance_bytes = Some(4 * 1024);
             machine.settings.scrub_interval_s = Some(1);
         }

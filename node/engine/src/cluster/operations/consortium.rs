@@ -51,7 +51,7 @@ pub(super) struct Consortium {
 fn configure(machine: &mut Machine, keeps: Keeps) {
     // About ten blocks lie between two snapshots.
     machine.settings.base_distance_bytes = Some(12 * 1024);
-    machine.segment_bytes = Some(256 * 1024);
+    machine.settings.journal_segment_bytes = Some(256 * 1024);
     match keeps {
         Keeps::All => {}
         Keeps::TenYears => machine.settings.retain_time = Some("10y".to_owned()),
