@@ -1,0 +1,203 @@
+//! Creates the simulation's namespaces and its first process.
+//!
+//! In its own PID namespace, every run has the same process ids, and Linux kills all processes when the kernel
+//! exits. In its own mount namespace, every run has the same paths and inode numbers, and leaves no files.
+
+use super::calls::UNTRACED;
+use super::state::{Kernel, SECOND};
+use super::tracee::{Stop, Tid, checked, fail, must};
+use crate::control::FIRST_HOST;
+use crate::{DIGEST_LINE, FILES, KERNEL_FAILED, Options, UNAVAILABLE};
+use libc::{c_ulong, sock_filter};
+use std::ffi::CString;
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::net::Ipv4Addr;
+use std::os::fd::AsRawFd;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
+
+/// The bit in `AT_HWCAP2` that allows programs to read and write the GS base register.
+const HWCAP2_FSGSBASE: c_ulong = 2;
+
+pub(crate) fn run(options: &Options) -> ExitCode {
+    if let Err(error) = enter_namespaces() {
+        eprintln!("skipped: the simulator needs root or unprivileged user namespaces, and FSGSBASE: {error}");
+        return ExitCode::from(UNAVAILABLE);
+    }
+    let Some(kernel) = fork() else { std::process::exit(simulate(options).into()) };
+    match kernel.wait().1 {
+        Stop::Ended(status) => ExitCode::from(status),
+        _ => ExitCode::from(KERNEL_FAILED),
+    }
+}
+
+fn enter_namespaces() -> io::Result<()> {
+    // SAFETY: these calls take no pointers.
+    let (user, group, features) =
+        unsafe { (libc::geteuid(), libc::getegid(), libc::getauxval(libc::AT_HWCAP2)) };
+    if features & HWCAP2_FSGSBASE == 0 {
+        return Err(io::ErrorKind::Unsupported.into());
+    }
+    let as_root = if user == 0 { 0 } else { libc::CLONE_NEWUSER };
+    // SAFETY: it takes no pointer.
+    checked(unsafe { libc::unshare(as_root | libc::CLONE_NEWNS | libc::CLONE_NEWPID) })?;
+    if user != 0 {
+        fs::write("/proc/self/setgroups", "deny")?;
+        fs::write("/proc/self/uid_map", format!("0 {user} 1"))?;
+        fs::write("/proc/self/gid_map", format!("0 {group} 1"))?;
+    }
+    mount("none", Path::new("/"), libc::MS_REC | libc::MS_PRIVATE, "")
+}
+
+/// Returns the child's id in the parent, and `None` in the child, which dies with its parent.
+fn fork() -> Option<Tid> {
+    // SAFETY: the process has one thread, and the calls take no pointers.
+    unsafe {
+        let child = must("fork", checked(libc::fork()));
+        if child == 0 {
+            libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL);
+        }
+        (child != 0).then_some(Tid(child))
+    }
+}
+
+/// Mounts a file system of the type `source`, or binds the file `source`.
+pub(super) fn mount(source: &str, target: &Path, flags: c_ulong, options: &str) -> io::Result<()> {
+    let source = CString::new(source)?;
+    let target = CString::new(target.as_os_str().as_bytes())?;
+    let options = CString::new(options)?;
+    // SAFETY: all pointers are C strings.
+    let result = unsafe {
+        libc::mount(source.as_ptr(), target.as_ptr(), source.as_ptr(), flags, options.as_ptr().cast())
+    };
+    checked(result).map(drop)
+}
+
+/// Runs the kernel as the first process of the PID namespace, and returns the exit status.
+fn simulate(options: &Options) -> u8 {
+    let trace = options.trace.as_ref().map(|path| must("create the trace", File::create(path)));
+    let keep = options.keep.as_ref().map(|path| fs::create_dir_all(path).and_then(|()| File::open(path)));
+    let keep = keep.map(|directory| must("create the directory for --keep", directory));
+    must("mount the file systems", mount_file_systems(&options.files));
+    must("prepare the process", prepare(options.cpu));
+    let Some(first) = fork() else {
+        fail(format_args!("cannot start {:?}: {}", options.command, start(options)))
+    };
+    first.wait();
+    let events = libc::PTRACE_O_TRACESECCOMP | libc::PTRACE_O_TRACESYSGOOD | libc::PTRACE_O_TRACEEXEC;
+    let children = libc::PTRACE_O_TRACECLONE | libc::PTRACE_O_TRACEFORK | libc::PTRACE_O_TRACEVFORK;
+    first.trace(libc::PTRACE_SETOPTIONS, (events | children) as usize);
+    super::spinning::start_timer();
+
+    let mut kernel = Kernel::new(options.seed, first, trace);
+    kernel.add_host(FIRST_HOST, Ipv4Addr::new(127, 1, 0, 1), 2);
+    kernel.add_process(first, 0);
+    for descriptor in 0..3 {
+        let id = kernel.adopt(descriptor, 0);
+        kernel.install(descriptor, id, 0);
+    }
+    let status = kernel.run(options.limit.saturating_mul(SECOND));
+    if let Some(trace) = &mut kernel.trace {
+        must("write the trace", trace.flush());
+    }
+    if let Some(directory) = keep {
+        must("keep the files", copy_tree(Path::new("/tmp"), &alias(&directory)));
+    }
+    let status = status.unwrap_or_else(|why| fail(why));
+    let seconds = kernel.now as f64 / SECOND as f64;
+    eprintln!(
+        "{DIGEST_LINE}{:016x}: {} system calls in {seconds:.3} virtual seconds",
+        kernel.digest, kernel.calls
+    );
+    status
+}
+
+/// Returns a path for a file that the simulation's own `/tmp` may hide.
+fn alias(file: &File) -> PathBuf {
+    format!("/proc/self/fd/{}", file.as_raw_fd()).into()
+}
+
+fn mount_file_systems(files: &[(String, PathBuf)]) -> io::Result<()> {
+    let open = |path: &Path| must(&format!("open {}", path.display()), File::open(path));
+    let files: Vec<_> = files.iter().map(|(name, path)| (Path::new(FILES).join(name), open(path))).collect();
+    mount("proc", Path::new("/proc"), 0, "")?;
+    mount("tmpfs", Path::new("/sys"), 0, "")?;
+    mount("tmpfs", Path::new("/tmp"), 0, "size=8g,nr_inodes=1000000,mode=755")?;
+    fs::create_dir(FILES)?;
+    for (target, file) in files {
+        File::create(&target)?;
+        mount(&alias(&file).to_string_lossy(), &target, libc::MS_BIND, "")?;
+    }
+    std::env::set_current_dir("/tmp")
+}
+
+/// Sets what all processes inherit. They run on one processor, because handing over is much faster there.
+fn prepare(cpu: Option<usize>) -> io::Result<()> {
+    let nothing = File::open("/dev/null")?;
+    // SAFETY: the pointers are to local values of the right types, and an empty set is all zeros.
+    unsafe {
+        let mut processors: libc::cpu_set_t = std::mem::zeroed();
+        libc::CPU_SET(cpu.unwrap_or_else(|| libc::sched_getcpu() as usize), &mut processors);
+        checked(libc::sched_setaffinity(0, size_of_val(&processors), &raw const processors))?;
+        for (resource, limit) in
+            [(libc::RLIMIT_NOFILE, 16_384), (libc::RLIMIT_STACK, 8 << 20), (libc::RLIMIT_CORE, 0)]
+        {
+            checked(libc::setrlimit(resource, &libc::rlimit { rlim_cur: limit, rlim_max: limit }))?;
+        }
+        libc::umask(0o022);
+        checked(libc::dup2(nothing.as_raw_fd(), 0)).map(drop)
+    }
+}
+
+/// Turns this process into the first simulated one. It returns only if that fails.
+fn start(options: &Options) -> io::Error {
+    let mut command = Command::new(&options.command[0]);
+    command.args(&options.command[1..]).env_clear();
+    let mut instructions = filter();
+    let filter = libc::sock_fprog { len: instructions.len() as u16, filter: instructions.as_mut_ptr() };
+    // SAFETY: the only pointer is to `filter`, and no descriptor above 2 is used afterwards.
+    let trace_self = || unsafe {
+        for signal in 1..=libc::SIGSYS {
+            libc::signal(signal, libc::SIG_DFL);
+        }
+        checked(libc::syscall(libc::SYS_close_range, 3, u32::MAX, 0))?;
+        checked(libc::personality(libc::ADDR_NO_RANDOMIZE as c_ulong))?;
+        checked(libc::ptrace(libc::PTRACE_TRACEME, 0, 0_usize, 0_usize))?;
+        checked(libc::raise(libc::SIGSTOP))?;
+        checked(libc::prctl(libc::PR_SET_TSC, libc::PR_TSC_SIGSEGV))?;
+        checked(libc::prctl(libc::PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))?;
+        let flags = libc::SECCOMP_FILTER_FLAG_SPEC_ALLOW;
+        checked(libc::syscall(libc::SYS_seccomp, libc::SECCOMP_SET_MODE_FILTER, flags, &raw const filter))
+    };
+    trace_self().err().unwrap_or_else(|| command.exec())
+}
+
+/// Returns a seccomp program that stops a thread at every traced system call.
+fn filter() -> Vec<sock_filter> {
+    let instruction =
+        |code: u32, jump: usize, k: u32| sock_filter { code: code as u16, jt: jump as u8, jf: 0, k };
+    let mut program = vec![instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, 0, 0)];
+    for (index, number) in UNTRACED.iter().enumerate() {
+        program.push(instruction(libc::BPF_JMP | libc::BPF_JEQ, UNTRACED.len() - index, *number as u32));
+    }
+    program.push(instruction(libc::BPF_RET, 0, libc::SECCOMP_RET_TRACE));
+    program.push(instruction(libc::BPF_RET, 0, libc::SECCOMP_RET_ALLOW));
+    program
+}
+
+fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let target = to.join(entry.file_name());
+        if entry.file_type()?.is_file() {
+            fs::copy(entry.path(), target)?;
+        } else if entry.file_type()?.is_dir() && entry.path() != Path::new(FILES) {
+            fs::create_dir_all(&target)?;
+            copy_tree(&entry.path(), &target)?;
+        }
+    }
+    Ok(())
+}

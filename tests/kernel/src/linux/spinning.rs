@@ -1,0 +1,122 @@
+//! Finds threads that spin on a lock, which would never let its holder run.
+//!
+//! A real timer interrupts a thread that has made no system call for a while, and the kernel then follows it
+//! instruction by instruction. It spins if its registers repeat. Such a thread makes no progress, so the moment
+//! of the interruption has no effect on the execution. Any other thread goes on as if nothing had happened.
+
+use super::tracee::{Stop, Tid, fail};
+use libc::user_regs_struct;
+
+/// The real microseconds between two ticks of the timer.
+const TICK_MICROSECONDS: i64 = 2_000;
+/// The ticks after which a thread that neither stops nor spins counts as stuck: about two minutes.
+const TICKS_LIMIT: usize = 1 << 16;
+/// The fewest and the most instructions that are examined at a time.
+const STEPS: (usize, usize) = (24, 2_000);
+/// The length of the `syscall` instruction.
+pub(super) const SYSCALL_BYTES: u64 = 2;
+
+pub(super) fn start_timer() {
+    extern "C" fn tick(_: libc::c_int) {}
+    let period = libc::timeval { tv_sec: 0, tv_usec: TICK_MICROSECONDS };
+    // SAFETY: the handler does nothing, and zeros are an action without flags, which interrupts a wait.
+    unsafe {
+        let mut action: libc::sigaction = std::mem::zeroed();
+        action.sa_sigaction = tick as *const () as usize;
+        libc::sigaction(libc::SIGALRM, &raw const action, std::ptr::null_mut());
+        let timer = libc::itimerval { it_interval: period, it_value: period };
+        libc::setitimer(libc::ITIMER_REAL, &raw const timer, std::ptr::null_mut());
+    }
+}
+
+/// Lets a thread run until it stops, or returns `None` if it spins. `did_spin` tells whether it was spinning
+/// when it last ran.
+pub(super) fn run(tid: Tid, did_spin: bool) -> Option<Stop> {
+    let mut steps = did_spin.then_some(STEPS.0);
+    let mut ticks = 0_usize;
+    loop {
+        if let Some(steps) = steps {
+            match follow(tid, steps) {
+                Ok(true) => return None,
+                Ok(false) => {}
+                Err(stop) => return Some(stop),
+            }
+        }
+        tid.trace(libc::PTRACE_CONT, 0);
+        // The intervals double, so that long computations are seldom disturbed.
+        for _ in 0..ticks.max(2) {
+            if let Some((_, stop)) = tid.wait_for_tick() {
+                return Some(stop);
+            }
+            ticks += 1;
+        }
+        if ticks >= TICKS_LIMIT {
+            fail(format_args!("thread {} ({}) runs forever without a system call", tid.0, tid.name()));
+        }
+        if let Some(stop) = interrupt(tid) {
+            return Some(stop);
+        }
+        steps = Some((STEPS.0 * ticks / 2).min(STEPS.1));
+    }
+}
+
+/// Stops a running thread. Returns the stop that the thread had reached by itself, if that needs handling.
+fn interrupt(tid: Tid) -> Option<Stop> {
+    // SAFETY: it takes no pointer.
+    unsafe { libc::syscall(libc::SYS_tkill, tid.0, libc::SIGSTOP) };
+    let mut own_stop = None;
+    loop {
+        match tid.wait().1 {
+            Stop::Signal(libc::SIGSTOP) => return own_stop,
+            // Undo the call. The thread makes it again when it continues.
+            Stop::Call => {
+                let mut registers = tid.registers();
+                registers.rip -= SYSCALL_BYTES;
+                registers.rax = registers.orig_rax;
+                registers.orig_rax = u64::MAX;
+                tid.set_registers(&registers);
+            }
+            stop @ Stop::Ended(_) => return Some(stop),
+            stop if own_stop.is_none() => own_stop = Some(stop),
+            _ => fail("two signals arrived while a thread was being interrupted"),
+        }
+        // The thread takes our signal before it executes another instruction.
+        tid.trace(libc::PTRACE_CONT, 0);
+    }
+}
+
+/// Executes single instructions, and returns whether the registers repeat, or the stop that came first.
+fn follow(tid: Tid, steps: usize) -> Result<bool, Stop> {
+    let mut states = Vec::new();
+    for _ in 0..steps {
+        tid.trace(libc::PTRACE_SINGLESTEP, 0);
+        match tid.wait().1 {
+            Stop::Signal(libc::SIGTRAP) => states.push(state(&tid.registers())),
+            stop => return Err(stop),
+        }
+    }
+    Ok((1..=steps / 2).any(|period| states[period..] == states[..steps - period]))
+}
+
+const fn state(all: &user_regs_struct) -> [u64; 18] {
+    [
+        all.rip,
+        all.rsp,
+        all.rbp,
+        all.rax,
+        all.rbx,
+        all.rcx,
+        all.rdx,
+        all.rsi,
+        all.rdi,
+        all.r8,
+        all.r9,
+        all.r10,
+        all.r11,
+        all.r12,
+        all.r13,
+        all.r14,
+        all.r15,
+        all.gs_base,
+    ]
+}
