@@ -42,6 +42,10 @@ pub struct Link {
 pub struct DiskFaults {
     /// The largest random delay of a sync, in addition to 0.2 to 1 ms.
     pub sync_delay_ms: u64,
+    /// The probability that a read is delayed.
+    pub slow_read: f64,
+    /// The largest random delay of such a read.
+    pub read_delay_ms: u64,
     /// The probabilities below apply only to files whose path contains this text.
     pub path: String,
     /// The probability that a read fails with `EIO`.

@@ -138,7 +138,10 @@ impl Kernel {
         let [descriptor, command, value, ..] = call.arguments;
         match command as i32 {
             libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => return self.duplicate(descriptor),
-            libc::F_SETLKW | libc::F_OFD_SETLKW => fail("waiting for a record lock is not supported"),
+            libc::F_SETLKW => {
+                return self.await_lock(libc::SYS_fcntl, [descriptor, libc::F_SETLK as u64, value, 0]);
+            }
+            libc::F_OFD_SETLKW => fail("F_OFD_SETLKW is not supported"),
             libc::F_SETFL => {
                 let id = self.lookup(descriptor)?;
                 self.descriptions[id].is_nonblocking = value as i32 & libc::O_NONBLOCK != 0;
@@ -199,7 +202,7 @@ impl Kernel {
         let bytes = match &mut self.descriptions[id].object {
             Object::File(file) => {
                 let file = Rc::clone(file);
-                return self.read_file(&file);
+                return self.read_file(call, &file);
             }
             Object::Socket(_) => return self.receive(call, id, buffers, room, flags),
             Object::Epoll(_) => return Err(Errno(libc::EINVAL)),

@@ -5,9 +5,9 @@
 
 use super::clock::START;
 use super::descriptors::{Id, Object};
-use super::state::{Call, Handled, Kernel, MICROSECOND, MILLISECOND, OK, Outcome, SECOND};
+use super::state::{Call, Handled, Kernel, MICROSECOND, MILLISECOND, OK, Outcome, SECOND, Time};
 use super::tracee::{Errno, checked, must};
-use crate::control::{Incident, IncidentKind};
+use crate::control::{DiskFaults, Incident, IncidentKind};
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::mem::offset_of;
@@ -129,7 +129,20 @@ impl Kernel {
         remaining == 1
     }
 
-    pub(super) fn read_file(&mut self, file: &OpenFile) -> Handled {
+    /// Blocks the current call for a time that no wake-up shortens.
+    fn take_time(&mut self, time: Time) -> Handled {
+        let done = self.now + time;
+        self.thread().stalled_until = done;
+        Ok(Outcome::Block(done))
+    }
+
+    pub(super) fn read_file(&mut self, call: Call, file: &OpenFile) -> Handled {
+        let host = self.process().host;
+        let DiskFaults { slow_read, read_delay_ms, .. } = self.hosts[host].disk_faults;
+        if !call.has_blocked && file.disk == Some(host) && self.random.chance(slow_read) {
+            let delay = self.random.below(read_delay_ms * MILLISECOND);
+            return self.take_time(delay);
+        }
         if self.strikes(IncidentKind::ReadError, file) { Err(Errno(libc::EIO)) } else { Ok(Outcome::Pass) }
     }
 
@@ -235,9 +248,8 @@ impl Kernel {
         let Some(disk) = file.disk else { return OK };
         if !call.has_blocked {
             let longest = 800 * MICROSECOND + self.hosts[disk].disk_faults.sync_delay_ms * MILLISECOND;
-            let done = self.now + 200 * MICROSECOND + self.random.below(longest);
-            self.thread().stalled_until = done;
-            return Ok(Outcome::Block(done));
+            let delay = 200 * MICROSECOND + self.random.below(longest);
+            return self.take_time(delay);
         }
         if self.crashes_at(|| file.path()) {
             return Ok(Outcome::Gone);
@@ -253,10 +265,16 @@ impl Kernel {
     /// Handles `flock`.
     pub(super) fn lock_file(&mut self, descriptor: u64, operation: u64) -> Handled {
         const NO_WAIT: u64 = libc::LOCK_NB as u64;
-        match self.execute_instead(libc::SYS_flock, [descriptor, operation | NO_WAIT, 0, 0]) {
-            Err(Errno(libc::EAGAIN)) if operation & NO_WAIT == 0 => {
-                Ok(Outcome::Restart(self.now + MILLISECOND))
-            }
+        if operation & NO_WAIT != 0 {
+            return Ok(Outcome::Pass);
+        }
+        self.await_lock(libc::SYS_flock, [descriptor, operation | NO_WAIT, 0, 0])
+    }
+
+    /// Replaces a call that waits for a lock by one that does not, and repeats it until it has the lock.
+    pub(super) fn await_lock(&mut self, number: libc::c_long, arguments: [u64; 4]) -> Handled {
+        match self.execute_instead(number, arguments) {
+            Err(Errno(libc::EAGAIN)) => Ok(Outcome::Restart(self.now + MILLISECOND)),
             result => result.map(Outcome::Return),
         }
     }

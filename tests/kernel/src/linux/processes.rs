@@ -1,6 +1,6 @@
 //! The start and end of threads and processes, and signals.
 
-use super::state::{Call, Handled, Kernel, MILLISECOND, NEVER, OK, Outcome, Process, Thread};
+use super::state::{Call, Handled, Kernel, NEVER, OK, Outcome, Process, Thread};
 use super::tracee::{Errno, Stop, Tid, fail, must};
 use crate::Random;
 use std::collections::BTreeMap;
@@ -37,7 +37,6 @@ impl Kernel {
             entropy: Random::new(self.hosts[host].entropy.bits(), "process"),
             death_signal: None,
             has_executed: false,
-            waiters: Vec::new(),
         };
         self.processes.insert(pid, process);
         self.add_thread(pid, pid, host);
@@ -72,10 +71,8 @@ impl Kernel {
 
     /// Lets the parent return from `clone`. After `vfork`, it waits until the child has its own memory.
     fn finish_clone(&mut self) -> Handled {
-        let tid = self.current;
-        let child = self.thread().vfork_child.and_then(|child| self.processes.get_mut(&child));
-        if let Some(child) = child.filter(|child| !child.has_executed) {
-            child.waiters.push(tid);
+        let child = self.thread().vfork_child.and_then(|child| self.processes.get(&child));
+        if child.is_some_and(|child| !child.has_executed) {
             return Ok(Outcome::Block(NEVER));
         }
         self.thread().vfork_child = None;
@@ -103,7 +100,7 @@ impl Kernel {
         self.close_on_exec();
         self.install_clock(pid);
         self.replace_start_entropy()?;
-        std::mem::take(&mut self.process().waiters).into_iter().for_each(|tid| self.wake(tid));
+        self.wake(self.processes[pid].parent);
         Ok(Outcome::Gone)
     }
 
@@ -158,7 +155,13 @@ impl Kernel {
         }
         let Some(process) = self.processes.remove(&pid) else { return };
         process.descriptors.into_values().for_each(|id| self.release(id));
-        process.waiters.into_iter().for_each(|tid| self.wake(tid));
+        self.wake(process.parent);
+        self.threads
+            .keys()
+            .copied()
+            .collect::<Vec<_>>()
+            .into_iter()
+            .for_each(|tid| self.end_wait_for_child(tid));
         if pid == self.first.0 {
             self.first.1 = status;
         }
@@ -188,6 +191,7 @@ impl Kernel {
 
     /// Ends the wait of a process's first thread, so that it handles a pending signal.
     fn interrupt(&mut self, pid: Tid) {
+        self.end_wait_for_child(pid);
         let thread = &self.threads[pid];
         let waits = |call: &Call| call.has_blocked && thread.vfork_child.is_none();
         let Some(call) = thread.call.filter(waits) else { return };
@@ -238,15 +242,17 @@ impl Kernel {
     /// Handles `wait4`.
     pub(super) fn wait_for_child(&mut self, call: Call) -> Handled {
         let [pid, status, options, ..] = call.arguments;
-        let tid = self.current;
-        let blocks = options as i32 & libc::WNOHANG == 0;
-        if blocks && let Some(child) = self.processes.get_mut(&Tid(pid as i32)) {
-            child.waiters.push(tid);
-            return Ok(Outcome::Block(NEVER));
-        }
         match self.execute_instead(libc::SYS_wait4, [pid, status, options | libc::WNOHANG as u64, 0])? {
-            0 if blocks => Ok(Outcome::Restart(self.now + MILLISECOND)),
+            0 if options as i32 & libc::WNOHANG == 0 => Ok(Outcome::Restart(NEVER)),
             ended => Ok(Outcome::Return(ended)),
+        }
+    }
+
+    /// Lets a thread that waits for a child look again.
+    fn end_wait_for_child(&mut self, tid: Tid) {
+        if self.threads[tid].stalled_until == NEVER {
+            self.threads[tid].stalled_until = 0;
+            self.wake(tid);
         }
     }
 

@@ -93,7 +93,7 @@ pub(super) struct Thread {
     pub(super) call: Option<Call>,
     /// If the thread is blocked, the time at which it wakes by itself.
     pub(super) blocked_until: Option<Time>,
-    /// The thread does not run before this time, even if it is woken.
+    /// The thread does not run before this time, even if it is woken. `NEVER` means that it waits for a child.
     pub(super) stalled_until: Time,
     pub(super) cpu_time: Time,
     /// The number of `sched_yield` calls since any other call.
@@ -119,8 +119,6 @@ pub(super) struct Process {
     pub(super) death_signal: Option<i32>,
     /// Whether the process has executed a program since it was forked.
     pub(super) has_executed: bool,
-    /// The threads that wait until the process executes a program or ends.
-    pub(super) waiters: Vec<Tid>,
 }
 
 pub(super) struct Host {
