@@ -116,7 +116,7 @@ pub enum Request {
     Freeze(bool),
     /// Sets the faults of the host's disk.
     Disk(DiskFaults),
-    /// Shrinks the disk so that this many bytes are free, or restores its size of 64 GiB.
+    /// Shrinks the disk so that this many bytes are free, or restores its size of 4 GiB.
     FreeBytes(Option<u64>),
     /// Makes everything on the host's disk durable.
     Sync,

@@ -25,7 +25,7 @@ pub const KERNEL_FAILED: u8 = 70;
 /// The exit status if this machine cannot run simulations.
 pub const UNAVAILABLE: u8 = 77;
 /// The start of the last line on standard error, which identifies the execution by a digest of all system
-/// calls, their times and results, and all written bytes.
+/// calls, their times, the results that the kernel gave, and all written bytes.
 pub const DIGEST_LINE: &str = "execution ";
 /// The directory in which the simulated programs find the files of `--file`.
 pub const FILES: &str = "/tmp/bin";
@@ -36,7 +36,8 @@ pub struct Options {
     /// The seed of all random choices
     #[arg(long, default_value_t = 0)]
     seed: u64,
-    /// Make the file PATH available as /tmp/bin/NAME. The simulation has its own /tmp
+    /// Make PATH available as /tmp/bin/NAME, which is writable if it is a directory. The simulation has its own
+    /// /tmp, and cannot change other files
     #[arg(long = "file", value_name = "NAME=PATH", value_parser = named_file)]
     files: Vec<(String, PathBuf)>,
     /// The processor to run on. By default, the current one

@@ -15,12 +15,12 @@ use std::mem::offset_of;
 /// on earlier calls.
 #[rustfmt::skip]
 pub(super) const UNTRACED: &[c_long] = &[
-    SYS_madvise, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_brk, SYS_mlock, SYS_munlock,
+    SYS_madvise, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_brk,
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_sigaltstack, SYS_tgkill,
     SYS_set_robust_list, SYS_set_tid_address, SYS_arch_prctl, SYS_prlimit64, SYS_getrlimit, SYS_uname,
     SYS_gettid, SYS_getpid, SYS_getppid, SYS_getpgrp, SYS_getpgid, SYS_setpgid, SYS_setsid,
     SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getgroups, SYS_umask,
-    SYS_lseek, SYS_getdents64, SYS_readlink, SYS_readlinkat, SYS_getcwd, SYS_chdir, SYS_fchdir,
+    SYS_lseek, SYS_readlink, SYS_readlinkat, SYS_getcwd, SYS_chdir, SYS_fchdir,
     SYS_access, SYS_faccessat, SYS_faccessat2, SYS_statfs, SYS_fstatfs, SYS_fadvise64, SYS_utimensat,
     SYS_chmod, SYS_fchmod, SYS_fchmodat, SYS_chown, SYS_fchown, SYS_fchownat,
 ];
@@ -43,7 +43,6 @@ impl Kernel {
                 self.sleep(Call { arguments: [CLOCK_MONOTONIC as u64, 0, first, 0, 0, 0], ..call })
             }
             SYS_clone => self.clone(first as i32, fourth),
-            SYS_fork => self.clone(0, 0),
             SYS_vfork => self.clone(CLONE_VFORK, 0),
             SYS_execve => self.execute_program(),
             SYS_exit => self.exit_thread(),
@@ -78,9 +77,8 @@ impl Kernel {
             SYS_epoll_wait | SYS_epoll_pwait => self.wait_epoll(call),
             SYS_epoll_ctl => self.control_epoll(call),
             SYS_epoll_create1 => self.create(Object::Epoll(Epoll::default()), first as i32),
-            SYS_poll => self.poll(call),
+            SYS_poll | SYS_ppoll => self.poll(call),
             SYS_eventfd2 => self.create(Object::Counter(first), second as i32),
-            SYS_pipe => self.create_pair(first, 0),
             SYS_pipe2 => self.create_pair(first, second as i32),
             SYS_socketpair => self.create_pair(fourth, second as i32),
             SYS_socket => self.create_socket(first as i32, second as i32),
@@ -105,6 +103,8 @@ impl Kernel {
             SYS_sync_file_range => OK,
             SYS_copy_file_range => self.copy_file(call),
             SYS_ftruncate | SYS_fallocate => self.resize_file(call),
+            // Interrupting the thread to see whether it spins could cut the listing short.
+            SYS_getdents64 => self.execute().map(Outcome::Return),
             SYS_flock => self.lock_file(first, second),
             SYS_stat | SYS_lstat | SYS_fstat => self.status(call, second),
             SYS_newfstatat => self.status(call, third),

@@ -3,7 +3,7 @@
 //! The rules are those of `tests/shim`. Syncing a file makes its content and length durable, but not its name.
 //! Syncing a directory makes its entries durable. Writes through `mmap` never become durable.
 
-use super::launch::mount;
+use super::mounts::mount;
 use super::tracee::checked;
 use crate::Random;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,8 +17,8 @@ use std::path::{Path, PathBuf};
 
 const PAGE_BYTES: u64 = 4096;
 /// The unit that storage writes atomically.
-const SECTOR_BYTES: usize = 512;
-const DISK_BYTES: u64 = 64 << 30;
+pub(super) const SECTOR_BYTES: usize = 512;
+const DISK_BYTES: u64 = 4 << 30;
 
 type Page = [u8; PAGE_BYTES as usize];
 const ZEROS: Page = [0; PAGE_BYTES as usize];
@@ -105,12 +105,35 @@ impl Disk {
     pub(super) fn sync(&mut self, path: &Path) -> io::Result<()> {
         let metadata = path.metadata()?;
         if metadata.is_dir() {
-            self.directories.insert(metadata.ino(), list(path)?);
-            return Ok(());
+            return self.sync_directory(metadata.ino(), path);
         }
         let image = self.files.entry(metadata.ino()).or_default();
         image.length = metadata.len();
         image.flush(&File::open(path)?, || true)
+    }
+
+    /// A move between two directories is atomic, so syncing either of them makes both of its halves durable.
+    fn sync_directory(&mut self, inode: u64, path: &Path) -> io::Result<()> {
+        let live = list(path)?;
+        let before = self.directories.remove(&inode).unwrap_or_default();
+        for (name, entry) in live.iter().filter(|(_, entry)| !has(&before, entry.inode)) {
+            if entry.kind == Kind::Directory || path.join(name).symlink_metadata()?.nlink() == 1 {
+                self.directories
+                    .values_mut()
+                    .for_each(|other| other.retain(|_, old| old.inode != entry.inode));
+            }
+        }
+        let gone: Vec<_> = before.into_values().filter(|entry| !has(&live, entry.inode)).collect();
+        let paths = if gone.is_empty() { BTreeMap::new() } else { self.paths()? };
+        for entry in gone {
+            if let Some((parent, name)) =
+                paths.get(&entry.inode).and_then(|to| to.parent().zip(to.file_name()))
+            {
+                self.directories.entry(parent.metadata()?.ino()).or_default().insert(name.to_owned(), entry);
+            }
+        }
+        self.directories.insert(inode, live);
+        Ok(())
     }
 
     pub(super) fn sync_all(&mut self) -> io::Result<()> {
@@ -137,7 +160,14 @@ impl Disk {
     /// Replaces the disk's contents by what is durable. With `tearing`, unsynced changes survive at random.
     pub(super) fn lose_power(&mut self, tearing: Option<&mut Random>) -> io::Result<()> {
         if let Some(random) = tearing {
-            self.paths()?.into_iter().try_for_each(|(inode, path)| self.tear(inode, &path, random))?;
+            let names = random.bits();
+            for (inode, path) in self.paths()? {
+                if path.is_dir() {
+                    self.tear_directory(inode, &path, names)?;
+                } else {
+                    self.files.entry(inode).or_default().tear(&File::open(path)?, random)?;
+                }
+            }
         }
         for (name, entry) in list(&self.root)? {
             let path = self.root.join(name);
@@ -154,27 +184,15 @@ impl Disk {
         self.resize(bytes.max(self.used_bytes()?))
     }
 
-    /// Makes a random part of the unsynced changes to a file or directory durable.
-    fn tear(&mut self, inode: u64, path: &Path, random: &mut Random) -> io::Result<()> {
-        let metadata = path.metadata()?;
-        if !metadata.is_dir() {
-            let image = self.files.entry(inode).or_default();
-            if random.chance(0.5) {
-                image.length = metadata.len();
-            }
-            return image.flush(&File::open(path)?, || random.chance(0.5));
-        }
+    /// Makes the unsynced changes to the names of some files durable. `seed` selects these files.
+    fn tear_directory(&mut self, inode: u64, path: &Path, seed: u64) -> io::Result<()> {
+        let survives = |entry: &Entry| Random::new(seed ^ entry.inode, "names").chance(0.5);
         let live = list(path)?;
         let durable = self.directories.entry(inode).or_default();
         let before = durable.clone();
-        for name in before.keys().chain(live.keys()).collect::<BTreeSet<_>>() {
-            if random.chance(0.5) {
-                durable.remove(name);
-                durable.extend(live.get(name).map(|entry| (name.clone(), entry.clone())));
-            }
-        }
-        // A rename happens or does not, but it never loses the file.
-        let has = |entries: &Entries, inode| entries.values().any(|entry| entry.inode == inode);
+        durable.retain(|name, entry| live.contains_key(name) || !survives(entry));
+        durable.extend(live.clone().into_iter().filter(|(_, entry)| survives(entry)));
+        // A file whose old name has gone to another file must have its new name.
         for (name, entry) in live {
             if has(&before, entry.inode) && !has(durable, entry.inode) {
                 durable.insert(name, entry);
@@ -210,6 +228,20 @@ impl Disk {
 }
 
 impl Image {
+    /// Makes a random part of the unsynced changes durable.
+    fn tear(&mut self, file: &File, random: &mut Random) -> io::Result<()> {
+        const SHARES: [f64; 5] = [0.0, 0.1, 0.5, 0.9, 1.0];
+        let length = file.metadata()?.len();
+        if random.chance(0.5) {
+            self.length = length;
+        } else if length < self.length {
+            // If a truncation is lost, the old contents stay.
+            self.dirty.retain(|number| *number < length / PAGE_BYTES);
+        }
+        let share = SHARES[random.index(SHARES.len())];
+        self.flush(file, || random.chance(share))
+    }
+
     /// Copies the sectors of the dirty pages for which `survives` returns true.
     fn flush(&mut self, file: &File, mut survives: impl FnMut() -> bool) -> io::Result<()> {
         for number in std::mem::take(&mut self.dirty) {
@@ -251,6 +283,10 @@ impl Image {
         self.dirty.clear();
         Ok(())
     }
+}
+
+fn has(entries: &Entries, inode: u64) -> bool {
+    entries.values().any(|entry| entry.inode == inode)
 }
 
 fn pages(bytes: Range<u64>) -> Range<u64> {

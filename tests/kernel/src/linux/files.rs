@@ -5,6 +5,8 @@
 
 use super::clock::START;
 use super::descriptors::{Id, Object};
+use super::disk::SECTOR_BYTES;
+use super::mounts::alias;
 use super::state::{Call, Handled, Kernel, MICROSECOND, MILLISECOND, OK, Outcome, SECOND, Time};
 use super::tracee::{Errno, checked, must};
 use crate::control::{DiskFaults, Incident, IncidentKind};
@@ -17,7 +19,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
 
-const SECTOR_BYTES: u64 = 512;
+const SECTOR: u64 = SECTOR_BYTES as u64;
 /// The most bytes that one `copy_file_range` copies.
 const COPY_BYTES: u64 = 8 << 20;
 
@@ -31,13 +33,8 @@ pub(super) struct OpenFile {
 }
 
 impl OpenFile {
-    /// Returns a path that opens the file even after it has been renamed or deleted.
-    fn alias(&self) -> PathBuf {
-        format!("/proc/self/fd/{}", self.file.as_raw_fd()).into()
-    }
-
     fn path(&self) -> PathBuf {
-        fs::read_link(self.alias()).unwrap_or_default()
+        fs::read_link(alias(&self.file)).unwrap_or_default()
     }
 }
 
@@ -174,8 +171,8 @@ impl Kernel {
             None => file.stream_position()?,
         };
         let mut start = intended;
-        if !appends && intended >= SECTOR_BYTES && self.strikes(IncidentKind::MisplacedWrite, open) {
-            start -= SECTOR_BYTES * (1 + self.random.below(intended / SECTOR_BYTES));
+        if !appends && intended >= SECTOR && self.strikes(IncidentKind::MisplacedWrite, open) {
+            start -= SECTOR * (1 + self.random.below(intended / SECTOR));
             file.set_len(file.metadata()?.len().max(intended + bytes.len() as u64))?;
         }
         let count = file.write_at(&bytes, start)? as u64;
@@ -185,7 +182,7 @@ impl Kernel {
         let disk = &mut self.hosts[disk].disk;
         disk.written(open.inode, start..start + count);
         if open.flags & libc::O_DSYNC != 0 {
-            must("sync a file", disk.sync(&open.alias()));
+            must("sync a file", disk.sync(&alias(file)));
         }
         Ok(Outcome::Return(count))
     }
@@ -246,10 +243,12 @@ impl Kernel {
     pub(super) fn sync_file(&mut self, call: Call) -> Handled {
         let file = self.file_of(call.arguments[0])?;
         let Some(disk) = file.disk else { return OK };
+        // The sync takes effect in the middle of its time. It thus misses some of the writes that it overlaps.
+        let longest = 800 * MICROSECOND + self.hosts[disk].disk_faults.sync_delay_ms * MILLISECOND;
+        let half = (200 * MICROSECOND + self.random.below(longest)) / 2;
+        let blocked = self.take_time(half);
         if !call.has_blocked {
-            let longest = 800 * MICROSECOND + self.hosts[disk].disk_faults.sync_delay_ms * MILLISECOND;
-            let delay = 200 * MICROSECOND + self.random.below(longest);
-            return self.take_time(delay);
+            return blocked;
         }
         if self.crashes_at(|| file.path()) {
             return Ok(Outcome::Gone);
@@ -258,7 +257,7 @@ impl Kernel {
             self.hosts[disk].disk.fail_sync(file.inode);
             return Err(Errno(libc::EIO));
         }
-        must("sync a file", self.hosts[disk].disk.sync(&file.alias()));
+        must("sync a file", self.hosts[disk].disk.sync(&alias(&file.file)));
         OK
     }
 

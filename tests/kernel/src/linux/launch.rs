@@ -1,33 +1,37 @@
 //! Creates the simulation's namespaces and its first process.
 //!
 //! In its own PID namespace, every run has the same process ids, and Linux kills all processes when the kernel
-//! exits. In its own mount namespace, every run has the same paths and inode numbers, and leaves no files.
+//! exits.
 
 use super::calls::UNTRACED;
+use super::mounts::{alias, copy_tree, mount, mount_file_systems};
+use super::spinning;
 use super::state::{Kernel, SECOND};
 use super::tracee::{Stop, Tid, checked, fail, must};
 use crate::control::FIRST_HOST;
-use crate::{DIGEST_LINE, FILES, KERNEL_FAILED, Options, UNAVAILABLE};
+use crate::{DIGEST_LINE, KERNEL_FAILED, Options, UNAVAILABLE};
 use libc::{c_ulong, sock_filter};
-use std::ffi::CString;
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io;
 use std::net::Ipv4Addr;
 use std::os::fd::AsRawFd;
-use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, ExitCode};
 
 /// The bit in `AT_HWCAP2` that allows programs to read and write the GS base register.
 const HWCAP2_FSGSBASE: c_ulong = 2;
 
 pub(crate) fn run(options: &Options) -> ExitCode {
+    // Files that are opened later are read-only.
+    let trace = options.trace.as_ref().map(|path| must("create the trace", File::create(path)));
+    let keep = options.keep.as_ref().map(|path| fs::create_dir_all(path).and_then(|()| File::open(path)));
+    let keep = keep.map(|directory| must("create the directory for --keep", directory));
     if let Err(error) = enter_namespaces() {
         eprintln!("skipped: the simulator needs root or unprivileged user namespaces, and FSGSBASE: {error}");
         return ExitCode::from(UNAVAILABLE);
     }
-    let Some(kernel) = fork() else { std::process::exit(simulate(options).into()) };
+    let Some(kernel) = fork() else { std::process::exit(simulate(options, trace, keep).into()) };
     match kernel.wait().1 {
         Stop::Ended(status) => ExitCode::from(status),
         _ => ExitCode::from(KERNEL_FAILED),
@@ -64,23 +68,8 @@ fn fork() -> Option<Tid> {
     }
 }
 
-/// Mounts a file system of the type `source`, or binds the file `source`.
-pub(super) fn mount(source: &str, target: &Path, flags: c_ulong, options: &str) -> io::Result<()> {
-    let source = CString::new(source)?;
-    let target = CString::new(target.as_os_str().as_bytes())?;
-    let options = CString::new(options)?;
-    // SAFETY: all pointers are C strings.
-    let result = unsafe {
-        libc::mount(source.as_ptr(), target.as_ptr(), source.as_ptr(), flags, options.as_ptr().cast())
-    };
-    checked(result).map(drop)
-}
-
 /// Runs the kernel as the first process of the PID namespace, and returns the exit status.
-fn simulate(options: &Options) -> u8 {
-    let trace = options.trace.as_ref().map(|path| must("create the trace", File::create(path)));
-    let keep = options.keep.as_ref().map(|path| fs::create_dir_all(path).and_then(|()| File::open(path)));
-    let keep = keep.map(|directory| must("create the directory for --keep", directory));
+fn simulate(options: &Options, trace: Option<File>, keep: Option<File>) -> u8 {
     must("mount the file systems", mount_file_systems(&options.files));
     must("prepare the process", prepare(options.cpu));
     let Some(first) = fork() else {
@@ -90,7 +79,7 @@ fn simulate(options: &Options) -> u8 {
     let events = libc::PTRACE_O_TRACESECCOMP | libc::PTRACE_O_TRACESYSGOOD | libc::PTRACE_O_TRACEEXEC;
     let children = libc::PTRACE_O_TRACECLONE | libc::PTRACE_O_TRACEFORK | libc::PTRACE_O_TRACEVFORK;
     first.trace(libc::PTRACE_SETOPTIONS, (events | children) as usize);
-    super::spinning::start_timer();
+    spinning::set_timer(true);
 
     let mut kernel = Kernel::new(options.seed, first, trace);
     kernel.add_host(FIRST_HOST, Ipv4Addr::new(127, 1, 0, 1), 2);
@@ -100,9 +89,7 @@ fn simulate(options: &Options) -> u8 {
         kernel.install(descriptor, id, 0);
     }
     let status = kernel.run(options.limit.saturating_mul(SECOND));
-    if let Some(trace) = &mut kernel.trace {
-        must("write the trace", trace.flush());
-    }
+    spinning::set_timer(false);
     if let Some(directory) = keep {
         must("keep the files", copy_tree(Path::new("/tmp"), &alias(&directory)));
     }
@@ -115,27 +102,10 @@ fn simulate(options: &Options) -> u8 {
     status
 }
 
-/// Returns a path for a file that the simulation's own `/tmp` may hide.
-fn alias(file: &File) -> PathBuf {
-    format!("/proc/self/fd/{}", file.as_raw_fd()).into()
-}
-
-fn mount_file_systems(files: &[(String, PathBuf)]) -> io::Result<()> {
-    let open = |path: &Path| must(&format!("open {}", path.display()), File::open(path));
-    let files: Vec<_> = files.iter().map(|(name, path)| (Path::new(FILES).join(name), open(path))).collect();
-    mount("proc", Path::new("/proc"), 0, "")?;
-    mount("tmpfs", Path::new("/sys"), 0, "")?;
-    mount("tmpfs", Path::new("/tmp"), 0, "size=8g,nr_inodes=1000000,mode=755")?;
-    fs::create_dir(FILES)?;
-    for (target, file) in files {
-        File::create(&target)?;
-        mount(&alias(&file).to_string_lossy(), &target, libc::MS_BIND, "")?;
-    }
-    std::env::set_current_dir("/tmp")
-}
-
 /// Sets what all processes inherit. They run on one processor, because handing over is much faster there.
 fn prepare(cpu: Option<usize>) -> io::Result<()> {
+    // If the real machine runs out of memory, the simulation goes first.
+    fs::write("/proc/self/oom_score_adj", "1000")?;
     let nothing = File::open("/dev/null")?;
     // SAFETY: the pointers are to local values of the right types, and an empty set is all zeros.
     unsafe {
@@ -147,6 +117,8 @@ fn prepare(cpu: Option<usize>) -> io::Result<()> {
         {
             checked(libc::setrlimit(resource, &libc::rlimit { rlim_cur: limit, rlim_max: limit }))?;
         }
+        // The signals of the real terminal go to the caller's group.
+        checked(libc::setpgid(0, 0))?;
         libc::umask(0o022);
         checked(libc::dup2(nothing.as_raw_fd(), 0)).map(drop)
     }
@@ -186,18 +158,4 @@ fn filter() -> Vec<sock_filter> {
     program.push(instruction(libc::BPF_RET, 0, libc::SECCOMP_RET_TRACE));
     program.push(instruction(libc::BPF_RET, 0, libc::SECCOMP_RET_ALLOW));
     program
-}
-
-fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let target = to.join(entry.file_name());
-        if entry.file_type()?.is_file() {
-            fs::copy(entry.path(), target)?;
-        } else if entry.file_type()?.is_dir() && entry.path() != Path::new(FILES) {
-            fs::create_dir_all(&target)?;
-            copy_tree(&entry.path(), &target)?;
-        }
-    }
-    Ok(())
 }

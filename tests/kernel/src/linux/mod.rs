@@ -13,6 +13,7 @@ mod disk;
 mod files;
 mod futexes;
 mod launch;
+mod mounts;
 mod network;
 mod polling;
 mod processes;

@@ -16,7 +16,7 @@ const LATENCY: Time = 100 * MICROSECOND;
 /// Linux's first wait before it sends a packet again, and the time after which it gives up.
 const DATA_RETRIES: (Time, Time) = (200 * MILLISECOND, 924 * SECOND);
 /// The same for the packet that opens a connection.
-const OPEN_RETRIES: (Time, Time) = (SECOND, 127 * SECOND);
+pub(super) const OPEN_RETRIES: (Time, Time) = (SECOND, 127 * SECOND);
 
 pub(super) enum Packet {
     Open {
@@ -56,9 +56,9 @@ struct InFlight {
 
 #[derive(Default)]
 pub(super) struct Network {
-    pub(super) links: BTreeMap<(usize, usize), Link>,
+    links: BTreeMap<(usize, usize), Link>,
     /// The time until which each link with a limited bandwidth is busy.
-    pub(super) busy: BTreeMap<(usize, usize), Time>,
+    busy: BTreeMap<(usize, usize), Time>,
     /// The listening sockets, by host and port.
     pub(super) listeners: BTreeMap<(usize, u16), Id>,
     /// The undelivered packets of each sender, which outlive its socket.
@@ -129,11 +129,14 @@ impl Kernel {
 
     /// Delivers the packets of a sender that are due.
     pub(super) fn deliver(&mut self, sender: Id) {
+        // The packets that have waited behind a lost one are sent again together with it.
+        let mut is_resent = false;
         while let Some(mut first) = self.network.queues.get_mut(&sender).and_then(VecDeque::pop_front) {
             let Route { from, to, .. } = first.route;
             if first.arrives <= self.now {
                 let loss = self.network.links.get(&(from, to)).map_or(0.0, |link| link.loss);
-                if self.hosts[to].has_power && !self.random.chance(loss) {
+                if self.hosts[to].has_power && (is_resent || !self.random.chance(loss)) {
+                    is_resent |= first.lost.is_some();
                     self.reach_host(first.route, first.packet);
                     continue;
                 }
@@ -163,6 +166,9 @@ impl Kernel {
         let reply = |sender| Route { sender, receiver: Some(route.sender), from: route.to, to: route.from };
         if let Packet::Open { from, to } = packet
             && let Some(&listener) = self.network.listeners.get(&(route.to, to.port()))
+            && self
+                .socket(listener)
+                .is_ok_and(|socket| socket.local == to || socket.local.ip().is_unspecified())
         {
             let mut socket = Socket::new(route.to);
             socket.state = State::Connected;
@@ -206,18 +212,45 @@ impl Kernel {
 
     pub(super) fn break_socket(&mut self, id: Id, error: i32) {
         let Ok(socket) = self.socket(id) else { return };
-        let is_refused = socket.state == State::Connecting && error == libc::ECONNRESET;
-        socket.error = Some(if is_refused { libc::ECONNREFUSED } else { error });
+        socket.error = Some(match error {
+            libc::ECONNRESET if socket.peer_host.is_none() => libc::EPIPE,
+            libc::ECONNRESET if socket.state == State::Connecting => libc::ECONNREFUSED,
+            error => error,
+        });
         socket.state = State::Broken;
         self.network.drop_packets(id);
         self.announce(id);
+    }
+
+    /// Ends an attempt to connect whose reply was lost.
+    pub(super) fn give_up_connecting(&mut self, id: Id) {
+        if self.socket(id).is_ok_and(|socket| socket.state == State::Connecting) {
+            self.break_socket(id, libc::ETIMEDOUT);
+        }
+    }
+
+    /// Changes a link. Packets that still queue for the old one go at once.
+    pub(super) fn set_link(&mut self, ends: (usize, usize), link: Link) {
+        self.network.links.insert(ends, link);
+        if self.network.busy.remove(&ends).is_none() {
+            return;
+        }
+        let mut senders = Vec::new();
+        for sent in self.network.queues.values_mut().flatten() {
+            if (sent.route.from, sent.route.to) == ends && sent.lost.is_none() {
+                sent.arrives = self.now;
+                senders.push(sent.route.sender);
+            }
+        }
+        senders.dedup();
+        senders.into_iter().for_each(|sender| self.deliver(sender));
     }
 
     /// Resets all connections between two hosts.
     pub(super) fn reset_connections(&mut self, one: usize, other: usize) {
         for id in self.descriptions.keys().copied().collect::<Vec<_>>() {
             if let Ok(socket) = self.socket(id)
-                && socket.state == State::Connected
+                && matches!(socket.state, State::Connecting | State::Connected)
                 && [(one, Some(other)), (other, Some(one))].contains(&(socket.host, socket.peer_host))
             {
                 self.break_socket(id, libc::ECONNRESET);

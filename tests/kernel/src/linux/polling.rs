@@ -109,9 +109,14 @@ impl Kernel {
         Ok(Outcome::Return(events.len() as u64))
     }
 
-    /// Handles `poll`.
+    /// Handles `poll`, and `ppoll` without a signal mask.
     pub(super) fn poll(&mut self, call: Call) -> Handled {
         let [address, count, timeout, ..] = call.arguments;
+        let deadline = match call.number {
+            libc::SYS_poll => deadline(call, timeout),
+            _ if timeout == 0 => NEVER,
+            _ => call.started.saturating_add(self.read_time(timeout)?),
+        };
         let mut entries = self.current.read_array::<libc::pollfd>(address, count)?;
         let mut watched = Vec::new();
         for entry in &mut entries {
@@ -125,9 +130,9 @@ impl Kernel {
             };
         }
         let ready = entries.iter().filter(|entry| entry.revents != 0).count();
-        if ready == 0 && self.now < deadline(call, timeout) {
+        if ready == 0 && self.now < deadline {
             watched.into_iter().for_each(|id| self.add_waiter(id));
-            return Ok(Outcome::Block(deadline(call, timeout)));
+            return Ok(Outcome::Block(deadline));
         }
         self.current.write_array(address, &entries)?;
         Ok(Outcome::Return(ready as u64))

@@ -5,6 +5,9 @@ use super::tracee::{Errno, Stop, Tid, fail, must};
 use crate::Random;
 use std::collections::BTreeMap;
 
+/// The signals that have no effect without a handler.
+const IGNORED: [i32; 4] = [libc::SIGCHLD, libc::SIGCONT, libc::SIGURG, libc::SIGWINCH];
+
 impl Kernel {
     /// Registers a thread that Linux has stopped at its start.
     pub(super) fn add_thread(&mut self, tid: Tid, process: Tid, host: usize) {
@@ -42,7 +45,7 @@ impl Kernel {
         self.add_thread(pid, pid, host);
     }
 
-    /// Handles `clone`, `fork` and `vfork`.
+    /// Handles `clone` and `vfork`.
     pub(super) fn clone(&mut self, flags: i32, exit_futex: u64) -> Handled {
         let tid = self.current;
         if self.thread().vfork_child.is_some() {
@@ -153,6 +156,9 @@ impl Kernel {
             }
             self.forget_thread(*tid);
         }
+        // The kernel has inherited the zombies among the process's children.
+        // SAFETY: the status may be null.
+        while unsafe { libc::waitpid(-1, std::ptr::null_mut(), libc::WNOHANG) } > 0 {}
         let Some(process) = self.processes.remove(&pid) else { return };
         process.descriptors.into_values().for_each(|id| self.release(id));
         self.wake(process.parent);
@@ -193,14 +199,17 @@ impl Kernel {
     fn interrupt(&mut self, pid: Tid) {
         self.end_wait_for_child(pid);
         let thread = &self.threads[pid];
-        let waits = |call: &Call| call.has_blocked && thread.vfork_child.is_none();
-        let Some(call) = thread.call.filter(waits) else { return };
+        let can_restart = pid != self.current && thread.vfork_child.is_none();
+        let Some(call) = thread.call.filter(|_| can_restart) else { return };
         let caller = std::mem::replace(&mut self.current, pid);
         let handled = match call.number {
+            _ if !call.has_blocked => Ok(Outcome::Restart(self.now)),
             libc::SYS_futex if !self.leave_futex(call.arguments[0]) => OK,
-            libc::SYS_futex | libc::SYS_epoll_wait | libc::SYS_epoll_pwait | libc::SYS_poll => {
-                Err(Errno(libc::EINTR))
-            }
+            libc::SYS_futex
+            | libc::SYS_epoll_wait
+            | libc::SYS_epoll_pwait
+            | libc::SYS_poll
+            | libc::SYS_ppoll => Err(Errno(libc::EINTR)),
             _ => Ok(Outcome::Restart(self.now)),
         };
         self.finish(call, handled);
@@ -216,7 +225,7 @@ impl Kernel {
             // This stops the thread at the start of its handler.
             tid.trace(libc::PTRACE_SINGLESTEP, signal as usize);
             tid.wait();
-        } else if signal != libc::SIGCHLD && !has_signal(process, "SigIgn:", signal) {
+        } else if !IGNORED.contains(&signal) && !has_signal(process, "SigIgn:", signal) {
             tid.trace(libc::PTRACE_CONT, signal as usize);
             self.bury(process);
             return false;

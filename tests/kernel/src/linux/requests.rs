@@ -56,11 +56,7 @@ impl Kernel {
         match request {
             Request::Create { .. } => return Err(Errno(libc::EEXIST)),
             Request::Enter => self.thread().host = host,
-            Request::Link(other, link) => {
-                let ends = (host, self.host_named(&other)?);
-                self.network.links.insert(ends, link);
-                self.network.busy.remove(&ends);
-            }
+            Request::Link(other, link) => self.set_link((host, self.host_named(&other)?), link),
             Request::Reset(other) => self.reset_connections(host, self.host_named(&other)?),
             Request::Crash(crash, 0) => self.crash(host, crash),
             Request::Crash(crash, operations) => self.hosts[host].crash = Some((crash, operations)),

@@ -10,6 +10,8 @@ use std::io::Write;
 
 /// The virtual time that a system call and the work before it take.
 const CALL_TIME: Time = MICROSECOND;
+/// The number of system calls that ends a simulation in which a thread loops. They take some minutes.
+const CALLS_LIMIT: u64 = 10_000_000;
 /// The probability that a thread which could go on has to compete with the other runnable threads.
 const PREEMPTION: f64 = 0.1;
 /// The results with which Linux asks for a call to be made again after a signal.
@@ -24,6 +26,9 @@ impl Kernel {
             }
             if self.now > limit {
                 return Err("the time limit has passed");
+            }
+            if self.calls > CALLS_LIMIT {
+                return Err("there were too many system calls");
             }
             self.fire_timers();
             if self.runnable.is_empty() {
@@ -45,6 +50,7 @@ impl Kernel {
             self.timers.pop();
             match timer {
                 Timer::Deliver(sender) => self.deliver(sender),
+                Timer::GiveUp(socket) => self.give_up_connecting(socket),
                 Timer::Wake(tid) => {
                     if self.threads.get(&tid).is_some_and(|thread| thread.blocked_until == Some(time)) {
                         self.wake(tid);
@@ -76,7 +82,8 @@ impl Kernel {
 
     /// Handles the current thread's call, or lets it run if it has none.
     fn step(&mut self) {
-        if self.host().is_frozen {
+        // A process that has not executed its program yet would hold up its parent.
+        if self.host().is_frozen && self.process().has_executed {
             return self.block(NEVER);
         }
         let stalled_until = self.thread().stalled_until;

@@ -1,8 +1,10 @@
 //! The system calls of TCP sockets. Pipes and socket pairs are sockets too, but without a network between them.
 
 use super::descriptors::{Buffers, Id, Object};
-use super::network::{Packet, Route};
-use super::state::{Call, Handled, Kernel, MICROSECOND, MILLISECOND, NEVER, OK, Outcome, SECOND, Time};
+use super::network::{OPEN_RETRIES, Packet, Route};
+use super::state::{
+    Call, Handled, Kernel, MICROSECOND, MILLISECOND, NEVER, OK, Outcome, SECOND, Time, Timer,
+};
 use super::tracee::Errno;
 use libc::{EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLRDHUP};
 use std::collections::VecDeque;
@@ -10,6 +12,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 
 /// The number of bytes that a socket may have sent and its peer not read.
 const WINDOW_BYTES: usize = 256 * 1024;
+const PIPE_BYTES: usize = 64 * 1024;
 const UNBOUND: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 
 #[derive(Debug, PartialEq, Eq)]
@@ -182,6 +185,7 @@ impl Kernel {
             socket.peer_host = Some(to);
             let packet = Packet::Open { from: socket.local, to: remote };
             self.transmit(Route { sender: id, receiver: None, from: host, to }, packet);
+            self.set_timer(self.now + OPEN_RETRIES.1, Timer::GiveUp(id));
         }
         let socket = self.socket(id)?;
         match socket.state {
@@ -207,6 +211,8 @@ impl Kernel {
     /// Handles the end of the last reference to a socket.
     pub(super) fn close_socket(&mut self, id: Id, socket: Socket) {
         let route = socket.route(id);
+        // After a power loss, only a further write tells a blocked writer that the connection is gone.
+        self.announce_room(socket.peer);
         match socket.state {
             State::Listening(waiting) => {
                 self.network.listeners.remove(&(socket.host, socket.local.port()));
@@ -257,8 +263,20 @@ impl Kernel {
         OK
     }
 
+    /// Wakes a writer whose window was full.
+    fn announce_room(&mut self, writer: Option<Id>) {
+        if let Some(writer) = writer
+            && self.socket(writer).is_ok_and(|socket| std::mem::take(&mut socket.is_full))
+        {
+            self.announce(writer);
+        }
+    }
+
     fn window(&self, id: Id, peer: Option<Id>) -> usize {
         let unread = match peer.and_then(|peer| self.descriptions.get(&peer)).map(|peer| &peer.object) {
+            Some(Object::Socket(peer)) if peer.peer_host.is_none() => {
+                return PIPE_BYTES - peer.received.len();
+            }
             Some(Object::Socket(peer)) => peer.received.len(),
             _ => 0,
         };
@@ -331,11 +349,8 @@ impl Kernel {
         let bytes = socket.received.make_contiguous()[..count].to_vec();
         if flags & libc::MSG_PEEK == 0 {
             socket.received.drain(..count);
-            if let Some(peer) = socket.peer
-                && self.socket(peer).is_ok_and(|peer| std::mem::take(&mut peer.is_full))
-            {
-                self.announce(peer);
-            }
+            let peer = socket.peer;
+            self.announce_room(peer);
         }
         self.scatter(buffers, &bytes)
     }

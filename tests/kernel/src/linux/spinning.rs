@@ -16,9 +16,10 @@ const STEPS: (usize, usize) = (24, 2_000);
 /// The length of the `syscall` instruction.
 pub(super) const SYSCALL_BYTES: u64 = 2;
 
-pub(super) fn start_timer() {
+/// Starts or stops the real timer, which also interrupts the kernel's own system calls.
+pub(super) fn set_timer(ticks: bool) {
     extern "C" fn tick(_: libc::c_int) {}
-    let period = libc::timeval { tv_sec: 0, tv_usec: TICK_MICROSECONDS };
+    let period = libc::timeval { tv_sec: 0, tv_usec: if ticks { TICK_MICROSECONDS } else { 0 } };
     // SAFETY: the handler does nothing, and zeros are an action without flags, which interrupts a wait.
     unsafe {
         let mut action: libc::sigaction = std::mem::zeroed();
@@ -36,7 +37,9 @@ pub(super) fn run(tid: Tid, did_spin: bool) -> Option<Stop> {
     let mut ticks = 0_usize;
     loop {
         if let Some(steps) = steps {
-            match follow(tid, steps) {
+            // A second, longer look guards against a loop whose progress the registers do not show.
+            let is_known = ticks == 0;
+            match follow(tid, steps).and_then(|spins| Ok(spins && (is_known || follow(tid, 4 * steps)?))) {
                 Ok(true) => return None,
                 Ok(false) => {}
                 Err(stop) => return Some(stop),
@@ -85,17 +88,27 @@ fn interrupt(tid: Tid) -> Option<Stop> {
     }
 }
 
-/// Executes single instructions, and returns whether the registers repeat, or the stop that came first.
+/// Executes single instructions, and returns whether the registers repeat, or the stop that came first. A thread
+/// that spins is left at the same point of its loop, wherever it was interrupted.
 fn follow(tid: Tid, steps: usize) -> Result<bool, Stop> {
-    let mut states = Vec::new();
-    for _ in 0..steps {
+    let step = || {
         tid.trace(libc::PTRACE_SINGLESTEP, 0);
         match tid.wait().1 {
-            Stop::Signal(libc::SIGTRAP) => states.push(state(&tid.registers())),
-            stop => return Err(stop),
+            Stop::Signal(libc::SIGTRAP) => Ok(state(&tid.registers())),
+            stop => Err(stop),
+        }
+    };
+    let states = std::iter::repeat_with(step).take(steps).collect::<Result<Vec<_>, _>>()?;
+    let Some(period) = (1..=steps / 2).find(|period| states[*period..] == states[..steps - period]) else {
+        return Ok(false);
+    };
+    let smallest = states.iter().min();
+    for _ in 0..period {
+        if Some(&step()?) == smallest {
+            return Ok(true);
         }
     }
-    Ok((1..=steps / 2).any(|period| states[period..] == states[..steps - period]))
+    Ok(false)
 }
 
 const fn state(all: &user_regs_struct) -> [u64; 18] {

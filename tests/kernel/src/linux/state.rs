@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 use std::fmt::Debug;
 use std::fs::File;
-use std::io::BufWriter;
+use std::io::LineWriter;
 use std::net::Ipv4Addr;
 use std::ops::{Deref, DerefMut, Index, IndexMut};
 
@@ -145,6 +145,8 @@ pub(super) enum Timer {
     Wake(Tid),
     /// The next packet of this socket arrives.
     Deliver(Id),
+    /// This socket stops connecting, if it still is.
+    GiveUp(Id),
 }
 
 pub(super) struct Kernel {
@@ -167,7 +169,7 @@ pub(super) struct Kernel {
     pub(super) modified: BTreeMap<(u64, u64), u64>,
     pub(super) digest: u64,
     pub(super) calls: u64,
-    pub(super) trace: Option<BufWriter<File>>,
+    pub(super) trace: Option<LineWriter<File>>,
 }
 
 impl Kernel {
@@ -189,7 +191,7 @@ impl Kernel {
             modified: BTreeMap::new(),
             digest: 0,
             calls: 0,
-            trace: trace.map(BufWriter::new),
+            trace: trace.map(LineWriter::new),
         }
     }
 

@@ -51,6 +51,26 @@ fn a_torn_write_keeps_whole_sectors() {
 
 #[test]
 #[ignore = "needs root or user namespaces"]
+fn a_rename_is_atomic() {
+    simulated(|| {
+        create("a", 2);
+        output(start("a", "mkdir from to; touch $(seq 40) from/x from/y"));
+        change("a", Request::Sync);
+        output(start("a", "mv from/x to; sync from; mv from/y to; sync to"));
+        (1..=40).for_each(|name| {
+            fs::rename(disk_of("a").join(format!("{name}")), disk_of("a").join(format!("{name}.new")))
+                .unwrap();
+        });
+        change("a", Request::Crash(Crash::TornPowerLoss, 0));
+        assert_eq!(
+            output(start("a", "echo */*; ls -d [0-9]* | wc -l; test -w /etc && echo writable")),
+            "to/x to/y\n40"
+        );
+    });
+}
+
+#[test]
+#[ignore = "needs root or user namespaces"]
 fn a_crash_waits_for_its_disk_operation() {
     simulated(|| {
         create("a", 2);

@@ -76,7 +76,7 @@ fn each_host_has_its_own_wall_clock_and_waiting_takes_no_real_time() {
 fn processes_take_signals_freeze_and_crash() {
     simulated(|| {
         create("a", 2);
-        let script = "sleep 9 & kill $!; trap 'echo caught; exit' TERM; (sleep 1; kill $$) & while :; do sleep 0.3; done";
+        let script = "kill -WINCH $$; sleep 9 & kill $!; trap 'echo caught; exit' TERM; (sleep 1; kill $$) & while :; do sleep 0.3; done";
         assert_eq!(output(start("a", script)), "caught");
 
         let started = Instant::now();
