@@ -32,12 +32,13 @@ pub struct Recovered {
     pub torn_tail: Option<TornTail>,
 }
 
-/// The unsynced tail that a crash left and opening discarded: nothing in it was ever acknowledged.
+/// The unsynced tail that a crash left and opening discarded. Nothing in it was ever acknowledged, unless the disk has
+/// replaced the last synced records with zeros, which looks the same.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TornTail {
-    /// The position of the first incomplete record.
+    /// The position of the first incomplete record, or offset 0 of a last segment that was removed as unfinished.
     pub position: Position,
-    /// Number of bytes from `position` to the last non-zero byte.
+    /// Number of bytes from `position` to the last non-zero byte, or the length of the removed segment.
     pub bytes: u64,
 }
 
@@ -77,7 +78,7 @@ pub(super) fn open(
 ) -> Result<(Opened, Recovered, DiskLock), Error> {
     disk.create_dir_all(dir).map_err(Error::io("create", dir))?;
     let lock = lock(disk.as_ref(), dir)?;
-    let numbers = finished_segments(disk.as_ref(), dir)?;
+    let (numbers, removed) = finished_segments(disk.as_ref(), dir)?;
     let mut segments = BTreeMap::new();
     let last = match on_damage {
         OnDamage::Fail => load_segments(disk.as_ref(), dir, (owner, &numbers), &mut segments)?,
@@ -95,7 +96,8 @@ pub(super) fn open(
     disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
 
     let end = Position { segment: header.number, offset: tail.offset };
-    let torn_tail = (tail.discarded > 0).then_some(TornTail { position: end, bytes: tail.discarded });
+    let torn_tail =
+        (tail.discarded > 0).then_some(TornTail { position: end, bytes: tail.discarded }).or(removed);
     segments.insert(header.number, segment);
     let first = segments.keys().next().map_or(end, |number| Position::start_of(*number));
     // Only the next header shows whether a segment has lost its last records, so that segment is suspect too.
@@ -116,8 +118,9 @@ fn first_segment(disk: &dyn Disk, dir: &Path, owner: Owner, bytes: u64) -> Resul
     Ok(header)
 }
 
-/// Removes the files that a crash left unfinished, and returns the numbers of the segments in ascending order.
-fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<Vec<u64>, Error> {
+/// Removes the files that a crash left unfinished. Returns the numbers of the remaining segments in ascending order, and
+/// the segment that was removed, if any.
+fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<(Vec<u64>, Option<TornTail>), Error> {
     let names = disk.list(dir).map_err(Error::io("list", dir))?;
     for name in names.iter().filter(|name| [TEMPORARY_NAME, REPAIR_NAME].contains(&name.as_str())) {
         let path = dir.join(name);
@@ -128,16 +131,19 @@ fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<Vec<u64>, Error> {
     // A segment is created only after its predecessor, so one that follows a gap is evidence of that gap.
     let Some(last) = numbers.last().filter(|last| numbers.len() == 1 || numbers.contains(&(**last - 1)))
     else {
-        return Ok(numbers);
+        return Ok((numbers, None));
     };
     let path = segment_path(dir, *last);
     let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
-    if is_unfinished(opened.file.as_ref(), &path)? {
-        disk.remove(&path).map_err(Error::io("remove", &path))?;
-        disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
-        numbers.pop();
+    if !is_unfinished(opened.file.as_ref(), &path)? {
+        return Ok((numbers, None));
     }
-    Ok(numbers)
+    let position = Position { segment: *last, offset: 0 };
+    let bytes = opened.file.len().map_err(Error::io("stat", &path))?;
+    disk.remove(&path).map_err(Error::io("remove", &path))?;
+    disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
+    numbers.pop();
+    Ok((numbers, Some(TornTail { position, bytes })))
 }
 
 /// Adds all segments to `segments`, and returns the last one's header.

@@ -262,3 +262,17 @@ fn a_tail_that_lost_any_of_its_sectors_is_discarded() {
         disk.damage(&segment(1), 0, &intact).unwrap();
     }
 }
+
+#[test]
+fn a_last_segment_that_reads_as_zeros_is_reported_when_it_is_removed() {
+    let disk = MemDisk::new(1);
+    let (mut journal, _) = open(&disk).unwrap();
+    let positions: Vec<_> = (0..4).map(|index| append(&mut journal, index, 1000)).collect();
+    assert_eq!(positions[3], Position::start_of(2));
+    journal.sync().unwrap();
+    drop(journal);
+    disk.damage(&segment(2), 0, &[0; 4096]).unwrap();
+    let (_, recovered) = open(&disk).unwrap();
+    let torn = recovered.torn_tail.unwrap();
+    assert_eq!((recovered.records, torn.position.segment, torn.bytes), (3, 2, 4096));
+}

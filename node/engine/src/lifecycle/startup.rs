@@ -135,6 +135,13 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
         from_kept_tree = opened.report.from_kept_tree,
         uncommitted = opened.uncommitted.len(), "opened the ledger"
     );
+    if let Some(torn) = opened.report.torn_tail {
+        tracing::warn!(
+            position = %torn.position, bytes = torn.bytes,
+            "discarded an incomplete write at the end of the journal. This is normal after a crash or a power \
+             loss. If the node was stopped cleanly, check the disk"
+        );
+    }
     let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
     let mut signer = signer(config, host)?;
     let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
