@@ -239,6 +239,12 @@ impl Journal {
         self.reader.end()
     }
 
+    /// Returns the number of unused bytes in the last segment.
+    #[must_use]
+    pub const fn room_bytes(&self) -> u64 {
+        self.segment.bytes.saturating_sub(self.tail)
+    }
+
     /// Returns the sequence number of the next record. The journal's first record has number 1.
     #[must_use]
     pub const fn next_sequence(&self) -> u64 {

@@ -257,6 +257,24 @@ fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported(
     node.assert_whole(&peer);
 }
 
+/// Returns a node whose only block was written with segments of 2 MiB, and which has restarted with small ones.
+fn with_smaller_segments() -> Node {
+    let data = tempfile::tempdir().unwrap();
+    let segments = Options { segment_bytes: 2 * 1024 * 1024, ..options().options.segments };
+    let mut opened = LedgerOptions { segments, ..manual() }.open(data.path(), &genesis()).unwrap();
+    commit_next(&mut opened.ledger).unwrap();
+    Node { opened, data }.restart(|_| {})
+}
+
+#[test]
+fn a_smaller_segment_size_takes_effect_at_the_next_start() {
+    let node = with_smaller_segments();
+    assert_eq!(node.opened.ledger.shared.store.applied().unwrap().scan_from, Position::start_of(2));
+    let node = node.restart(|_| {});
+    assert_eq!(node.opened.ledger.journal.end(), Position::start_of(2));
+    assert_eq!(node.opened.ledger.tip().height, Height(1));
+}
+
 /// Returns a node that has pruned its first blocks, and keeps some below its oldest snapshot.
 fn pruned() -> Node {
     let node = Node::new(3, false);

@@ -22,6 +22,8 @@ impl WithExecutor<LedgerOptions> {
     /// Damage in blocks that the state store already holds is only reported. If the state cannot be restored without a
     /// damaged block, the store and the segments from that block on are set aside, and the ledger opens at a lower height.
     ///
+    /// The journal's last segment is closed if it has more room than a new one, as after a restore with other options.
+    ///
     /// # Errors
     /// Returns the same errors as [`Ledger::open`].
     pub fn open_for_repair(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
@@ -57,6 +59,12 @@ impl WithExecutor<LedgerOptions> {
             opened.ledger.shared.repair.lock().files_found += 1;
             opened.report.rebuilt =
                 Some(format!("the journal was damaged or missing from segment {from} on"));
+        }
+        let ledger = &mut opened.ledger;
+        if ledger.journal.room_bytes() > self.options.segments.segment_bytes {
+            ledger.journal.start_segment()?;
+            // The closed segment can be repaired from now on, so the next replay must not start at its end.
+            ledger.checkpoint().map_err(|error| ledger.cause(error))?;
         }
         Ok(opened)
     }
