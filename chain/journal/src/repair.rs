@@ -154,6 +154,12 @@ impl SegmentRepair {
         after.is_some() && after == self.end_sequence
     }
 
+    /// Returns the size of the copy in bytes, as far as the damaged file and the required records show it.
+    #[must_use]
+    pub fn copy_bytes(&self) -> u64 {
+        self.header.bytes.max(self.end())
+    }
+
     /// Returns whether the segment lacks the record at a position, and has room for this payload there.
     #[must_use]
     pub fn fits(&self, position: Position, payload: &[u8]) -> bool {

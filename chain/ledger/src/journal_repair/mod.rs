@@ -164,8 +164,10 @@ impl JournalRepair {
         }
         let last_executed = missing.iter().rfind(|block| block.lacks_commit).map(|block| block.height);
         let state_bytes = last_executed.map_or(0, |_| states.disk_bytes_needed());
+        let segment_bytes = self.shared.options.segments.segment_bytes;
+        let copy_bytes = segment.copy_bytes().max(segment_bytes);
         // The copy of the segment must leave room for the writer's next segment.
-        let needed = state_bytes + 2 * (self.shared.options.segments.segment_bytes + self.reserve_bytes);
+        let needed = state_bytes + copy_bytes + segment_bytes + 2 * self.reserve_bytes;
         if self.shared.shelf.directory.free_bytes()? < needed {
             return Err(Obstacle::DiskSpace(needed.div_ceil(1 << 20)));
         }

@@ -41,6 +41,20 @@ fn an_obstacle_is_reported_no_longer_than_its_cause_lasts() {
 }
 
 #[test]
+fn a_repair_needs_the_space_for_the_damaged_segments_own_size() {
+    const RESERVE_MIB: u64 = 1 << 40;
+    let node = with_smaller_segments();
+    flip(node.data.path(), node.place(1).body);
+    node.scrub();
+    let scratch = node.data.path().join("scratch");
+    let service = JournalRepair::new(&node.opened.ledger, Arc::new(genesis()), scratch, RESERVE_MIB << 20);
+    service.repair(&[1], 0, &mut |_, _| Vec::new(), &mut go_on);
+    let obstacle = node.opened.reader.journal_damage().obstacle.unwrap();
+    // The copy takes 2 MiB, and the writer's next segment is rounded up to 1 MiB.
+    assert!(obstacle.contains(&format!("needs {} MiB", 2 * RESERVE_MIB + 3)), "{obstacle}");
+}
+
+#[test]
 fn the_obstacle_of_a_pruned_segment_is_not_reported_for_other_damage() {
     let mut node = Node::new(3, false);
     node.upkeep(UpkeepOptions::default());
