@@ -190,7 +190,7 @@ pub struct ConfigFile {
     pub journal_segment_bytes: Option<u64>,
     /// The number of blocks after which the state store and the index of lists and history are saved, which is at
     /// least 1. A start after a crash replays the later blocks, and pruning keeps them. A small value makes the node
-    /// write more.
+    /// write more, and commits wait whenever the state store is that many blocks behind.
     ///
     /// Default: 2000 for the state store, and once a minute for the index.
     pub checkpoint_blocks: Option<u32>,

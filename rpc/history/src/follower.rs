@@ -368,7 +368,10 @@ impl Pass<'_> {
             if let Some(block) = self.worker.reader.block_with_changes(height.next())? {
                 indexer.apply(&block)?;
                 height = height.next();
-                is_due |= height.0.is_multiple_of(u64::from(self.worker.options.save_blocks));
+                // Frequent saves would slow down a rebuild, so they begin near the tip.
+                let interval = u64::from(self.worker.options.save_blocks);
+                is_due |= height.0.is_multiple_of(interval)
+                    && self.worker.reader.tip().height.0 <= height.0 + interval;
                 self.publish(height);
             } else {
                 self.worker.is_damaged.store(false, Ordering::Relaxed);

@@ -77,7 +77,7 @@ pub struct Options {
     /// at the start. The default is zero, which turns the check off.
     pub scrub_interval: Duration,
     /// The number of blocks after which the index is saved, in addition to once a minute and whenever its memory is
-    /// full. The default is zero, which adds nothing.
+    /// full. It does not apply while the index is further behind the ledger. The default is zero, which adds nothing.
     pub save_blocks: u32,
     directory: PathBuf,
     genesis: Box<dyn Fn() -> Result<GenesisState, String> + Send + Sync>,

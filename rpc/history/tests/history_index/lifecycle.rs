@@ -57,6 +57,17 @@ fn the_index_is_saved_after_the_chosen_number_of_blocks() {
 }
 
 #[test]
+fn an_index_that_catches_up_is_saved_only_near_the_tip() {
+    let mut chain = Chain::new(20);
+    chain.memory_bytes = 128 * 1024 * 1024;
+    chain.save_blocks = 5;
+    chain.grow(12);
+    chain.start_index(true);
+    check_lists(&chain);
+    assert_eq!(runs(&chain).len(), 2, "genesis and the first ten blocks have a run each");
+}
+
+#[test]
 fn the_scrub_finds_a_damaged_page_that_no_query_reads() {
     let mut chain = Chain::new(20);
     chain.start_index(true);
