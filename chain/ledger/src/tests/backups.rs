@@ -29,6 +29,11 @@ fn a_slow_backup_survives_the_pruning_of_its_snapshot_and_blocks() {
     let data = tempfile::tempdir().unwrap();
     let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 7 * 1024 };
     let mut opened = LedgerOptions { segments, ..manual() }.open(data.path(), &genesis()).unwrap();
+    // The first block's body lies many segments before its commit.
+    let early = fixture::next_block(&opened.ledger, transfers(1, 0));
+    opened.ledger.append_body(&early).unwrap();
+    (0..8).for_each(|_| opened.ledger.journal.start_segment().unwrap());
+    fixture::commit(&mut opened.ledger, &early, &[0, 1, 2]).unwrap();
     let options =
         UpkeepOptions { retain_blocks: Some(1), distance_bytes: 8 * 1024, ..UpkeepOptions::default() };
     let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
@@ -39,8 +44,8 @@ fn a_slow_backup_survives_the_pruning_of_its_snapshot_and_blocks() {
         while upkeep.step(&mut || ControlFlow::Continue(())).unwrap() {}
     };
     let go_on = &mut |_, _, _| ControlFlow::Continue(());
-    for has_snapshot in [false, true] {
-        (0..3).for_each(|_| grow());
+    for (blocks, has_snapshot) in [(2, false), (3, true)] {
+        (0..blocks).for_each(|_| grow());
         let tip = reader.tip().height;
         let stall = || {
             while reader.first_block().0 < tip.0 + 10 {

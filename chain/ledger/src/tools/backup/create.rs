@@ -17,7 +17,7 @@ use crate::transfer::SnapshotVerifier;
 use quorate_journal::{self as journal, Entry, Owner, Position, Survey};
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
-use quorate_types::{ChainId, Height};
+use quorate_types::{BlockHash, ChainId, Height};
 use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
@@ -25,9 +25,9 @@ use std::sync::Arc;
 /// Maximum number of attempts to find the journal's end. A record that is being written briefly looks
 /// damaged.
 const LOOKS: usize = 16;
-/// The number of journal segments before the first commit record that are kept open too, because a block's body
-/// is stored before its commit.
-const EARLIER_SEGMENTS: u64 = 4;
+/// The number of blocks above the snapshot whose bodies may lie before the first commit record. Consensus stores no
+/// body that is this far ahead of its tip.
+const EARLY_BODIES: usize = 1_024;
 
 /// Writes a backup of the ledger in the data directory `data`.
 ///
@@ -54,7 +54,7 @@ pub fn create_backup(
     let after = tip.height;
     let journal = look(&directory, chain).map_err(LedgerError::from)?;
     let start = start_of(&journal, after.next())?;
-    open_segments_near(&journal, start);
+    open_early_bodies(&journal, start, after);
     let head = encode(&(MAGIC, chain, encode(&id)));
     match &snapshot {
         Some(snapshot) => write_snapshot(&shelf, snapshot, head, &mut sink, progress)?,
@@ -135,11 +135,16 @@ fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, Ledge
     Ok(journal.first())
 }
 
-/// Opens the segments just before `start`.
-fn open_segments_near(journal: &journal::Reader, start: Position) {
-    for segment in start.segment.saturating_sub(EARLIER_SEGMENTS)..start.segment {
-        // An error matters only if a body is in this segment, and reading that body reports it.
-        let _ = journal.read(Position::start_of(segment));
+/// Opens the segments before `start` that hold the body of a block above `after`. Errors are ignored, because
+/// exporting the block reports them.
+fn open_early_bodies(journal: &journal::Reader, start: Position, after: Height) {
+    let exported = commits(journal, start).map_while(Result::ok).filter(|(height, _)| *height > after);
+    for (_, entry) in exported.take(EARLY_BODIES) {
+        if let Ok((_, _, body)) = front::<(Height, BlockHash, Position)>(&entry.payload, entry.position)
+            && body < start
+        {
+            let _ = journal.read(body);
+        }
     }
 }
 
