@@ -1,0 +1,52 @@
+//! Checks that a node's process ends only for a reason that the manual gives.
+
+use crate::world::node::Node;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, now};
+use rustix::process::Signal;
+use std::os::unix::process::ExitStatusExt;
+use std::process::ExitStatus;
+use std::time::Duration;
+
+/// The age up to which a process may still be starting.
+const STARTING: Duration = Duration::from_secs(1);
+
+/// What becomes of a node after an exit.
+#[derive(PartialEq, Eq)]
+pub(crate) enum Next {
+    /// It starts again if it is in service.
+    Continue,
+    /// It cannot run again without new keys.
+    Retire,
+}
+
+/// Fails unless the exit of the process that started at the given time has a valid reason.
+pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next {
+    let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
+    let ever = |fault| node.has_suffered(&[fault], Duration::ZERO);
+    let was_stopped = suffered(&[Fault::Stop]);
+    let is_starting = now() - started < STARTING;
+    let has_failed = status.code() == Some(1);
+    if has_failed && ever(Fault::VoteLogDamage) && node.logged("journal/votes", started).is_some() {
+        count("node: retired with a damaged vote log");
+        return Next::Retire;
+    }
+    let is_valid = match status.signal().and_then(Signal::from_named_raw) {
+        Some(Signal::KILL) => suffered(&[Fault::Crash]),
+        // The signal has arrived before the process could install its handler.
+        Some(Signal::TERM) => was_stopped && (is_starting || suffered(&[Fault::Freeze, Fault::Stall])),
+        Some(Signal::ABORT) => suffered(&[Fault::Memory]),
+        _ if has_failed => {
+            // A running node pauses if it lacks space or descriptors. It exits if its store is damaged twice.
+            suffered(&[Fault::IoError, Fault::Threads, Fault::Memory])
+                || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
+                || (ever(Fault::StoreDamage) && node.logged("the ledger has stopped", started).is_some())
+        }
+        _ => status.success() && was_stopped,
+    };
+    if !is_valid {
+        let last = node.logged("", started).unwrap_or_default();
+        fail("exit", format_args!("{} has ended with {status}. Its last line is: {last}", node.name));
+    }
+    Next::Continue
+}

@@ -1,0 +1,142 @@
+//! Checks that the chain commits, and that every node is healthy and serves its blocks, once the faults have ended.
+
+use super::chain::Chain;
+use super::health::describe;
+use super::observations;
+use crate::Result;
+use crate::world::genesis::{Genesis, key};
+use crate::world::node::Node;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, note, now, retry, sleep_ms};
+use crate::world::{World, block_on};
+use quorate_rpc_types::idempotency::unique_marker;
+use quorate_rpc_types::node::{Health, HealthStatus};
+use quorate_rpc_types::sync::SyncOf;
+use quorate_sdk::SendOptions;
+use quorate_types::Height;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The account that shows whether the chain commits.
+const PROBE: &str = "probe";
+/// The messages about damage that the manual allows to last until the block is pruned or the ledger is replaced.
+const LASTING_DAMAGE: [&str; 2] = ["cannot be computed again", "does not fit"];
+
+pub(crate) fn prepare(genesis: &mut Genesis) {
+    genesis.add_modelled_account(PROBE);
+}
+
+/// Returns the time in which the network must recover. Some work pauses for a minute after a failed system call.
+pub fn limit(world: &World) -> Duration {
+    let is_slow =
+        [Fault::FAILED_CALLS, Fault::DAMAGE].iter().any(|faults| world.has_suffered(faults, Duration::ZERO));
+    Duration::from_secs(if is_slow { 120 } else { 40 })
+}
+
+pub(crate) fn await_first_health(world: &World) {
+    for node in world.nodes() {
+        if let Err(why) = retry(limit(world), || require_health(world, node, Height::ZERO)) {
+            fail("first-start", why);
+        }
+    }
+}
+
+/// Waits until a new transaction has been committed, and all nodes have it and are healthy.
+pub(crate) fn check(world: &World) -> Result {
+    let limit = limit(world);
+    let deadline = now() + limit;
+    let mut patience = Duration::from_secs(1);
+    loop {
+        // A validator that has missed proposals needs a new block to show that it votes again.
+        let (check, result) = match commit(world) {
+            Ok(height) => ("not-healthy", retry(patience, || require_all_healthy(world, height))),
+            Err(error) => ("no-progress", Err(error)),
+        };
+        match result {
+            Ok(()) => break,
+            Err(why) if now() > deadline => fail(check, format_args!("{limit:?} after the last step, {why}")),
+            Err(_) => sleep_ms(patience.as_millis() as u64 / 2),
+        }
+        patience = (patience + Duration::from_millis(250)).min(Duration::from_secs(2));
+    }
+    note("the chain commits, and all nodes are healthy");
+    Ok(())
+}
+
+/// Commits a transaction without effect, and returns its height.
+pub fn commit(world: &World) -> Result<Height> {
+    block_on(async {
+        let client = world.sdk(&mut world.random(&format!("{:?}", now()))).build()?;
+        let receipt =
+            client.account(Arc::new(key(PROBE))).send(vec![unique_marker(0)], SendOptions::default()).await?;
+        observations::saw_commit(PROBE, &receipt.committed);
+        Ok(receipt.committed.height)
+    })
+}
+
+fn require_all_healthy(world: &World, height: Height) -> Result {
+    world.nodes_in_service().into_iter().try_for_each(|node| require_health(world, node, height))
+}
+
+fn require_health(world: &World, node: &Node, height: Height) -> Result {
+    let health = node.client.health().map_err(|error| format!("{}: {error}", node.name))?;
+    let has_lost_votes = matches!(health.status, HealthStatus::RecordLost | HealthStatus::Halted)
+        && node.has_suffered(&[Fault::VoteLogDamage], Duration::ZERO);
+    if has_lost_votes && node.client.status()?.record_lost.is_some() {
+        count("node: retired with a damaged vote log");
+        node.stop();
+    }
+    let is_gone = |name: &str| world.node(name).is_ok_and(|other| !other.is_in_service());
+    let is_excused = health.absent.iter().all(|absent| is_gone(&absent.name))
+        && (!health.absent.is_empty() || has_lasting_damage(node, &health));
+    let is_healthy =
+        health.status == HealthStatus::Ok || (health.status == HealthStatus::Degraded && is_excused);
+    if is_healthy && health.height >= height { Ok(()) } else { Err(describe(node, &health).into()) }
+}
+
+fn has_lasting_damage(node: &Node, health: &Health) -> bool {
+    node.has_suffered(&[Fault::FileDamage], Duration::ZERO)
+        && health.notes.iter().any(|note| LASTING_DAMAGE.iter().any(|message| note.contains(message)))
+}
+
+/// Checks that each node serves the final chain from its oldest block on, and that an archive has lost none.
+pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
+    for node in world.nodes_in_service() {
+        let mut next = Height(1);
+        if let Err(why) = retry(limit(world), || read_blocks(node, chain, &mut next)) {
+            fail("lost-block", format_args!("{} does not serve block {next}: {why}", node.name));
+        }
+    }
+}
+
+fn read_blocks(node: &Node, chain: &Chain, next: &mut Height) -> Result {
+    let first = node.client.ask(&SyncOf {})?.first_block;
+    if first > Height(1) {
+        let may_prune =
+            ["retain_blocks", "retain_time", "state_transfer"].iter().any(|key| !node.setting(key).is_null());
+        if !may_prune && !node.has_suffered(&[Fault::LedgerReplaced], Duration::ZERO) {
+            return Err(format!("it is an archive node, but its first block is {first}").into());
+        }
+        count("node: pruned");
+    }
+    *next = first.max(*next);
+    while let Some(expected) = chain.block(*next) {
+        match node.client.block(Some(*next)) {
+            Ok(view) => {
+                observations::saw_block(&node.name, &view);
+                if (&view.block.header, &view.transactions)
+                    != (&expected.view.block.header, &expected.view.transactions)
+                {
+                    fail(
+                        "wrong-answer",
+                        format_args!("{} serves other contents for block {next}", node.name),
+                    );
+                }
+            }
+            Err(_) if has_lasting_damage(node, &node.client.health()?) => {}
+            Err(error) => return Err(error.into()),
+        }
+        *next = next.next();
+    }
+    Ok(())
+}

@@ -1,0 +1,55 @@
+//! Reduces a failing plan, while the same check fails.
+
+use super::Options;
+use super::job::{self, Report};
+use crate::Result;
+use crate::plan::Plan;
+
+/// The number of seeds with which a candidate is tried, because any change alters the schedule of the threads.
+const SEEDS_PER_CANDIDATE: u64 = 2;
+
+struct Shrinker<'a> {
+    options: &'a Options,
+    plan: Plan,
+    report: Report,
+    runs_left: usize,
+}
+
+/// Returns the smallest failing plan that it finds within the number of runs, with its report.
+pub(super) fn shrink(options: &Options, plan: Plan, report: Report, runs: usize) -> Result<(Plan, Report)> {
+    let mut shrinker = Shrinker { options, plan, report, runs_left: runs };
+    // Steps that have started after the failure cannot matter, so work from the end, in ever smaller groups.
+    let mut group = shrinker.plan.steps.len();
+    while group > 1 {
+        group = group.div_ceil(2);
+        let mut end = shrinker.plan.steps.len();
+        while end > 0 {
+            let start = end.saturating_sub(group);
+            shrinker.attempt(|plan| drop(plan.steps.drain(start..end)))?;
+            end = start;
+        }
+    }
+    for node in 0..shrinker.plan.nodes.len() {
+        shrinker.attempt(|plan| plan.nodes[node].settings.clear())?;
+    }
+    Ok((shrinker.plan, shrinker.report))
+}
+
+impl Shrinker<'_> {
+    /// Keeps a change if the check still fails.
+    fn attempt(&mut self, change: impl FnOnce(&mut Plan)) -> Result {
+        let mut candidate = self.plan.clone();
+        change(&mut candidate);
+        for _ in (0..SEEDS_PER_CANDIDATE).take(self.runs_left) {
+            self.runs_left -= 1;
+            let report = job::run(self.options, &candidate, None)?;
+            if report.failed_check() == self.report.failed_check() {
+                eprintln!("still fails with {} steps, {} runs left", candidate.steps.len(), self.runs_left);
+                (self.plan, self.report) = (candidate, report);
+                break;
+            }
+            candidate.seed = candidate.seed.wrapping_add(1);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,162 @@
+//! Disks that are full, slow, failing or silently wrong.
+
+use super::durations;
+use crate::Result;
+use crate::activity::Activity;
+use crate::plan::{ARCHIVE, Choose, Plan};
+use crate::world::World;
+use crate::world::conditions::impose;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, sleep_ms};
+use quorate_kernel::Random;
+use quorate_kernel::control::{DiskFaults, Request};
+use serde::{Deserialize, Serialize};
+
+/// Leaves little or no space on a disk.
+#[derive(Serialize, Deserialize)]
+pub(super) struct FullDisk {
+    node: String,
+    free_bytes: u64,
+    for_ms: u64,
+}
+
+impl Activity for FullDisk {
+    const NAME: &str = "full_disk";
+    const SHARE: f64 = 0.15;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        for for_ms in durations(random, 2) {
+            let node = random.pick(&plan.names());
+            let free_bytes = random.pick(&[0, 0, 16_384, 500_000]);
+            plan.add_sometime(random, for_ms, Self { node, free_bytes, for_ms });
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        count("disk: full");
+        world.node(&self.node)?.endure(
+            Fault::FullDisk,
+            Request::FreeBytes(Some(self.free_bytes)),
+            self.for_ms,
+        )
+    }
+}
+
+/// Delays a disk's syncs.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SlowDisk {
+    node: String,
+    sync_delay_ms: u64,
+    for_ms: u64,
+}
+
+impl Activity for SlowDisk {
+    const NAME: &str = "slow_disk";
+    const SHARE: f64 = 0.2;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        for for_ms in durations(random, 3) {
+            let node = random.pick(&plan.names());
+            let sync_delay_ms = random.pick(&[10, 100, 500]);
+            plan.add_sometime(random, for_ms, Self { node, sync_delay_ms, for_ms });
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        count("disk: slow");
+        let faults = DiskFaults { sync_delay_ms: self.sync_delay_ms, ..DiskFaults::default() };
+        world.node(&self.node)?.endure(Fault::Stall, Request::Disk(faults), self.for_ms)
+    }
+}
+
+/// Makes a few reads, writes or syncs of a node's data fail.
+#[derive(Serialize, Deserialize)]
+pub(super) struct IoErrors(Faulty);
+
+impl Activity for IoErrors {
+    const NAME: &str = "io_errors";
+    const SHARE: f64 = 0.2;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        for for_ms in durations(random, 2) {
+            let mut faults =
+                few_faults(random, &["data/", "data/", "data/journal/chain", "data/state", "data/history"]);
+            let probability = random.pick(&[0.05, 0.3, 1.0]);
+            match random.below(3) {
+                0 => faults.read_error = probability,
+                1 => faults.write_error = probability,
+                _ => faults.sync_error = probability,
+            }
+            let node = random.pick(&plan.names());
+            plan.add_sometime(random, for_ms, Self(Faulty { node, faults, for_ms }));
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        self.0.run(world)
+    }
+}
+
+/// Flips bits in a few writes, or misplaces them. A plan has one victim, because only one validator may be faulty.
+#[derive(Serialize, Deserialize)]
+pub(super) struct BadWrites(Faulty);
+
+impl Activity for BadWrites {
+    const NAME: &str = "bad_writes";
+    const SHARE: f64 = 0.2;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        let mut victims: Vec<_> = plan.nodes.iter_mut().filter(|node| node.name != ARCHIVE).collect();
+        let victim = victims.swap_remove(random.index(victims.len()));
+        if random.chance(0.7) {
+            victim.settings.insert("scrub_interval_s".to_owned(), 2.into());
+        }
+        let node = victim.name.clone();
+        for for_ms in durations(random, 2) {
+            let journal = "data/journal/chain";
+            let paths =
+                [journal, journal, journal, "data/state", "data/state", "data/history", "data/journal/votes"];
+            let mut faults = few_faults(random, &paths);
+            if random.chance(0.7) {
+                faults.flipped_bit = 0.3;
+            } else {
+                faults.misplaced_write = 0.3;
+            }
+            plan.add_sometime(random, for_ms, Self(Faulty { node: node.clone(), faults, for_ms }));
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        self.0.run(world)
+    }
+}
+
+/// Faults that strike at times of the kernel's choice. The node's record of faults gets each single incident.
+#[derive(Serialize, Deserialize)]
+struct Faulty {
+    node: String,
+    faults: DiskFaults,
+    for_ms: u64,
+}
+
+impl Faulty {
+    fn run(&self, world: &World) -> Result {
+        let node = world.node(&self.node)?;
+        let _imposed = impose(&node.name, Request::Disk(self.faults.clone()))?;
+        sleep_ms(self.for_ms);
+        node.collect_incidents();
+        Ok(())
+    }
+}
+
+fn few_faults(random: &mut Random, paths: &[&str]) -> DiskFaults {
+    DiskFaults {
+        path: random.pick(paths).to_owned(),
+        count: Some(random.pick(&[1, 1, 3])),
+        ..DiskFaults::default()
+    }
+}

@@ -1,0 +1,34 @@
+//! The faults of the network, the hosts and their disks. Each step ends its own fault.
+
+mod disk;
+mod host;
+mod network;
+mod process;
+
+use crate::activity::Kind;
+use crate::plan::Choose;
+use quorate_kernel::Random;
+
+pub(crate) const KINDS: &[Kind] = &[
+    Kind::of::<network::BadLinks>(),
+    Kind::of::<network::Reset>(),
+    Kind::of::<process::Outage>(),
+    Kind::of::<process::Freeze>(),
+    Kind::of::<disk::FullDisk>(),
+    Kind::of::<disk::SlowDisk>(),
+    Kind::of::<disk::IoErrors>(),
+    Kind::of::<disk::BadWrites>(),
+    Kind::of::<host::WrongClock>(),
+    Kind::of::<host::Lack>(),
+    Kind::of::<host::Stalls>(),
+];
+
+/// Returns the durations of one to `most` faults, in milliseconds. Some are shorter than a time-out, and some longer.
+pub fn durations(random: &mut Random, most: u64) -> Vec<u64> {
+    let count = random.between(1, most);
+    let duration = |_| {
+        let longest = random.pick(&[300, 1_500, 4_000]);
+        random.between(longest / 4, longest)
+    };
+    (0..count).map(duration).collect()
+}

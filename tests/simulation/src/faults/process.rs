@@ -1,0 +1,84 @@
+//! Kills, power losses and freezes.
+
+use super::durations;
+use crate::Result;
+use crate::activity::Activity;
+use crate::plan::{Choose, Plan};
+use crate::world::World;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, sleep_ms};
+use quorate_kernel::Random;
+use quorate_kernel::control::{Crash, Request};
+use serde::{Deserialize, Serialize};
+
+/// Crashes some hosts together, and starts their nodes again later.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Outage {
+    nodes: Vec<String>,
+    crash: Crash,
+    /// The disk operation at which the first host crashes, or 0 for at once. The others follow it.
+    at_operation: u32,
+    for_ms: u64,
+}
+
+impl Activity for Outage {
+    const NAME: &str = "outage";
+    const SHARE: f64 = 0.5;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        for mut for_ms in durations(random, 3) {
+            let mut nodes = random.shuffled(plan.names());
+            nodes.truncate(random.pick(&[1, 1, 1, 1, 2, usize::MAX]));
+            // A long outage leaves the node far behind, and the others must report it.
+            if nodes.len() == 1 && random.chance(0.1) {
+                for_ms = 12_000;
+            }
+            let crash = random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss]);
+            let at_operation = if random.chance(0.6) { 1 + random.below(40) as u32 } else { 0 };
+            plan.add_sometime(random, for_ms.min(9_000), Self { nodes, crash, at_operation, for_ms });
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        let mut crashed = Vec::new();
+        for name in &self.nodes {
+            let node = world.node(name)?;
+            let Some(reservation) = node.reserve() else { continue };
+            node.crash(self.crash, if crashed.is_empty() { self.at_operation } else { 0 })?;
+            count(format_args!("outage: {:?}", self.crash));
+            crashed.push((node, reservation));
+        }
+        if world.nodes_in_service().is_empty() {
+            count("outage: all nodes");
+        }
+        sleep_ms(self.for_ms);
+        crashed.iter().for_each(|(node, _)| node.start());
+        Ok(())
+    }
+}
+
+/// Suspends a host's processes, as when a virtual machine is migrated.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Freeze {
+    node: String,
+    for_ms: u64,
+}
+
+impl Activity for Freeze {
+    const NAME: &str = "freeze";
+    const SHARE: f64 = 0.25;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        for for_ms in durations(random, 3) {
+            let node = random.pick(&plan.names());
+            plan.add_sometime(random, for_ms, Self { node, for_ms });
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        count("host: Freeze");
+        world.node(&self.node)?.endure(Fault::Freeze, Request::Freeze(true), self.for_ms)
+    }
+}

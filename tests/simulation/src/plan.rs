@@ -1,0 +1,197 @@
+//! The plan of one simulation, and how a seed gives one.
+
+use crate::activity::{Activity, Kind};
+use quorate_kernel::Random;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// The time in which the steps start and the workloads run, in virtual milliseconds.
+pub const LENGTH_MS: u64 = 10_000;
+/// The validator that keeps an intact copy of every block. No step may damage, prune or wipe its ledger.
+pub const ARCHIVE: &str = "v0";
+
+/// Values by name, such as the keys of `config.toml`. A name with a dot belongs to a table.
+pub type Settings = BTreeMap<String, Value>;
+
+/// Everything that decides the course of a simulation, apart from the programs.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Plan {
+    /// The seed of the kernel and of the steps' own choices.
+    pub seed: u64,
+    /// Whether the steps may use the previous release.
+    #[serde(default)]
+    pub has_previous: bool,
+    /// The chain parameters in the genesis document.
+    pub parameters: Settings,
+    /// The settings that all nodes share.
+    pub settings: Settings,
+    /// The nodes that exist from the start.
+    pub nodes: Vec<NodePlan>,
+    /// The workloads, operators and faults, in the order of their start.
+    pub steps: Vec<Step>,
+}
+
+/// The setup of one node.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NodePlan {
+    /// The name of the node and of its host.
+    pub name: String,
+    /// Whether the node is a validator in the genesis document. Otherwise it is an observer.
+    pub is_validator: bool,
+    /// The settings of this node alone.
+    pub settings: Settings,
+}
+
+/// One run of an [`Activity`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Step {
+    /// The start of the step, in milliseconds since the network first became healthy.
+    pub at_ms: u64,
+    /// The [name](Activity::NAME) of the activity.
+    pub run: String,
+    /// The parameters of the activity.
+    pub with: Value,
+}
+
+impl Plan {
+    /// Generates the plan of a seed. It enables a random subset of the activities, and those that `with` names.
+    pub fn generate(seed: u64, has_previous: bool, with: &[String]) -> Self {
+        let random = &mut Random::new(seed, "setup");
+        let mut names = vec![ARCHIVE, "v1", "v2", "v3"];
+        names.extend(random.chance(0.2).then_some("observer"));
+        let mut plan = Self {
+            seed,
+            has_previous,
+            parameters: parameters(random),
+            settings: settings([("base_distance_bytes", json!(random.pick(&[8_192, 16_384, 32_768])))]),
+            nodes: names.into_iter().map(|name| NodePlan::generate(random, name)).collect(),
+            steps: Vec::new(),
+        };
+        for kind in Kind::all() {
+            let random = &mut Random::new(seed, kind.name);
+            if random.chance(kind.share) || with.iter().any(|name| name == kind.name) {
+                (kind.generate)(random, &mut plan);
+            }
+        }
+        plan.steps.sort_by_key(|step| step.at_ms);
+        plan
+    }
+
+    /// Adds a step.
+    pub fn add<A: Activity>(&mut self, at_ms: u64, activity: A) {
+        self.steps.push(Step { at_ms, run: A::NAME.to_owned(), with: json!(activity) });
+    }
+
+    /// Adds a step at a random time, so that it can last for the given time before the workloads end.
+    pub fn add_sometime<A: Activity>(&mut self, random: &mut Random, lasts_ms: u64, activity: A) {
+        self.add(random.below(LENGTH_MS.saturating_sub(lasts_ms)), activity);
+    }
+
+    /// Returns the names of all nodes.
+    pub fn names(&self) -> Vec<String> {
+        self.nodes.iter().map(|node| node.name.clone()).collect()
+    }
+
+    /// Returns the plan as JSON with one line for each node and step.
+    pub fn to_json(&self) -> String {
+        fn lines<T: Serialize>(items: &[T]) -> String {
+            let lines: Vec<_> = items.iter().map(|item| format!("\n    {}", json!(item))).collect();
+            format!("[{}\n  ]", lines.join(","))
+        }
+        let fields = [
+            format!("\"seed\": {}", self.seed),
+            format!("\"has_previous\": {}", self.has_previous),
+            format!("\"parameters\": {}", json!(self.parameters)),
+            format!("\"settings\": {}", json!(self.settings)),
+            format!("\"nodes\": {}", lines(&self.nodes)),
+            format!("\"steps\": {}", lines(&self.steps)),
+        ];
+        format!("{{\n  {}\n}}\n", fields.join(",\n  "))
+    }
+}
+
+impl NodePlan {
+    /// Chooses small limits, so that segments close, runs merge and blocks are pruned within seconds.
+    pub fn generate(random: &mut Random, name: &str) -> Self {
+        let mut settings = settings([
+            ("journal_segment_bytes", json!(random.pick(&[8_192, 16_384, 65_536]))),
+            ("checkpoint_blocks", json!(random.pick(&[4, 8, 16]))),
+            ("history", json!(random.chance(0.5))),
+        ]);
+        let optional = [
+            (if name == ARCHIVE { 0.0 } else { 0.5 }, "retain_blocks", json!(random.pick(&[1, 10, 25, 40]))),
+            (0.2, "scrub_interval_s", json!(random.between(2, 4))),
+            (0.2, "compact_journal", json!(false)),
+            (0.3, "retain_states", json!(2)),
+            (0.5, "cache_bytes", json!(random.pick(&[0, 65_536]))),
+            (0.1, "workers", json!(4)),
+            (0.3, "disk_reserve_bytes", json!(0)),
+        ];
+        for (share, key, value) in optional {
+            if random.chance(share) {
+                settings.insert(key.to_owned(), value);
+            }
+        }
+        Self { name: name.to_owned(), is_validator: name.starts_with('v'), settings }
+    }
+}
+
+fn parameters(random: &mut Random) -> Settings {
+    settings([
+        ("timeout_base_ms", json!(random.pick(&[200, 400, 1_000]))),
+        ("timeout_max_ms", json!(2_000)),
+        ("status_ms", json!(random.pick(&[200, 500]))),
+        ("max_idle_ms", json!(random.pick(&[0, 0, 0, 500]))),
+        ("block_transactions_max", json!(random.pick(&[1, 3, 10_000]))),
+        ("window", json!(random.pick(&[1, 2, 8]))),
+    ])
+}
+
+/// Collects settings from their names and values.
+pub fn settings<const N: usize>(pairs: [(&str, Value); N]) -> Settings {
+    pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+}
+
+/// Further choices of a random number generator.
+pub trait Choose {
+    /// Returns a number from `low` to `high`, inclusive.
+    fn between(&mut self, low: u64, high: u64) -> u64;
+
+    /// Returns one of the items, of which there must be at least one.
+    fn pick<T: Clone>(&mut self, items: &[T]) -> T;
+
+    /// Returns the items in a random order.
+    fn shuffled<T>(&mut self, items: Vec<T>) -> Vec<T>;
+}
+
+impl Choose for Random {
+    fn between(&mut self, low: u64, high: u64) -> u64 {
+        low + self.below(high - low + 1)
+    }
+
+    fn pick<T: Clone>(&mut self, items: &[T]) -> T {
+        items[self.index(items.len())].clone()
+    }
+
+    fn shuffled<T>(&mut self, mut items: Vec<T>) -> Vec<T> {
+        items.sort_by_cached_key(|_| self.bits());
+        items
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_saved_plan_reads_back_unchanged() {
+        for plan in (0..50).map(|seed| Plan::generate(seed, true, &[])) {
+            let read: Plan = serde_json::from_str(&plan.to_json()).unwrap();
+            assert_eq!(json!(read), json!(plan));
+        }
+    }
+}

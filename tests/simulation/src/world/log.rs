@@ -1,0 +1,63 @@
+//! Reads a node's log as it is written, so that each line has the true time even if the node's clock is wrong.
+
+use super::node::Node;
+use super::programs::{LOGS, PANIC};
+use super::timeline::{count, fail, note_warning, now, sleep_ms};
+use crate::lock;
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, PipeWriter, Write};
+use std::time::Duration;
+
+/// The messages that show that a seed has reached a rare part of the node.
+const COUNTED: &[&str] = &[
+    "repaired a damaged journal segment",
+    "downloaded and verified a state snapshot",
+    "restarting the node process",
+    "the ledger is damaged",
+    "an index file is damaged",
+    "a state snapshot is damaged",
+];
+
+/// Returns the pipe for the output of the node's processes, and copies its lines into a file.
+pub(super) fn follow(node: &'static Node) -> io::Result<PipeWriter> {
+    fs::create_dir_all(LOGS)?;
+    let mut file = File::create(format!("{LOGS}/{}.log", node.name))?;
+    let (reader, writer) = io::pipe()?;
+    std::thread::spawn(move || {
+        for line in BufReader::new(reader).split(b'\n').map_while(Result::ok) {
+            let line = String::from_utf8_lossy(&line).into_owned();
+            let _ = file.write_all(format!("{line}\n").as_bytes());
+            read(node, &line);
+            lock(&node.log).push((now(), line));
+        }
+    });
+    Ok(writer)
+}
+
+fn read(node: &'static Node, line: &str) {
+    match line.split_once("Z ").filter(|(time, _)| !time.contains(' ')).map(|(_, rest)| rest.trim_start()) {
+        Some(rest) if rest.starts_with("WARN") || rest.starts_with("ERROR") => note_warning(&node.name, rest),
+        Some(_) => {}
+        None => note_warning(&node.name, line),
+    }
+    for message in COUNTED.iter().filter(|message| line.contains(**message)) {
+        count(format_args!("log: {message}"));
+    }
+    if line.contains(PANIC) {
+        let text = format!("{}: {line}", node.name);
+        // The cause follows on the next line.
+        std::thread::spawn(move || {
+            sleep_ms(1);
+            fail("panic", text)
+        });
+    }
+}
+
+impl Node {
+    /// Returns the latest line of the node's log that contains the text, if it was written at or after `since`.
+    pub fn logged(&self, text: &str, since: Duration) -> Option<String> {
+        let log = lock(&self.log);
+        let mut recent = log.iter().rev().take_while(|(at, _)| *at >= since);
+        recent.find(|(_, line)| line.contains(text)).map(|(_, line)| line.clone())
+    }
+}

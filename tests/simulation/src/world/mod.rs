@@ -1,0 +1,109 @@
+//! The simulated network, as the steps and the checks see it.
+
+pub mod conditions;
+pub mod genesis;
+mod log;
+pub mod node;
+pub mod programs;
+pub mod service;
+pub mod suffering;
+pub mod timeline;
+
+use crate::plan::{Choose, LENGTH_MS, NodePlan, Plan};
+use crate::{Result, lock};
+use node::Node;
+use quorate_kernel::Random;
+use quorate_sdk::{Client, ClientBuilder};
+use serde_json::json;
+use std::net::Ipv4Addr;
+use std::sync::Mutex;
+use std::time::Duration;
+use suffering::Fault;
+
+/// The plan and the nodes. Clients run on the kernel's first host, and each node has a host of its own.
+pub struct World {
+    /// The plan that is being carried out.
+    pub plan: Plan,
+    nodes: Mutex<Vec<&'static Node>>,
+}
+
+impl World {
+    /// Creates the plan's nodes with their keys. The validators admit the observers.
+    pub(crate) fn create(plan: Plan) -> Result<Self> {
+        let world = Self { plan, nodes: Mutex::default() };
+        let mut observers = Vec::new();
+        for planned in &world.plan.nodes {
+            let node = world.add_node(planned, None)?;
+            if planned.is_validator {
+                node.run(&format!(
+                    "keys new --home . --name {} --address {}",
+                    node.name,
+                    node.p2p_address()
+                ))?;
+            } else {
+                observers.push(node.run("keys new --home . --observer")?["network"].take());
+            }
+        }
+        for planned in world.plan.nodes.iter().filter(|planned| planned.is_validator) {
+            world.node(&planned.name)?.set("peers", json!(observers))?;
+        }
+        Ok(world)
+    }
+
+    /// Adds a host with a stopped node, whose directory contains only its settings. By default, the host gets
+    /// an address of its own.
+    pub fn add_node(&self, planned: &NodePlan, address: Option<Ipv4Addr>) -> Result<&'static Node> {
+        let mut nodes = lock(&self.nodes);
+        let address = address.unwrap_or(Ipv4Addr::new(127, 1, 0, 10 + u8::try_from(nodes.len())?));
+        let mut settings = self.plan.settings.clone();
+        settings.extend(planned.settings.clone());
+        let node = Node::create(&planned.name, address, settings)?;
+        nodes.push(node);
+        Ok(node)
+    }
+
+    /// Returns all nodes, including stopped ones.
+    pub fn nodes(&self) -> Vec<&'static Node> {
+        lock(&self.nodes).clone()
+    }
+
+    /// Returns the nodes that should be running. After the last step, the others count as gone for good.
+    pub fn nodes_in_service(&self) -> Vec<&'static Node> {
+        self.nodes().into_iter().filter(|node| node.is_in_service()).collect()
+    }
+
+    /// Returns the node with this name.
+    pub fn node(&self, name: &str) -> Result<&'static Node> {
+        Ok(self
+            .nodes()
+            .into_iter()
+            .find(|node| node.name == name)
+            .ok_or(format!("there is no node {name}"))?)
+    }
+
+    /// Checks whether any node has suffered one of the faults since the given time.
+    pub fn has_suffered(&self, faults: &[Fault], since: Duration) -> bool {
+        self.nodes().iter().any(|node| node.has_suffered(faults, since))
+    }
+
+    /// Checks whether the workloads should end.
+    pub fn is_over(&self) -> bool {
+        timeline::plan_time() >= Duration::from_millis(LENGTH_MS)
+    }
+
+    /// Returns the generator for a step's own choices.
+    pub fn random(&self, purpose: &str) -> Random {
+        Random::new(self.plan.seed, purpose)
+    }
+
+    /// Prepares an SDK client that fails over between all nodes, in a random order. Use it within [`block_on`].
+    pub fn sdk(&self, random: &mut Random) -> ClientBuilder {
+        let urls = random.shuffled(self.nodes().iter().map(|node| node.url()).collect());
+        Client::builder(urls).timeout(Duration::from_secs(20)).request_timeout(node::REQUEST_TIMEOUT)
+    }
+}
+
+/// Runs asynchronous code, such as calls of the SDK, on the calling thread.
+pub fn block_on<T>(work: impl Future<Output = Result<T>>) -> Result<T> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
+}

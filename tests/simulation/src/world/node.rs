@@ -1,0 +1,142 @@
+//! A node with its host, its directory and its settings.
+//!
+//! `service.rs` starts and stops the node, `log.rs` reads its log, and `suffering.rs` records its faults.
+
+use super::service::Service;
+use super::suffering::Episode;
+use super::{log, programs};
+use crate::plan::{Settings, settings};
+use crate::{Result, lock};
+use quorate_kernel::control::{Request, disk_of, request};
+use quorate_rpc_client::Client;
+use serde_json::{Value, json};
+use std::fs::{self, File};
+use std::io::Write;
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+use std::process::Command;
+use std::sync::{Condvar, Mutex, MutexGuard};
+use std::time::Duration;
+
+/// The time limit of a client's request.
+pub const REQUEST_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// The settings that are passed in the environment, because the previous release rejects them in its file.
+const IN_ENVIRONMENT: [&str; 2] = ["journal_segment_bytes", "checkpoint_blocks"];
+
+/// A node and its host.
+pub struct Node {
+    /// The name of the node and of its host.
+    pub name: String,
+    /// The address of the host.
+    pub address: Ipv4Addr,
+    /// The node directory, which is the working directory of the node and of its commands.
+    pub home: PathBuf,
+    /// A client of the node's API, which keeps its connections open.
+    pub client: Client,
+    settings: Mutex<Settings>,
+    reservation: Mutex<()>,
+    pub(super) service: Mutex<Service>,
+    pub(super) service_changed: Condvar,
+    pub(super) episodes: Mutex<Vec<Episode>>,
+    pub(super) log: Mutex<Vec<(Duration, String)>>,
+}
+
+impl Node {
+    pub(super) fn create(name: &str, address: Ipv4Addr, own_settings: Settings) -> Result<&'static Self> {
+        request(name, &Request::Create { address, cores: 2 })?;
+        let node: &Self = Box::leak(Box::new(Self {
+            name: name.to_owned(),
+            address,
+            home: disk_of(name).join("node"),
+            client: Client::with_timeout(&url_at(address), REQUEST_TIMEOUT)?,
+            settings: Mutex::default(),
+            reservation: Mutex::default(),
+            service: Mutex::default(),
+            service_changed: Condvar::new(),
+            episodes: Mutex::default(),
+            log: Mutex::default(),
+        }));
+        let mut all = settings([
+            ("name", json!(name)),
+            ("rpc_listen", json!(format!("{address}:26600"))),
+            ("p2p_listen", json!(node.p2p_address())),
+            ("workers", json!(1)),
+            ("memory_bytes", json!(256 << 20)),
+            ("disk_reserve_bytes", json!(1 << 20)),
+        ]);
+        all.extend(own_settings);
+        *lock(&node.settings) = all;
+        fs::create_dir(&node.home)?;
+        node.write_settings()?;
+        let output = log::follow(node)?;
+        std::thread::spawn(move || node.manage(&output));
+        Ok(node)
+    }
+
+    /// Returns the URL of the node's API.
+    pub fn url(&self) -> String {
+        url_at(self.address)
+    }
+
+    /// Returns the address at which the node's peers reach it.
+    pub fn p2p_address(&self) -> String {
+        format!("{}:26601", self.address)
+    }
+
+    /// Returns the value of a setting, or `null` if the node uses the default.
+    pub fn setting(&self, name: &str) -> Value {
+        lock(&self.settings).get(name).cloned().unwrap_or_default()
+    }
+
+    /// Changes a setting in `config.toml`. The value `null` removes it.
+    pub fn set(&self, name: &str, value: Value) -> Result {
+        lock(&self.settings).insert(name.to_owned(), value);
+        self.write_settings()
+    }
+
+    /// Writes `config.toml` again.
+    pub fn write_settings(&self) -> Result {
+        let settings = lock(&self.settings).clone();
+        let in_file =
+            settings.iter().filter(|(name, value)| !value.is_null() && !IN_ENVIRONMENT.contains(&&***name));
+        self.write_file(
+            "config.toml",
+            &in_file.map(|(name, value)| format!("{name} = {value}\n")).collect::<String>(),
+        )
+    }
+
+    /// Replaces a file in the node directory, atomically and durably. Only a full disk makes it fail.
+    pub fn write_file(&self, name: &str, contents: &str) -> Result {
+        let mut file = tempfile::NamedTempFile::new_in(&self.home)?;
+        file.write_all(contents.as_bytes())?;
+        file.as_file().sync_all()?;
+        file.persist(self.home.join(name))?;
+        Ok(File::open(&self.home)?.sync_all()?)
+    }
+
+    /// Prepares a process of the node's program in the node directory. `arguments` is split into words.
+    pub fn command(&self, arguments: &str) -> Command {
+        let mut command = programs::command(self.launch().program, &self.home, arguments);
+        for name in IN_ENVIRONMENT {
+            if let Value::Number(value) = self.setting(name) {
+                command.env(format!("QUORATE_{}", name.to_uppercase()), value.to_string());
+            }
+        }
+        command
+    }
+
+    /// Runs a command such as `ledger verify --home .` on the node's host, as [`programs::run`] does.
+    pub fn run(&self, arguments: &str) -> Result<Value> {
+        programs::run(&self.name, self.command(arguments))
+    }
+
+    /// Reserves the right to stop and start the node. Returns `None` if another step has it, or if the node is out
+    /// of service. Faults of the network, the disk and the host still reach a reserved node.
+    pub fn reserve(&self) -> Option<MutexGuard<'_, ()>> {
+        self.reservation.try_lock().ok().filter(|_| self.is_in_service())
+    }
+}
+
+fn url_at(address: Ipv4Addr) -> String {
+    format!("http://{address}:26600")
+}

@@ -1,0 +1,70 @@
+//! Starts `quorate` processes on the simulated hosts.
+
+use super::timeline::fail;
+use crate::Result;
+use quorate_kernel::control::on_host;
+use serde_json::Value;
+use std::fs::{self, File};
+use std::path::Path;
+use std::process::{Command, ExitStatus};
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+/// The program under test.
+pub const CURRENT: &str = "/tmp/bin/quorate";
+/// The previous release, which exists if [`Plan::has_previous`](crate::plan::Plan::has_previous) is set.
+pub const PREVIOUS: &str = "/tmp/bin/previous";
+pub(crate) const PLAN: &str = "/tmp/bin/plan.json";
+/// The directory for the output of nodes and commands, which no disk fault reaches.
+pub(super) const LOGS: &str = "/tmp/logs";
+/// The text with which Rust reports a panic.
+pub(super) const PANIC: &str = "panicked at";
+
+static ENVIRONMENT: OnceLock<Vec<String>> = OnceLock::new();
+static COMMANDS: AtomicUsize = AtomicUsize::new(0);
+
+/// The error of a command that has run and failed.
+#[derive(Debug)]
+pub struct Failed {
+    /// How the command ended.
+    pub status: ExitStatus,
+    /// Its standard error, followed by its standard output.
+    pub output: String,
+}
+
+impl std::fmt::Display for Failed {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(formatter, "{}: {}", self.status, self.output.trim())
+    }
+}
+
+impl std::error::Error for Failed {}
+
+pub(crate) fn set_environment(pairs: Vec<String>) {
+    ENVIRONMENT.get_or_init(|| pairs);
+}
+
+/// Prepares a process whose arguments are the words of `arguments`.
+pub fn command(program: &str, directory: &Path, arguments: &str) -> Command {
+    let mut command = Command::new(program);
+    command.current_dir(directory).args(arguments.split_whitespace());
+    command.envs(ENVIRONMENT.get().into_iter().flatten().filter_map(|pair| pair.split_once('=')));
+    command
+}
+
+/// Runs a command with `--json` on a host, and returns its result. If it fails, the error is a [`Failed`].
+pub fn run(host: &str, mut command: Command) -> Result<Value> {
+    let path = Path::new(LOGS).join(format!("command-{}", COMMANDS.fetch_add(1, Ordering::Relaxed)));
+    let [out, err] = ["out", "err"].map(|extension| path.with_extension(extension));
+    command.arg("--json").stdout(File::create(&out)?).stderr(File::create(&err)?);
+    let status = on_host(host, || command.spawn())??.wait()?;
+    let result = fs::read_to_string(out)?;
+    let errors = fs::read_to_string(err)?;
+    if errors.contains(PANIC) {
+        fail("panic", format_args!("{command:?} on {host}: {errors}"));
+    }
+    if !status.success() {
+        return Err(Failed { status, output: errors + &result }.into());
+    }
+    Ok(serde_json::from_str(&result)?)
+}

@@ -1,0 +1,136 @@
+//! Records which faults have touched a node and when, so that a check can excuse exactly what the manual allows.
+
+use super::node::Node;
+use super::timeline::{count, note_at, now, or_fail};
+use crate::lock;
+use quorate_kernel::control::{Incident, IncidentKind, Request, request};
+use std::path::Path;
+use std::time::Duration;
+
+/// Something that has happened to a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// A link of the host was slow, lossy, cut or reset.
+    Network,
+    /// The node was stopped with SIGTERM.
+    Stop,
+    /// The node was killed, or its host lost power.
+    Crash,
+    /// The node exited by itself.
+    Exit,
+    /// The host's processes were suspended.
+    Freeze,
+    /// Threads were descheduled, or syncs were slow.
+    Stall,
+    /// The host's wall clock was wrong.
+    Clock,
+    /// The host could start no threads.
+    Threads,
+    /// The host could map no memory.
+    Memory,
+    /// The node's resident size was above its budget.
+    MemoryPressure,
+    /// The host's processes could open few files and sockets.
+    Descriptors,
+    /// The disk was full or nearly full.
+    FullDisk,
+    /// A read, write or sync failed.
+    IoError,
+    /// The state store or its indexes were damaged.
+    StoreDamage,
+    /// The vote log was damaged, lost or replaced by an old copy.
+    VoteLogDamage,
+    /// Another file was damaged, such as a journal segment or a state snapshot.
+    FileDamage,
+    /// An operator deleted or replaced the ledger.
+    LedgerReplaced,
+    /// An operator changed the node's keys, its role or its program.
+    Reconfigured,
+    /// A second node ran with the same keys.
+    Cloned,
+}
+
+impl Fault {
+    /// The faults that change stored data.
+    pub const DAMAGE: &[Self] = &[Self::StoreDamage, Self::VoteLogDamage, Self::FileDamage];
+    /// The faults in which a system call fails.
+    pub const FAILED_CALLS: &[Self] =
+        &[Self::Threads, Self::Memory, Self::Descriptors, Self::FullDisk, Self::IoError];
+
+    /// Returns the fault that damage to this file is.
+    pub fn damage_to(path: &Path) -> Self {
+        match path.to_string_lossy() {
+            path if path.contains("data/journal/votes") => Self::VoteLogDamage,
+            path if path.contains("data/state") => Self::StoreDamage,
+            _ => Self::FileDamage,
+        }
+    }
+}
+
+pub(super) struct Episode {
+    fault: Fault,
+    /// The end of the fault, which is `Duration::MAX` while it lasts.
+    until: Duration,
+}
+
+/// A fault that lasts until this value is dropped.
+pub struct Suffering<'a> {
+    node: &'a Node,
+    episode: usize,
+}
+
+impl Drop for Suffering<'_> {
+    fn drop(&mut self) {
+        lock(&self.node.episodes)[self.episode].until = now();
+    }
+}
+
+impl Node {
+    /// Records a fault, which lasts until the result is dropped.
+    pub fn suffer(&self, fault: Fault) -> Suffering<'_> {
+        let mut episodes = lock(&self.episodes);
+        episodes.push(Episode { fault, until: Duration::MAX });
+        Suffering { node: self, episode: episodes.len() - 1 }
+    }
+
+    /// Checks whether the node has suffered one of the faults at or after the given [time](now).
+    pub fn has_suffered(&self, faults: &[Fault], since: Duration) -> bool {
+        self.faults_since(since).iter().any(|fault| faults.contains(fault))
+    }
+
+    /// Returns the faults that the node has suffered at or after the given [time](now).
+    pub fn faults_since(&self, since: Duration) -> Vec<Fault> {
+        self.collect_incidents();
+        lock(&self.episodes)
+            .iter()
+            .filter(|episode| episode.until >= since)
+            .map(|episode| episode.fault)
+            .collect()
+    }
+
+    /// Records the faults that the kernel has injected at times of its own choice.
+    pub(crate) fn collect_incidents(&self) {
+        // Another thread must not find the incidents gone from the kernel, but not yet recorded.
+        let mut episodes = lock(&self.episodes);
+        loop {
+            let reply = request(&self.name, &Request::TakeIncidents);
+            let incidents = or_fail("taking the incidents", reply.map_err(Into::into)).incidents;
+            if incidents.is_empty() {
+                return;
+            }
+            for Incident { at, kind, path } in incidents {
+                let file = path.strip_prefix(&self.home).unwrap_or(&path).display();
+                note_at(at, format_args!("{} suffers {kind:?} in {file}", self.name));
+                count(format_args!("disk: {kind:?}"));
+                let fault = match kind {
+                    IncidentKind::ReadError | IncidentKind::WriteError | IncidentKind::SyncError => {
+                        Fault::IoError
+                    }
+                    IncidentKind::FlippedBit | IncidentKind::MisplacedWrite => Fault::damage_to(&path),
+                    IncidentKind::Crash => Fault::Crash,
+                };
+                episodes.push(Episode { fault, until: at });
+            }
+        }
+    }
+}
