@@ -10,6 +10,8 @@ use std::time::Duration;
 
 /// The age up to which a process may still be starting.
 const STARTING: Duration = Duration::from_secs(1);
+/// The exit code of the dynamic loader if it cannot load a library.
+const LOADER_FAILED: i32 = 127;
 
 /// What becomes of a node after an exit.
 #[derive(PartialEq, Eq)]
@@ -36,6 +38,9 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         // The signal has arrived before the process could install its handler.
         Some(Signal::TERM) => was_stopped && (is_starting || suffered(&[Fault::Freeze, Fault::Stall])),
         Some(Signal::ABORT) => suffered(&[Fault::Memory]),
+        // Without memory, the dynamic loader crashes before the program runs.
+        Some(Signal::SEGV) => suffered(&[Fault::Memory]) && node.logged("", started).is_none(),
+        _ if status.code() == Some(LOADER_FAILED) => suffered(&[Fault::Memory, Fault::Descriptors]),
         _ if has_failed => {
             // A running node pauses if it lacks space or descriptors. It exits if its store is damaged twice.
             suffered(&[Fault::IoError, Fault::Threads, Fault::Memory])

@@ -1,9 +1,9 @@
 //! Disks that are full, slow, failing or silently wrong.
 
-use super::durations;
+use super::{durations, without_defaults};
 use crate::Result;
 use crate::activity::Activity;
-use crate::plan::{ARCHIVE, Choose, Plan};
+use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
 use crate::world::World;
 use crate::world::conditions::impose;
 use crate::world::suffering::Fault;
@@ -43,31 +43,35 @@ impl Activity for FullDisk {
     }
 }
 
-/// Delays a disk's syncs.
+/// Delays a disk's syncs, or some of its reads. A slow read lets other threads overtake a query.
 #[derive(Serialize, Deserialize)]
-pub(super) struct SlowDisk {
-    node: String,
-    sync_delay_ms: u64,
-    for_ms: u64,
-}
+pub(super) struct SlowDisk(Faulty);
 
 impl Activity for SlowDisk {
     const NAME: &str = "slow_disk";
-    const SHARE: f64 = 0.2;
+    const SHARE: f64 = 0.45;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
+        if random.chance(0.6) {
+            for node in plan.names() {
+                let (slow_read, read_delay_ms) = random.pick(&[(0.01, 500), (0.03, 200), (0.1, 30)]);
+                let faults = DiskFaults { slow_read, read_delay_ms, ..DiskFaults::default() };
+                plan.add(0, Self(Faulty { node, faults, for_ms: LENGTH_MS }));
+            }
+            return;
+        }
         for for_ms in durations(random, 3) {
             let node = random.pick(&plan.names());
-            let sync_delay_ms = random.pick(&[10, 100, 500]);
-            plan.add_sometime(random, for_ms, Self { node, sync_delay_ms, for_ms });
+            let faults = DiskFaults { sync_delay_ms: random.pick(&[10, 100, 500]), ..DiskFaults::default() };
+            plan.add_sometime(random, for_ms, Self(Faulty { node, faults, for_ms }));
         }
     }
 
     fn run(&self, world: &World) -> Result {
-        count("disk: slow");
-        let faults = DiskFaults { sync_delay_ms: self.sync_delay_ms, ..DiskFaults::default() };
-        world.node(&self.node)?.endure(Fault::Stall, Request::Disk(faults), self.for_ms)
+        count(if self.0.faults.slow_read > 0.0 { "disk: slow reads" } else { "disk: slow syncs" });
+        let _suffering = world.node(&self.0.node)?.suffer(Fault::Stall);
+        self.0.run(world)
     }
 }
 
@@ -139,6 +143,7 @@ impl Activity for BadWrites {
 #[derive(Serialize, Deserialize)]
 struct Faulty {
     node: String,
+    #[serde(serialize_with = "without_defaults")]
     faults: DiskFaults,
     for_ms: u64,
 }

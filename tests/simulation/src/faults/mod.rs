@@ -8,6 +8,8 @@ mod process;
 use crate::activity::Kind;
 use crate::plan::Choose;
 use quorate_kernel::Random;
+use serde::{Serialize, Serializer};
+use serde_json::json;
 
 pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<network::BadLinks>(),
@@ -31,4 +33,16 @@ pub fn durations(random: &mut Random, most: u64) -> Vec<u64> {
         random.between(longest / 4, longest)
     };
     (0..count).map(duration).collect()
+}
+
+/// Serialises only the fields that differ from their defaults, which keeps a plan readable.
+fn without_defaults<T: Serialize + Default, S: Serializer>(
+    value: &T,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let defaults = json!(T::default());
+    let fields = json!(value);
+    serializer.collect_map(
+        fields.as_object().into_iter().flatten().filter(|(name, field)| defaults[*name] != **field),
+    )
 }

@@ -1,6 +1,6 @@
 //! Faults of the links between nodes, and between nodes and clients.
 
-use super::durations;
+use super::{durations, without_defaults};
 use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{Choose, Plan};
@@ -18,6 +18,7 @@ pub(super) struct BadLinks {
     from: Vec<String>,
     to: Vec<String>,
     both_ways: bool,
+    #[serde(serialize_with = "without_defaults")]
     link: Link,
     for_ms: u64,
 }

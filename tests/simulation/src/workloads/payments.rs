@@ -54,7 +54,7 @@ impl Activity for Payments {
                 client: format!("payer-{client}"),
                 account: random.pick(&PAYERS).to_owned(),
                 verifies: random.chance(0.5),
-                longest_pause_ms: clients * random.between(120, 220),
+                longest_pause_ms: clients * random.between(160, 280),
             };
             plan.add(0, step);
         }

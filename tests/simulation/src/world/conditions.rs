@@ -74,6 +74,13 @@ fn combine(older: Request, newer: Request) -> Request {
             };
             Request::Link(to, link)
         }
+        (Request::Disk(older), Request::Disk(newer)) => {
+            let sync_delay_ms = older.sync_delay_ms.max(newer.sync_delay_ms);
+            let slow_read = older.slow_read.max(newer.slow_read);
+            let read_delay_ms = older.read_delay_ms.max(newer.read_delay_ms);
+            let errors = if newer.count.is_some() { newer } else { older };
+            Request::Disk(DiskFaults { sync_delay_ms, slow_read, read_delay_ms, ..errors })
+        }
         (Request::Shortage(older), Request::Shortage(newer)) => {
             let stalls = if newer.stall > 0.0 { &newer } else { &older };
             Request::Shortage(Shortage {

@@ -135,8 +135,8 @@ impl Node {
             let started = now();
             match self.spawn(output).and_then(|child| self.watch(child)) {
                 Ok(status) => {
-                    // The last lines of the log are still on their way.
-                    sleep_ms(1);
+                    // The last lines of the log are still on their way, and a panic among them is reported first.
+                    sleep_ms(2);
                     note(format_args!("{} ends with {status}", self.name));
                     if exits::judge(self, status, started) == exits::Next::Retire {
                         self.change(|service| service.is_wanted = false);

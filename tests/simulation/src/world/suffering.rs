@@ -20,7 +20,7 @@ pub enum Fault {
     Exit,
     /// The host's processes were suspended.
     Freeze,
-    /// Threads were descheduled, or syncs were slow.
+    /// Threads were descheduled, or the disk was slow.
     Stall,
     /// The host's wall clock was wrong.
     Clock,
