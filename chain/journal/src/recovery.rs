@@ -91,7 +91,8 @@ pub(super) fn open(
     let path = segment_path(dir, header.number);
     let file = disk.open(&path).map_err(Error::io("open", &path))?;
     let segment = Segment::of(&header);
-    let tail = Tail { path, file: file.as_ref(), segment }.recover(on_damage)?;
+    let records = Remains::of(Arc::clone(&file), segment);
+    let tail = Tail { path, file: file.as_ref(), segment }.recover(on_damage, &records)?;
     // A killed process may have created the last segment without syncing its name.
     disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
 
@@ -236,7 +237,7 @@ struct CleanTail {
 }
 
 impl Tail<'_> {
-    fn recover(&self, on_damage: OnDamage) -> Result<CleanTail, Error> {
+    fn recover(&self, on_damage: OnDamage, records: &Remains) -> Result<CleanTail, Error> {
         let mut examined = self.examine();
         let is_damaged = examined.is_err();
         while let (OnDamage::Note, Err(Error::Corrupt { offset, .. })) = (on_damage, &examined) {
@@ -245,10 +246,27 @@ impl Tail<'_> {
             examined = self.examine_from(offset, record.sequence);
         }
         let Examined { offset, next_sequence, doubtful } = examined?;
+        if is_damaged {
+            self.check_is_end(records, offset, next_sequence)?;
+        }
         let discarded = self.erase(offset)?;
         // If not even the first record is proven to be synced, the segment's header may not be either.
         self.make_durable(if doubtful == SEGMENT_HEADER_BYTES { 0 } else { doubtful }, offset)?;
         Ok(CleanTail { offset, next_sequence, discarded, is_damaged })
+    }
+
+    /// Checks that no record before `end` is newer than the one that ends there. Otherwise one of the two is misplaced,
+    /// and the journal's end is unknown.
+    fn check_is_end(&self, records: &Remains, end: u64, next_sequence: u64) -> Result<(), Error> {
+        let mut newer = None;
+        let walked = records.walk(&mut |offset, record, _| {
+            if offset < end && record.sequence >= next_sequence {
+                newer.get_or_insert(offset);
+            }
+            ControlFlow::Continue(())
+        });
+        walked.map_err(Error::io("read", &self.path))?;
+        newer.map_or(Ok(()), |offset| Err(self.corrupt(offset, Corruption::Sequence)))
     }
 
     /// Finds the end of the records without changing anything. Fails if a synced record is corrupt.

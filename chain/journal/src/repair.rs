@@ -4,6 +4,10 @@
 //! ones. It is written to a temporary file, synced and read back. One rename then gives it the segment's name, so a
 //! power loss leaves either the damaged file or the whole copy.
 //!
+//! A record's checksum covers its segment but not its offset, so a misplaced write leaves records that look intact.
+//! Adjacent records with consecutive sequence numbers form a run, which is in place either completely or not at all. A run
+//! counts as intact only if it starts the segment, or if the caller confirms one of its records.
+//!
 //! A segment has no gaps, and as many records as its neighbours' headers say. Filler records therefore take the place of
 //! the records that nobody needs, and a record that is shorter than the one it replaces ends with slack.
 
@@ -28,6 +32,9 @@ use super::writer::Journal;
 /// The copy is synced after each this many bytes, because one large sync would delay the writer's syncs.
 const SYNC_BYTES: u64 = 4 * 1024 * 1024;
 
+/// A callback that returns whether a record with a kind and a payload is known to belong at a position.
+type Belongs<'a> = &'a dyn Fn(Position, u8, &[u8]) -> bool;
+
 /// Repairs a journal's segments, one at a time. Use it from any thread, but only while the [`Journal`] is open.
 #[derive(Clone, Debug)]
 pub struct Repairer {
@@ -47,10 +54,13 @@ impl Journal {
 impl Repairer {
     /// Starts the repair of a closed segment by finding its intact records. `pace` may sleep or cancel.
     ///
+    /// `belongs` receives the position, kind and payload of records that follow damage, and returns whether the record is
+    /// known to belong there. Records that are not adjacent to a confirmed one count as damaged.
+    ///
     /// # Errors
     /// Returns [`Error::Pruned`], [`Error::OutOfRange`] if the segment is not closed, or [`Error::Io`], which has the
     /// kind `Interrupted` if `pace` cancels.
-    pub fn begin(&self, number: u64, pace: Pace<'_>) -> Result<SegmentRepair, Error> {
+    pub fn begin(&self, number: u64, belongs: Belongs<'_>, pace: Pace<'_>) -> Result<SegmentRepair, Error> {
         let shared = &self.reader.shared;
         let (segment, next) = self.closed(number)?;
         // A broken successor continues with whatever number this segment ends.
@@ -58,10 +68,20 @@ impl Repairer {
         let first_sequence = self.first_sequence(number, &segment)?;
         let path = segment_path(&shared.dir, number);
         let original = Remains::open(shared.disk.as_ref(), &path, (self.owner, number), Some(self.identity))?;
-        let mut records = BTreeMap::new();
-        let walked = original.walk(&mut |offset, _, payload| {
-            records
-                .insert(offset, Span { bytes: record_bytes(payload.len() as u64), source: Source::Original });
+        let (mut records, mut run) = (BTreeMap::new(), Vec::new());
+        let mut expected = first_sequence.map(|sequence| (SEGMENT_HEADER_BYTES, sequence));
+        let mut is_in_place = true;
+        let walked = original.walk(&mut |offset, record, payload| {
+            if expected != Some((offset, record.sequence)) {
+                run.clear();
+                is_in_place = false;
+            }
+            expected = Some((offset + record.record_bytes(), record.sequence + 1));
+            run.push((offset, Span { bytes: record_bytes(payload.len() as u64), source: Source::Original }));
+            is_in_place = is_in_place || belongs(Position { segment: number, offset }, record.kind, payload);
+            if is_in_place {
+                records.extend(run.drain(..));
+            }
             pace()
         });
         walked.map_err(Error::io("read", &path))?;
@@ -77,6 +97,8 @@ impl Repairer {
     fn first_sequence(&self, number: u64, segment: &Segment) -> Result<Option<u64>, Error> {
         match segment.form {
             Form::Broken if number == 1 => Ok(Some(1)),
+            // The predecessor may have lost its last records, which no check shows without this segment's header.
+            Form::Broken if self.reader.shared.damaged().contains(&(number - 1)) => Ok(None),
             Form::Broken => match self.reader.check_segment(number - 1) {
                 Err(error) if error.is_damage() || matches!(error, Error::Pruned { .. }) => Ok(None),
                 after => after.map(Some),

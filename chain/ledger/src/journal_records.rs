@@ -15,6 +15,7 @@ mod references;
 pub(super) use references::{Reference, find_references};
 
 use crate::error::LedgerError;
+use crate::state_and_index_updates::BlockPlace;
 use borsh::io::{ErrorKind, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::{self as journal, Journal, Position};
@@ -106,8 +107,9 @@ impl LongCommit {
         let referenced =
             (!self.references.is_empty()).then_some(self.commit.body).into_iter().map(|position| {
                 let (kind, body) = journal.read(position)?;
-                let changes = (kind == BODY).then(|| references::resolve(&self.references, &body)).flatten();
-                changes.ok_or_else(|| missing(position, "block"))
+                let is_own = kind == BODY && body_hash(&body, position) == Some(self.commit.block);
+                let changes = is_own.then(|| references::resolve(&self.references, &body)).flatten();
+                changes.ok_or_else(|| another_record(journal, position, "block"))
             });
         self.others.iter().map(|position| read(journal, *position, CHANGES, "changes")).chain(referenced)
     }
@@ -243,7 +245,7 @@ fn read<T: BorshDeserialize>(
 ) -> Result<T, LedgerError> {
     let (found, payload) = journal.read(position)?;
     let decoded = (found == kind).then(|| decode(&payload).ok()).flatten();
-    decoded.ok_or_else(|| missing(position, what))
+    decoded.ok_or_else(|| another_record(journal, position, what))
 }
 
 fn missing(position: Position, what: &str) -> LedgerError {
@@ -253,8 +255,34 @@ fn missing(position: Position, what: &str) -> LedgerError {
     }
 }
 
+/// Returns the error for an intact record that is not the expected one.
+fn another_record(journal: &journal::Reader, position: Position, what: &str) -> LedgerError {
+    segment_damage(journal, position).unwrap_or_else(|| missing(position, what))
+}
+
+/// Checks the segment in which a read has found an unexpected record, and returns its damage. A misplaced write leaves
+/// such records, and the check has the segment repaired.
+pub(super) fn segment_damage(journal: &journal::Reader, position: Position) -> Option<LedgerError> {
+    journal.check_segment(position.segment).err().filter(journal::Error::is_damage).map(LedgerError::from)
+}
+
 pub(super) fn read_body(journal: &journal::Reader, position: Position) -> Result<Block, LedgerError> {
     read(journal, position, BODY, "block")
+}
+
+/// Reads the body of the block with this hash, and checks that it is not another block's.
+pub(super) fn read_body_of(
+    journal: &journal::Reader,
+    hash: BlockHash,
+    position: Position,
+) -> Result<Block, LedgerError> {
+    let block = read_body(journal, position)?;
+    if block.hash() == hash { Ok(block) } else { Err(another_record(journal, position, "block")) }
+}
+
+/// Returns the hash of the block in the payload of a body record.
+fn body_hash(payload: &[u8], position: Position) -> Option<BlockHash> {
+    front::<Header>(payload, position).ok().map(|header| header.hash())
 }
 
 /// Decodes only the start of a record's payload, which is the header of a block body or the height of a
@@ -279,7 +307,20 @@ pub(super) fn read_long_commit(
 ) -> Result<LongCommit, LedgerError> {
     let (kind, payload) = journal.read(position)?;
     let decoded = is_commit(kind).then(|| decode_commit(kind, &payload).ok()).flatten();
-    decoded.ok_or_else(|| missing(position, "commit"))
+    decoded.ok_or_else(|| another_record(journal, position, "commit"))
+}
+
+/// Reads a block's commit like [`read_long_commit`], and checks that it is not another block's.
+pub(super) fn read_commit_of(
+    journal: &journal::Reader,
+    place: BlockPlace,
+) -> Result<LongCommit, LedgerError> {
+    let found = read_long_commit(journal, place.commit)?;
+    if found.commit.block == place.hash {
+        Ok(found)
+    } else {
+        Err(another_record(journal, place.commit, "commit"))
+    }
 }
 
 #[cfg(test)]

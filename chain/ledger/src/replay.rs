@@ -4,7 +4,7 @@ mod begin;
 
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
-use crate::journal_records::{self, LongCommit, read_body, read_commit};
+use crate::journal_records::{self, LongCommit, read_body_of, read_commit_of};
 use crate::options::IndexLevel;
 use crate::snapshot::Shelf;
 use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair};
@@ -165,13 +165,13 @@ impl Replay<'_> {
 
     fn commit(&mut self, found: &LongCommit, position: Position) -> Result<(), LedgerError> {
         let commit = &found.commit;
-        let block = read_body(&self.journal.reader(), commit.body)?;
+        let block = read_body_of(&self.journal.reader(), commit.block, commit.body)?;
         let header = &block.header;
         let follows = commit.height == self.tip.height.next()
             && header.parent == self.tip.block
             && header.epoch == self.tip.epoch
             && commit.certificate.epoch == self.tip.epoch;
-        if !follows || block.hash() != commit.block {
+        if !follows {
             return Err(damaged(
                 commit.height,
                 "a committed block in the journal does not follow the previous one",
@@ -262,8 +262,8 @@ fn tip_at(
     let place = place.ok_or_else(|| {
         damaged(height, "the last block that was applied to the state store is missing from its index")
     })?;
-    let commit = read_commit(&journal.reader(), place.commit)?;
-    let block = read_body(&journal.reader(), place.body)?;
+    let commit = read_commit_of(&journal.reader(), place)?.commit;
+    let block = read_body_of(&journal.reader(), place.hash, place.body)?;
     // Take the validator set from the epoch index, because the state may already hold later changes.
     let epoch = block.header.epoch;
     let begun: Option<EpochStart> = stored(store, Table::Epochs, epoch.0)?;
@@ -318,8 +318,8 @@ pub(super) fn reindex(
     for height in shelf.first().0..=tip.0 {
         let place: Option<BlockPlace> = stored(store, Table::Blocks, height)?;
         let place = place.ok_or_else(|| damaged(Height(height), "the block is missing from the ledger"))?;
-        let record = read_commit(&journal.reader(), place.commit)?;
-        let block = read_body(&journal.reader(), place.body)?;
+        let record = read_commit_of(&journal.reader(), place)?.commit;
+        let block = read_body_of(&journal.reader(), place.hash, place.body)?;
         let commit = Commit { record: record.as_ref(), position: place.commit, block: &block };
         let entries = commit.run_entries(level).into_iter();
         next.enter(entries.filter(|(entry, _)| !entry.index.is_kept(indexed)));

@@ -35,16 +35,25 @@ fn flip(disk: &MemDisk, number: u64, offset: u64) {
     disk.damage(&segment(number), offset, &[byte ^ 1]).unwrap();
 }
 
+/// Returns a callback that confirms exactly these records.
+fn one_of(records: &[Entry]) -> impl Fn(Position, u8, &[u8]) -> bool {
+    |position, kind, payload| {
+        records.iter().any(|one| (one.position, one.kind, &one.payload[..]) == (position, kind, payload))
+    }
+}
+
 /// Checks all segments, and repairs the damaged ones from `records`.
 fn repair(journal: &mut Journal, records: &[Entry]) -> Result<(), Error> {
     let reader = journal.reader();
     reader.expect_from(1);
-    (1..=journal.end().segment).for_each(|number| drop(reader.check_segment(number)));
+    let suspect = reader.damaged_segments();
+    let others = (1..=journal.end().segment).filter(|number| !suspect.contains(number));
+    others.for_each(|number| drop(reader.check_segment(number)));
     for number in reader.damaged_segments() {
         if number == journal.end().segment {
             journal.start_segment()?;
         }
-        let mut repair = journal.repairer().begin(number, &mut go_on)?;
+        let mut repair = journal.repairer().begin(number, &one_of(records), &mut go_on)?;
         for record in records {
             if repair.require(record.position) {
                 repair.supply(record.position, record.kind, &record.payload)?;
@@ -72,6 +81,82 @@ fn a_flipped_bit_anywhere_before_the_last_record_is_repaired() {
             drop(journal);
             assert_eq!(all(&open(&disk).unwrap().0), records, "{number}:{offset}");
         }
+    }
+}
+
+/// Moves the bytes of up to three records as a bad disk does: to another offset, to another segment, or nowhere.
+fn misplace(disk: &MemDisk, records: &[Entry], random: &mut impl FnMut(u64) -> u64) {
+    let closed = |random: &mut dyn FnMut(u64) -> u64| [1, 2, 4][random(3) as usize];
+    let number = closed(random);
+    let first = &records[(number * 10 - 10 + random(10)) as usize];
+    let record_bytes = crate::format::record_bytes(first.payload.len() as u64);
+    let (from, bytes) = (first.position.offset, (1 + random(3)) * record_bytes);
+    let bytes = bytes.min(SMALL.segment_bytes - from);
+    let moved = disk.contents(&segment(number)).unwrap()[from as usize..][..bytes as usize].to_vec();
+    disk.damage(&segment(number), from, &vec![0; moved.len()]).unwrap();
+    let (target, offset) = match random(6) {
+        0 => return,
+        1 => (closed(random), from),
+        2 | 3 => (number, records[random(10) as usize].position.offset),
+        _ => (number, 8 * random(SMALL.segment_bytes / 8)),
+    };
+    let room = (SMALL.segment_bytes - offset).min(bytes);
+    disk.damage(&segment(target), offset, &moved[..room as usize]).unwrap();
+}
+
+#[test]
+fn misplaced_and_lost_writes_are_found_and_repaired_but_never_compressed() {
+    for seed in 0..400_u64 {
+        let mut stream = blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof();
+        let mut random = |below: u64| {
+            let mut bytes = [0; 8];
+            stream.fill(&mut bytes);
+            u64::from_le_bytes(bytes) % below
+        };
+        let (disk, records) = written();
+        let intact = [1, 2, 4].map(|number| (number, disk.contents(&segment(number)).unwrap()));
+        (0..=seed % 3).for_each(|_| misplace(&disk, &records, &mut random));
+        let mut journal = open_damaged(&disk).unwrap();
+        for (number, bytes) in intact {
+            let end = records[number as usize * 10 - 1].position.offset as usize + 348;
+            if disk.contents(&segment(number)).unwrap()[..end] != bytes[..end] {
+                assert!(!matches!(journal.compressor(0).compress(number, &mut go_on), Ok(true)), "{seed}");
+            }
+        }
+        repair(&mut journal, &records).unwrap_or_else(|error| panic!("{seed}: {error}"));
+        drop(journal);
+        assert!(all(&open(&disk).unwrap().0) == records, "{seed}");
+    }
+}
+
+#[test]
+fn a_segment_that_has_lost_its_end_stays_repairable_if_its_broken_successor_is_repaired_first() {
+    let (disk, records) = written();
+    disk.damage(&segment(1), records[9].position.offset, &[0; 352]).unwrap();
+    flip(&disk, 2, 20);
+    let mut journal = open_damaged(&disk).unwrap();
+    journal.repairer().begin(2, &one_of(&records), &mut go_on).unwrap().finish(FILLER, &mut go_on).unwrap();
+    repair(&mut journal, &records).unwrap();
+    assert_eq!(all(&journal), records);
+}
+
+#[test]
+fn a_misplaced_record_is_never_taken_for_the_end() {
+    // An earlier record lands after the last one, or the last one lands on an earlier one.
+    for (from, to) in [(2, 7), (5, 2)] {
+        let disk = MemDisk::new(1);
+        let (mut journal, _) = open(&disk).unwrap();
+        for index in 0..6 {
+            append(&mut journal, index, 208);
+            journal.sync().unwrap();
+        }
+        drop(journal);
+        let offset = |index: u64| 512 + 256 * index;
+        let moved = disk.contents(&segment(1)).unwrap()[offset(from) as usize..][..256].to_vec();
+        disk.damage(&segment(1), offset(from), &[0; 256]).unwrap();
+        disk.damage(&segment(1), offset(to), &moved).unwrap();
+        assert_eq!(open(&disk).unwrap_err().corrupt_segment(), Some(1));
+        assert_eq!(open_damaged(&disk).unwrap_err().corrupt_segment(), Some(1));
     }
 }
 
@@ -138,7 +223,7 @@ fn a_repair_that_lacks_a_record_or_room_for_it_changes_nothing() {
     flip(&disk, 1, position.offset + 60);
     let damaged = disk.contents(&segment(1)).unwrap();
     let journal = open_damaged(&disk).unwrap();
-    let mut repair = journal.repairer().begin(1, &mut go_on).unwrap();
+    let mut repair = journal.repairer().begin(1, &one_of(&records), &mut go_on).unwrap();
     assert!(!repair.knows_all_records());
     assert!(repair.require(position) && !repair.require(records[3].position));
     assert!(repair.knows_all_records());

@@ -1,12 +1,13 @@
 //! Finds the committed blocks whose records a damaged segment lacks, from the store's index of blocks.
 
 use crate::error::LedgerError;
-use crate::journal_records::{LongCommit, read_long_commit};
+use crate::journal_records::{BODY, CHANGES, LongCommit, front, is_commit, read_commit_of};
 use crate::shared::Shared;
 use crate::snapshot::{Pace, rest};
 use crate::state_and_index_updates::BlockPlace;
-use quorate_journal::SegmentRepair;
+use quorate_journal::{Position, SegmentRepair};
 use quorate_types::Height;
+use quorate_types::block::Header;
 
 /// A committed block of which a damaged segment lacks at least one record.
 pub(super) struct Missing {
@@ -17,6 +18,30 @@ pub(super) struct Missing {
     pub(super) lacks_commit: bool,
     /// The commit record, if it is intact and only further changes are missing.
     pub(super) commit: Option<LongCommit>,
+}
+
+/// Returns whether the index of blocks confirms that a record is at its own position, and was not misplaced by the disk.
+/// It returns `false` if a lookup fails, which only makes the repair restore the record.
+pub(super) fn belongs(shared: &Shared, position: Position, kind: u8, payload: &[u8]) -> bool {
+    let place = |height: Height| shared.block_place(height).ok().flatten();
+    match kind {
+        BODY => front::<Header>(payload, position).is_ok_and(|header| {
+            place(header.height).is_some_and(|place| place.body == position && place.hash == header.hash())
+        }),
+        // Changes directly precede their commit, so they need their own confirmation only if it is in a later segment.
+        CHANGES => {
+            let height = first_committed_from(shared, position.segment + 1, shared.tip().height);
+            height.ok().and_then(place).is_some_and(|place| match read_commit_of(&shared.journal, place) {
+                Ok(found) => found.others.contains(&position),
+                // The repair of that commit needs its changes, and compares them.
+                Err(_) => true,
+            })
+        }
+        _ => {
+            let height = front::<Height>(payload, position).ok().filter(|_| is_commit(kind));
+            height.and_then(place).is_some_and(|place| place.commit == position)
+        }
+    }
 }
 
 /// Returns the blocks that segment `number` lacks, in ascending order, and requires their records.
@@ -38,7 +63,7 @@ pub(super) fn blocks(
         let (lacks_body, mut lacks_commit) = (segment.require(place.body), segment.require(place.commit));
         let mut commit = None;
         if may_have_changes && !lacks_commit {
-            let found = match read_long_commit(&shared.journal, place.commit) {
+            let found = match read_commit_of(&shared.journal, place) {
                 // The commit is restored with the segment that holds it.
                 Err(LedgerError::Journal(error)) if error.is_damage() && place.commit.segment > number => {
                     None

@@ -157,7 +157,9 @@ impl JournalRepair {
         on_start: &dyn Fn(),
         pace: Pace<'_>,
     ) -> Result<(), Obstacle> {
-        let mut segment = self.repairer.begin(number, pace)?;
+        let belongs =
+            |position, kind, payload: &[u8]| missing::belongs(&self.shared, position, kind, payload);
+        let mut segment = self.repairer.begin(number, &belongs, pace)?;
         let missing = missing::blocks(&self.shared, number, &mut segment, pace)?;
         if missing.is_empty() && self.shared.journal.check_segment(number).is_ok() {
             return Ok(());

@@ -7,7 +7,7 @@ use super::obstacle::Obstacle;
 use crate::error::LedgerError;
 use crate::executor::ParentState;
 use crate::file_errors::remove_directory;
-use crate::journal_records::read_long_commit;
+use crate::journal_records::read_commit_of;
 use crate::reader::Reader;
 use crate::replay::{Stored, pairs_below};
 use crate::shared::Shared;
@@ -158,7 +158,7 @@ impl State {
     fn follow_journal(&mut self, shared: &Shared, pace: Pace<'_>) -> Result<(), Obstacle> {
         rest(pace)?;
         let height = self.height.next();
-        let found = shared.read_block(height, |place| read_long_commit(&shared.journal, place.commit))?;
+        let found = shared.read_block(height, |place| read_commit_of(&shared.journal, place))?;
         let found = found.ok_or(Obstacle::NoState(height))?;
         let others: Vec<Changes> = found.others(&shared.journal).collect::<Result<_, _>>()?;
         for changes in others.iter().chain([&found.commit.changes]) {

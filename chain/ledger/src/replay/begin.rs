@@ -3,7 +3,7 @@
 use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Sources, Watch, damaged, write};
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
-use crate::journal_records::{self, front, read_body};
+use crate::journal_records::{self, front, read_body_of};
 use crate::options::IndexLevel;
 use crate::snapshot::{Row, Shelf, Snapshot, Task};
 use crate::state_and_index_updates::{Commit, epoch_entry, holding, state_entry};
@@ -155,8 +155,8 @@ fn index(
         let commit = journal_records::decode_commit(entry.kind, &entry.payload)
             .map_err(|error| damaged(next, &error.0))?
             .commit;
-        let block = read_body(&journal.reader(), commit.body)?;
-        if commit.height != next || block.hash() != commit.block {
+        let block = read_body_of(&journal.reader(), commit.block, commit.body)?;
+        if commit.height != next {
             return Err(damaged(next, "a committed block in the journal does not follow the previous one"));
         }
         applied = Applied { height: next, scan_from: body_above.unwrap_or(position), index };

@@ -8,6 +8,7 @@
 use super::Shared;
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::{RunError, RunSet};
+use crate::journal_records::segment_damage;
 use crate::options::IndexLevel;
 use crate::state_and_index_updates::{BlockPlace, EpochStart, IndexKey, RunKey, TransactionPlace, decoded};
 use crate::store::{Index, Table};
@@ -100,9 +101,14 @@ impl Shared {
         height: Height,
         read: impl FnOnce(BlockPlace) -> Result<T, LedgerError>,
     ) -> Result<Option<T>, LedgerError> {
-        match self.block_place(height)?.map(read).transpose() {
+        let Some(place) = self.block_place(height)? else { return Ok(None) };
+        match read(place) {
             Err(_) if height < self.shelf.first() => Ok(None),
-            read => read,
+            Err(error @ LedgerError::Damaged { .. }) => {
+                let damage = |position| segment_damage(&self.journal, position);
+                Err(damage(place.body).or_else(|| damage(place.commit)).unwrap_or(error))
+            }
+            read => read.map(Some),
         }
     }
 

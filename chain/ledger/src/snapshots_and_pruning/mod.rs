@@ -20,7 +20,7 @@ mod sort;
 pub use consumer_holds::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX};
 
 use crate::error::LedgerError;
-use crate::journal_records::{length, read_long_commit};
+use crate::journal_records::{length, read_commit_of};
 use crate::reader::Reader;
 use crate::replay::damaged;
 use crate::shared::Shared;
@@ -147,7 +147,7 @@ impl Upkeep {
         mut take: impl FnMut(&Changes) -> Result<(), LedgerError>,
     ) -> Result<(), LedgerError> {
         let journal = &self.shared.journal;
-        let found = self.shared.read_block(height, |place| read_long_commit(journal, place.commit))?;
+        let found = self.shared.read_block(height, |place| read_commit_of(journal, place))?;
         let found = found.ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
         take(&found.commit.changes)?;
         found.others(journal).try_for_each(|changes| take(&changes?))

@@ -180,6 +180,34 @@ fn r70_every_record_is_repaired_whatever_certificates_the_peer_has() {
 }
 
 #[test]
+fn a_misplaced_record_is_not_read_as_another_and_both_are_repaired() {
+    let peer = Node::new(3, false);
+    let records = peer.records();
+    let start = |record: &Entry| record.position.offset as usize;
+    // Each record lands exactly on the one that is two places before it, which is usually of the same kind.
+    for three in records.windows(3).filter(|three| three[0].position.segment == three[2].position.segment) {
+        let (hit, moved) = (&three[0], &three[2]);
+        let mut node = Node::new(3, false);
+        let path = segment(node.data.path(), hit.position.segment);
+        let mut bytes = fs::read(&path).unwrap();
+        let from = start(moved)..start(moved) + (48 + moved.payload.len()).next_multiple_of(8);
+        let record = bytes[from.clone()].to_vec();
+        bytes[from].fill(0);
+        bytes[start(hit)..][..record.len()].copy_from_slice(&record);
+        fs::write(&path, bytes).unwrap();
+        for height in (1..=TIP).map(Height) {
+            match node.opened.reader.block(height) {
+                Ok(block) => assert_eq!(block.unwrap().block.hash(), peer.place(height.0).hash),
+                Err(error) => assert!(matches!(error, LedgerError::Journal(_)), "{error}"),
+            }
+        }
+        assert_eq!(node.scrub().segments, 1);
+        assert_eq!(node.repair(&[&|from| peer.blocks(from)]), JournalDamage::default(), "{}", hit.position);
+        node.assert_whole(&peer);
+    }
+}
+
+#[test]
 fn missing_segments_are_repaired_while_the_ledger_commits() {
     let (node, mut peer) = (Node::new(4, false), Node::new(3, false));
     let lost = [1, 2, node.place(10).commit.segment];

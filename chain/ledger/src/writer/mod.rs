@@ -167,7 +167,9 @@ impl Ledger {
     /// Fails if the journal is damaged.
     pub fn body(&self, hash: BlockHash) -> Result<Option<Block>, LedgerError> {
         match self.bodies.get(&hash) {
-            Some((_, position)) => Ok(Some(journal_records::read_body(&self.shared.journal, *position)?)),
+            Some((_, position)) => {
+                Ok(Some(journal_records::read_body_of(&self.shared.journal, hash, *position)?))
+            }
             None => Ok(self.reader.block_by_hash(hash)?.map(|committed| committed.block.clone())),
         }
     }
@@ -180,7 +182,7 @@ impl Ledger {
         let mut path = Vec::new();
         while hash != self.tip.block {
             let Some((_, position)) = self.bodies.get(&hash) else { return Ok(None) };
-            let block = journal_records::read_body(&self.shared.journal, *position)?;
+            let block = journal_records::read_body_of(&self.shared.journal, hash, *position)?;
             hash = block.header.parent;
             path.push(block);
         }

@@ -6,7 +6,7 @@ use super::open::{OnDamage, Opened, io, open_directory};
 use crate::data_directory::journal_directory;
 use crate::error::LedgerError;
 use crate::executor::WithExecutor;
-use crate::journal_records::read_body;
+use crate::journal_records::read_body_of;
 use crate::options::LedgerOptions;
 use crate::store::SledStore;
 use quorate_journal::{Disk, Error, FsDisk, Journal};
@@ -129,7 +129,7 @@ impl Ledger {
             self.bodies.iter().map(|(hash, (_, position))| (*hash, *position)).collect();
         uncommitted.retain(|(_, position)| damaged.contains(&position.segment));
         for (hash, position) in &uncommitted {
-            let body = match read_body(&self.shared.journal, *position) {
+            let body = match read_body_of(&self.shared.journal, *hash, *position) {
                 Err(LedgerError::Journal(error)) if error.is_damage() => None,
                 body => Some(body?),
             };
