@@ -10,7 +10,7 @@
 //!
 //! The modules, each of which uses only those above it:
 //!
-//! - `resource_shortage`: [`Lack`], a missing resource such as disk space, which is not damage
+//! - `resource_shortage`: [`Lack`], a missing resource such as disk space, which is not damage, and [`check_threads`]
 //! - `owner`: [`Owner`], the chain or vote log that a journal belongs to
 //! - `layout`: sizes in the files, and [`Position`]
 //! - `error`: [`Error`]
@@ -50,6 +50,8 @@
 //!   original or the complete copy (R67, R68).
 //! - Repairing a segment changes the position, kind and payload of no intact record. After a power loss, its file
 //!   is either the damaged one or the complete copy (R70).
+//! - A record never verifies in another segment. A scan also detects a record at a wrong offset of its own segment, but
+//!   [`Reader::read`] cannot, so its caller must check that the payload is the expected one.
 //! - The journal cannot detect the loss of the whole last synced batch, as when an older copy of the file is
 //!   restored. A sector of that batch that reads as zeros looks like a torn tail, and the records from there
 //!   on are discarded. A caller that must detect such losses needs evidence from elsewhere (R47).
@@ -100,6 +102,6 @@ pub use pruner::Pruner;
 pub use reader::{Entry, Reader, SCAN_WINDOW_BYTES, Scan};
 pub use recovery::{Recovered, TornTail};
 pub use repair::{Repairer, SegmentRepair};
-pub use resource_shortage::Lack;
+pub use resource_shortage::{Lack, check_threads};
 pub use set_aside::AsideSegment;
 pub use writer::{BODIES_SEGMENT_BYTES, Journal, Options, RECORD_BYTES_MAX, VOTES_SEGMENT_BYTES};

@@ -24,6 +24,7 @@ mod private;
 mod progress;
 mod proof;
 mod query;
+mod shortage;
 mod signer;
 mod start_node;
 mod statement;
@@ -186,6 +187,7 @@ pub fn run() -> ExitCode {
         Err(code) => return code,
     };
     let output = Output::new(cli.json);
+    shortage::exit_on_shortage(output);
     end_when_stuck(matches!(cli.command, Command::Node(_)), output);
     let done = match cli.command {
         Command::Node(args) => start_node::run(args),

@@ -1,9 +1,9 @@
 //! `quorate signer`.
 
+use super::shortage::start_log;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::{ConfigFile, load_genesis};
-use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::{of_file, warn_if_near};
 use quorate_platform::clock::now;
@@ -44,7 +44,7 @@ pub(crate) struct SignerArgs {
 pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
     let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;
-    let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?).map_err(CliError::other)?;
+    let (_log, _written) = start_log(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
     let _owner = OwnerGuard::new(args.home.join("data"));
     let keys = LocalSigner::new(&args.home, chain).keys()?.consensus;

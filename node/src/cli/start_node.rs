@@ -1,13 +1,13 @@
 //! `quorate node`.
 
 use super::allocator::purge_at_once;
+use super::shortage::start_log;
 use crate::error::CliError;
 use crate::version::COMMIT;
 use clap::Args;
 use quorate_config::ConfigFile;
 use quorate_engine::Options;
 use quorate_engine::process::run_until;
-use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
@@ -234,7 +234,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args)?);
     purge_at_once(&settings.memory()?)?;
-    let (log, _written) = Log::start(&settings).map_err(CliError::other)?;
+    let (log, _written) = start_log(&settings)?;
     warn_of_misspelt_variables();
     let _owner = OwnerGuard::new(home.join("data"));
     let mut config = load_config(&home, clean.as_deref(), &settings)?;

@@ -2,13 +2,13 @@
 
 use super::node_address::Credentials;
 use super::parsing::{gist, without_empty};
+use super::shortage::start_log;
 use super::start_node::{NodeArgs, flags};
 use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_input::duration::ambiguity_warning;
-use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::output::{Output, table};
@@ -111,7 +111,7 @@ pub(crate) struct ChoreArgs {
 }
 
 pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), CliError> {
-    let _log = Log::start(&ConfigFile::load(clean)?).map_err(CliError::other)?;
+    let _log = start_log(&ConfigFile::load(clean)?)?;
     Ok(Output::new(true).answer("", &run_maintenance(home, clean)?)?)
 }
 
@@ -201,7 +201,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let folder =
         Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
     let (_lock, taken, settings) = folder.prepare(&cell, program.as_ref(), flags(node)?)?;
-    let _log = Log::start(&settings).map_err(CliError::other)?;
+    let _log = start_log(&settings)?;
     if let Some(warning) = warning {
         tracing::warn!("{warning}");
     }

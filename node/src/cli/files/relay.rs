@@ -88,6 +88,8 @@ impl RelayArgs {
     ) -> Result<(), CliError> {
         let mut settings = ConfigFile::default();
         settings.log = Some(self.log.clone());
+        let runtime = Runtime::new().map_err(CliError::system("cannot start the async runtime"))?;
+        // From here on a shortage of threads fails only the request, because exiting would lose the unsaved files.
         let _log = Log::start(&settings).map_err(CliError::other)?;
         let age = self.age.clone().map(|identity| Age { identity, recipients: self.age_to.clone() });
         age.iter().try_for_each(Age::check).map_err(|error| match error {
@@ -104,7 +106,6 @@ impl RelayArgs {
             Err(why) => format!("only to read: {why}"),
         };
         relay.start_sweeping().map_err(CliError::system("cannot start a thread"))?;
-        let runtime = Runtime::new().map_err(CliError::system("cannot start the async runtime"))?;
         let done = work(&runtime, relay, rights);
         runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
         done

@@ -182,7 +182,11 @@ impl Relay {
         let (mut failures, mut places): (Vec<_>, Vec<_>) = std::thread::scope(|threads| {
             let saving = handles.chunks(handles.len().div_ceil(64).max(1));
             let all: Vec<_> = saving
-                .map(|some| threads.spawn(move || some.iter().filter_map(save).collect::<Vec<_>>()))
+                .map(|some| {
+                    let work = move || some.iter().filter_map(save).collect::<Vec<_>>();
+                    // If no thread can be started, this one saves the files.
+                    std::thread::Builder::new().spawn_scoped(threads, work).map_err(|_| work())
+                })
                 .collect();
             let panicked = |_| {
                 vec![(
@@ -190,7 +194,14 @@ impl Relay {
                     None,
                 )]
             };
-            all.into_iter().flat_map(|thread| thread.join().unwrap_or_else(panicked)).unzip()
+            let mut failed = Vec::new();
+            for started in all {
+                failed.extend(match started {
+                    Ok(thread) => thread.join().unwrap_or_else(panicked),
+                    Err(own) => own,
+                });
+            }
+            failed.into_iter().unzip()
         });
         // A conflict has left a copy, so nothing is lost.
         failures.extend(self.settle().err().filter(|error| *error != FileError::Conflict));

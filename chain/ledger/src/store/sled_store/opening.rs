@@ -9,13 +9,16 @@ use super::{DAMAGED, OPEN, PAGES, SLED, SledStore, Tables, Unopened, failed, rew
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
 use crate::store::{Applied, RunDirectory, StoreError, Table, guarded};
-use quorate_journal::FsDisk;
+use quorate_journal::{FsDisk, check_threads};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+
+/// The number of threads that sled starts for its I/O. It ignores a failure to start them, and then waits forever.
+const SLED_THREADS: usize = 7;
 
 impl SledStore {
     /// Deletes the saved Merkle tree of a store that is not open, and returns whether there was one.
@@ -167,6 +170,11 @@ impl SledStore {
 }
 
 fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopened> {
+    let no_threads = |error: io::Error| {
+        let text = format!("cannot start a thread for the state store: {error}. Raise the limit on threads");
+        Unopened::Refused(io::Error::other(text))
+    };
+    check_threads(SLED_THREADS).map_err(no_threads)?;
     let config = sled::Config::new()
         .path(path)
         .cache_capacity(cache_bytes)
