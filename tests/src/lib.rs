@@ -3,6 +3,7 @@
 
 pub mod artifacts;
 pub mod bases;
+mod conformance;
 pub mod damage;
 mod forge;
 pub mod fuzz;

@@ -29,17 +29,23 @@ impl Stage {
 
     pub(super) fn work(&mut self, seat: usize) {
         loop {
-            let actor = self.actor(seat);
+            let actor = self.actors.get_mut(&seat).expect("an honest seat");
             let now = actor.now();
             let (Some(input), Some(replica)) = (actor.inputs.pop_front(), actor.replica.as_mut()) else {
                 return;
             };
+            self.monitor.input(seat, &input);
             let effects = replica.step(now, input);
             self.carry_out(seat, effects);
         }
     }
 
     pub(super) fn carry_out(&mut self, seat: usize, effects: Vec<Effect>) {
+        if let Some(replica) = &self.actors[&seat].replica
+            && let Some(deviation) = self.monitor.step(seat, replica, &effects)
+        {
+            self.note(|| deviation);
+        }
         for effect in effects {
             self.effect(seat, effect);
         }
@@ -198,6 +204,7 @@ impl Stage {
             self.checker.leaves(seat, epoch, target);
         }
         self.checker.signed(seat, true, &message);
+        self.monitor.translation.signed(seat, &message);
         Some(message)
     }
 

@@ -31,11 +31,12 @@ impl Stage {
     }
 
     /// Signs a message as a Byzantine validator, which uses one key in all epochs.
-    fn forge(&mut self, seat: usize, unsigned: Unsigned) -> Message {
+    pub(super) fn forge(&mut self, seat: usize, unsigned: Unsigned) -> Message {
         assert!(!self.actors.contains_key(&seat), "the honest sign what their cores say");
         let signer = index(seat);
         let message = unsigned.sign(self.setup.context.chain, signer, &consensus_key(signer.0));
         self.checker.signed(seat, false, &message);
+        self.monitor.translation.signed(seat, &message);
         message
     }
 
@@ -223,7 +224,7 @@ impl Stage {
     }
 
     /// Returns a block's execution result, from an honest validator's ledger or simulated by hashing.
-    fn result_of(&self, block: BlockHash) -> ResultHash {
+    pub(super) fn result_of(&self, block: BlockHash) -> ResultHash {
         if block == self.setup.context.start_block {
             return self.setup.context.start_result;
         }

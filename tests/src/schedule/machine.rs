@@ -40,6 +40,8 @@ impl Stage {
         self.note(|| format!("{seat} starts"));
         let setup = self.setup.clone();
         let effects = self.actor(seat).boot(&setup);
+        let Actor { context, disk, .. } = &self.actors[&seat];
+        self.monitor.start(seat, context, disk.recall(context.epoch, &setup.slips));
         self.carry_out(seat, effects);
         self.work(seat);
     }

@@ -22,6 +22,7 @@
 //! | `executor.rs` | block execution by a hash chain or the real ledger |
 //! | `forge.rs` | the messages of Byzantine validators |
 //! | `checker.rs` | the safety invariants |
+//! | `replay/` | scripts that come from the model of the protocol |
 //!
 //! Nothing happens by itself: a message stays in the mail until the script delivers it, and no timer expires
 //! before the script lets time pass. Disk and executor answer at once unless they are held.
@@ -37,6 +38,7 @@ mod forge;
 mod letter;
 mod look;
 mod machine;
+mod replay;
 mod setup;
 mod stage;
 
@@ -44,5 +46,6 @@ pub use crate::slot::Slot;
 pub use checker::Violation;
 pub use executor::PAYEE;
 pub use letter::{Kind, Which, all, of};
+pub use replay::Replay;
 pub use setup::{EpochEnd, Setup, Slip};
 pub use stage::{Stage, Stall};

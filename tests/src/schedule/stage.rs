@@ -5,6 +5,7 @@ use super::checker::Checker;
 use super::executor::start_result;
 use super::letter::{Letter, Which, all};
 use super::setup::{STATUS_MS, Setup};
+use crate::conformance::Monitor;
 use quorate_consensus::{Input, Message, Replica};
 use std::collections::BTreeMap;
 
@@ -21,6 +22,7 @@ pub struct Stage {
     pub(super) actors: BTreeMap<usize, Actor>,
     pub(super) mail: Vec<Letter>,
     pub(super) checker: Checker,
+    pub(super) monitor: Monitor,
     pub(super) elapsed_ms: u64,
     /// The messages that Byzantine validators resend periodically, each with its sender and recipients.
     pub(super) repeated: Vec<(usize, Vec<usize>, Message)>,
@@ -38,6 +40,7 @@ impl Stage {
         let actors: BTreeMap<_, _> = seats.map(|seat| (seat, Actor::new(seat, &setup))).collect();
         let mut stage = Self {
             checker: Checker::new(setup.context.set.quorum().q()),
+            monitor: Monitor::new(setup.window),
             actors,
             setup,
             mail: Vec::new(),

@@ -75,6 +75,7 @@ impl World {
 
     /// Carries out a node's effects in order, and stops early if the node crashes.
     pub(super) fn carry_out(&mut self, node: usize, effects: Vec<Effect>) -> Result<(), Violation> {
+        self.compare_with_model(node, &effects);
         let start = self.nodes[node].start;
         for effect in effects {
             if self.weather.strikes(self.now_ms, &mut self.random) {
@@ -100,6 +101,17 @@ impl World {
             }
         }
         Ok(())
+    }
+
+    /// Checks that the model permits the step in which a node's core has returned these effects.
+    fn compare_with_model(&mut self, node: usize, effects: &[Effect]) {
+        let Some(replica) = self.nodes[node].replica() else { return };
+        if !self.is_honest(node, replica.epoch()) {
+            self.monitor.exempt(node, replica.epoch());
+        }
+        if let Some(deviation) = self.monitor.step(node, replica, effects) {
+            self.note(Mark::At(node), || deviation);
+        }
     }
 
     fn effect(&mut self, node: usize, effect: Effect) -> Result<(), Violation> {
@@ -290,6 +302,7 @@ impl World {
         let own = self.own_seat(node, context.epoch);
         if let Some(seat) = signer.filter(|signer| Some(*signer) == own) {
             let honest = self.is_honest(node, context.epoch);
+            self.monitor.translation.signed(seat.0.into(), &message);
             self.checker.signed(seat, &message, honest)?;
         }
         let verified = if self.is_taken_unverified(&message) {

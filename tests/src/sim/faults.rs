@@ -72,8 +72,11 @@ impl World {
             Err(error) => return self.cannot_start(node, &error),
         };
         let context = self.context_at(opened.ledger.tip())?;
-        match self.nodes[node].open(self.now_ms, &self.settings, (opened, context), self.members.waiting()) {
+        let ledger = (opened, context.clone());
+        match self.nodes[node].open(self.now_ms, &self.settings, ledger, self.members.waiting()) {
             Ok((process, effects)) => {
+                let read = process.votes.journal.as_ref().map(|log| log.recall(self.settings.slip()));
+                self.monitor.start(node, &context, read.unwrap_or_default());
                 self.nodes[node].start += 1;
                 self.nodes[node].process = Some(process);
                 self.check_durable(node)?;

@@ -47,7 +47,8 @@
 //! A run starts with a phase of faults. The network is then healed: all nodes except the permanently faulty
 //! ones are up, and no messages are lost. Every node must then commit every submitted transaction within a
 //! time bound. The checker sees every signed message, whether or not it arrived. Cores, ledgers, mempools and
-//! journals are the real ones, while network, clocks and disks are simulated.
+//! journals are the real ones, while network, clocks and disks are simulated. Each step of an honest core must
+//! also be an action of the protocol's model, which `../conformance/` checks.
 
 mod aftermath;
 mod byzantine;
@@ -102,4 +103,4 @@ pub use random::Random;
 pub use roster::SetChangePlan;
 pub use scenario::Scenario;
 pub use settings::{Outcome, RESUMED_TIMEOUTS, Settings, TIMEOUT_BASE_MS, TIMEOUT_MAX_MS};
-pub use world::{plan_of, run, run_plan, run_scenario, run_variant};
+pub use world::{deviation, plan_of, run, run_plan, run_scenario, run_variant};

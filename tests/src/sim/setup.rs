@@ -17,6 +17,7 @@ use super::settings::{Outcome, Settings};
 use super::waiting_times::Submissions;
 use super::weather::Weather;
 use super::world::{Event, World};
+use crate::conformance::Monitor;
 use quorate_consensus::message::EpochContext;
 use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
@@ -76,6 +77,7 @@ impl World {
             twins,
             whole_twins: plan.whole_twins,
             checker: Checker::new(roster.set(Epoch::ZERO), settings.verify),
+            monitor: Monitor::new(settings.window),
             roster,
             members: Members::new(&plan.changes),
             start,

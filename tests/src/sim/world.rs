@@ -20,6 +20,7 @@ use super::settings::{Outcome, Settings, TIMEOUT_BASE_MS};
 use super::waiting_times::{FAULTY_PRIMARIES, Submissions};
 use super::weather::Weather;
 use super::wire::Wire;
+use crate::conformance::Monitor;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, OVERDUE_TIMEOUTS, Phase};
 use quorate_types::quorum::Quorum;
@@ -132,6 +133,7 @@ pub(super) struct World {
     /// The largest view timeout that was in force when the faults ended.
     pub(super) healed_timeout_ms: u64,
     pub(super) checker: Checker,
+    pub(super) monitor: Monitor,
     pub(super) chart: Chart,
     pub(super) hasher: blake3::Hasher,
     pub(super) outcome: Outcome,
@@ -159,10 +161,25 @@ pub fn plan_of(seed: u64, settings: Settings, scenario: Scenario) -> Plan {
 /// seed's own plan.
 #[must_use]
 pub fn run_variant(seed: u64, settings: Settings, scenario: Scenario, plan: &Plan) -> Outcome {
+    world_of(seed, settings, scenario, plan).run(plan)
+}
+
+/// Runs one seed of a scenario, and describes the first step of an honest replica that the model forbids, if any.
+///
+/// Without an injected bug, the other functions report such a step as a violation.
+#[must_use]
+pub fn deviation(seed: u64, settings: Settings, scenario: Scenario) -> Option<String> {
+    let plan = plan_of(seed, settings, scenario);
+    let mut world = world_of(seed, settings, scenario, &plan);
+    world.run(&plan);
+    world.monitor.deviation().map(str::to_owned)
+}
+
+fn world_of(seed: u64, settings: Settings, scenario: Scenario, plan: &Plan) -> World {
     let (mut random, own) = draw(seed, settings, scenario);
     let geography = Geography::of(scenario, &mut random, settings.replicas, &own);
     let world = World::new(random, settings, plan, geography);
-    if scenario.name == FAULTY_PRIMARIES.name { world.with_stallers() } else { world }.run(plan)
+    if scenario.name == FAULTY_PRIMARIES.name { world.with_stallers() } else { world }
 }
 
 fn draw(seed: u64, settings: Settings, scenario: Scenario) -> (Random, Plan) {
@@ -178,7 +195,7 @@ pub fn run_plan(seed: u64, settings: Settings, plan: &Plan) -> Outcome {
 }
 
 impl World {
-    fn run(mut self, plan: &Plan) -> Outcome {
+    fn run(&mut self, plan: &Plan) -> Outcome {
         if self.settings.trace {
             self.outcome.trace = self.chart.header();
         }
@@ -187,7 +204,9 @@ impl World {
         let told = plan.story.map_or(Ok(()), |story| self.tell(story));
         let ended = told.and_then(|()| self.until_all_is_committed()).and_then(|()| self.aftermath());
         mistakes::make(None);
-        if let Err(violation) = ended {
+        // With an injected bug, the outcome shows what the checker detects by itself.
+        let deviation = self.monitor.deviation().filter(|_| self.settings.mutation.is_none());
+        if let Some(violation) = deviation.map(|text| Violation(text.to_owned())).or(ended.err()) {
             self.note(Mark::All, || violation.0.clone());
             self.outcome.violation = Some(violation);
         }
@@ -195,7 +214,7 @@ impl World {
         self.outcome.time_ms = self.now_ms;
         self.outcome.epoch = self.contexts.len() as u64 - 1;
         self.outcome.trace_hash = self.hasher.finalize().to_hex().to_string();
-        self.outcome
+        std::mem::take(&mut self.outcome)
     }
 
     pub(super) fn at(&mut self, time_ms: u64, event: Event) {
@@ -372,6 +391,7 @@ impl World {
             ((replica.epoch(), replica.view()), replica.phase(), replica.timeout_ms())
         };
         let (before, tip) = (stand(replica), replica.tip().height);
+        self.monitor.input(node, &input);
         let effects = replica.step(now, input);
         let (after, commits) = (stand(replica), replica.tip().height > tip);
         let (term, phase, timeout_ms) = after;
@@ -389,10 +409,10 @@ impl World {
         if before != after {
             self.note(Mark::At(node), || format!("v{} {phase:?}, time-out {timeout_ms} ms", term.1));
         }
+        self.carry_out(node, effects)?;
         if let Some(anchor) = anchor.filter(|_| self.nodes[node].standing == Standing::Honest) {
             self.checker.entered(term, &anchor)?;
         }
-        self.carry_out(node, effects)?;
         self.schedule_tick(node);
         Ok(())
     }

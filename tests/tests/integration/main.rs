@@ -1,6 +1,7 @@
 //! Tests that need no `quorate` binary. Those that do are in `../network/`.
 //!
 //! - Consensus in the simulator: `sim`, `byzantine`, `enumerate`, `known`, `mutations`, `schedules` and `fire`.
+//! - The tie between the protocol's model and the code: `model`.
 //! - The consensus library over sockets: `service`.
 //! - Storage faults: `bases` (state snapshots), `damage`, `full_disk`, `power_loss` and `store_migration`.
 //! - The fuzz targets on their corpora: `fuzz`.
@@ -18,6 +19,7 @@ mod fire;
 mod full_disk;
 mod fuzz;
 mod known;
+mod model;
 mod mutations;
 mod power_loss;
 mod schedules;

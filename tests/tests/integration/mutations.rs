@@ -1,7 +1,9 @@
 //! Checks that the simulator detects its injected bugs. The table in `docs/internals/simulator.md` gives the
 //! simulation seed that detects each and the checker's message.
 
-use quorate_tests::sim::{Find, Mutation, Outcome, Scenario, Settings, guided, hunt, run_scenario};
+use quorate_tests::sim::{
+    Find, Mutation, Outcome, Scenario, Settings, deviation, guided, hunt, run_scenario,
+};
 use std::path::Path;
 
 /// These tests search only for the bugs that are detected within this many simulation runs with fault plans
@@ -83,6 +85,30 @@ fn those_that_are_found_soon_are_found() {
         count += 1;
     }
     assert!(count >= 20, "only {count} are found soon");
+}
+
+/// The injected bugs of the core and the driver that break safety without any step that the model forbids.
+/// `docs/internals/model.md` explains each.
+const OUTSIDE_THE_MODEL: [&str; 4] =
+    ["counter-restarts", "late-votes", "leaver-hears-nothing", "old-keys-kept"];
+
+/// Prints the rows of the table in `docs/internals/model.md`.
+#[test]
+fn the_model_exposes_those_that_break_safety() {
+    for Row { mutation, breach, .. } in rows() {
+        let (name, location) = (mutation.name(), mutation.made_by());
+        // The checker first notices `prepare-without-parent` as a stall, but that bug can also fork.
+        let breaks_safety = !["L", "R60"].contains(&&*breach) || name == "prepare-without-parent";
+        if !breaks_safety || !["core", "driver"].contains(&location) || OUTSIDE_THE_MODEL.contains(&name) {
+            continue;
+        }
+        let (settings, scenario) = (guided::settings(mutation), mutation.scenario());
+        let found = (1..=SOON).find_map(|seed| Some((seed, deviation(seed, settings, scenario)?)));
+        let (seed, text) = found.unwrap_or_else(|| panic!("the model permits {SOON} runs with {name}"));
+        let without = deviation(seed, Settings { mutation: None, ..settings }, scenario);
+        assert_eq!(without, None, "{name}: seed {seed} without it");
+        println!("| `{name}` | {location} | {seed} | {} |", text.split(": ").nth(2).unwrap());
+    }
 }
 
 /// Runs a scenario with the named bug injected, and returns the violation, if any.

@@ -214,6 +214,7 @@ impl World {
         };
         let message = verified.get();
         if let Some(seat) = signer.filter(|signer| Some(*signer) == own) {
+            self.monitor.translation.signed(seat.0.into(), message);
             self.checker.signed(seat, message, false)?;
         }
         self.library.learn(node, message);
