@@ -96,6 +96,12 @@ impl Plan {
         self.nodes.iter().map(|node| node.name.clone()).collect()
     }
 
+    /// Returns the only validator that may become faulty or leave. Steps may damage its vote log, clone it, or keep it
+    /// stopped until the others have committed a block.
+    pub fn victim(&self) -> String {
+        Random::new(self.seed, "victim").pick(&["v1", "v2", "v3"]).to_owned()
+    }
+
     /// Returns the plan as JSON with one line for each node and step.
     pub fn to_json(&self) -> String {
         fn lines<T: Serialize>(items: &[T]) -> String {

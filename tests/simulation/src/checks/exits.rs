@@ -29,8 +29,8 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let was_stopped = suffered(&[Fault::Stop]);
     let is_starting = now() - started < STARTING;
     let has_failed = status.code() == Some(1);
-    if has_failed && ever(Fault::VoteLogDamage) && node.logged("journal/votes", started).is_some() {
-        count("node: retired with a damaged vote log");
+    if has_failed && node.may_have_lost_votes() && node.logged("journal/votes", started).is_some() {
+        count("node: exited with a damaged vote log");
         return Next::Retire;
     }
     let is_valid = match status.signal().and_then(Signal::from_named_raw) {
@@ -45,6 +45,7 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
             // A running node pauses if it lacks space or descriptors. It exits if its store is damaged twice.
             suffered(&[Fault::IoError, Fault::Threads, Fault::Memory])
                 || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
+                || (suffered(Fault::FAILED_CALLS) && node.launch().supervisor.is_some())
                 || (ever(Fault::StoreDamage) && node.logged("the ledger has stopped", started).is_some())
         }
         _ => status.success() && was_stopped,
@@ -54,4 +55,12 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         fail("exit", format_args!("{} has ended with {status}. Its last line is: {last}", node.name));
     }
     Next::Continue
+}
+
+/// Fails unless a fault explains the exit of a supervised node, which its supervisor has logged.
+pub(crate) fn judge_supervised(node: &Node, line: &str) {
+    if ![Fault::FAILED_CALLS, Fault::DAMAGE].iter().any(|faults| node.has_suffered(faults, Duration::ZERO)) {
+        fail("exit", format_args!("{}: {line}", node.name));
+    }
+    drop(node.suffer(Fault::Exit));
 }

@@ -4,6 +4,7 @@ use super::chain::Chain;
 use super::health::describe;
 use super::observations;
 use crate::Result;
+use crate::operators::new_keys;
 use crate::world::genesis::{Genesis, key};
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
@@ -44,11 +45,15 @@ pub(crate) fn await_first_health(world: &World) {
 /// Waits until a new transaction has been committed, and all nodes have it and are healthy.
 pub(crate) fn check(world: &World) -> Result {
     let limit = limit(world);
-    let deadline = now() + limit;
+    let mut deadline = now() + limit;
     let mut patience = Duration::from_secs(1);
     loop {
         // A validator that has missed proposals needs a new block to show that it votes again.
         let (check, result) = match commit(world) {
+            Ok(_) if replace_lost_keys(world)? => {
+                deadline = now() + limit;
+                continue;
+            }
             Ok(height) => ("not-healthy", retry(patience, || require_all_healthy(world, height))),
             Err(error) => ("no-progress", Err(error)),
         };
@@ -61,6 +66,14 @@ pub(crate) fn check(world: &World) -> Result {
     }
     note("the chain commits, and all nodes are healthy");
     Ok(())
+}
+
+/// Gives the victim new keys if it cannot vote without them, and returns whether it runs again.
+fn replace_lost_keys(world: &World) -> Result<bool> {
+    let victim = world.node(&world.plan.victim())?;
+    let cannot_vote =
+        || !victim.is_in_service() || victim.client.status().is_ok_and(|status| status.record_lost.is_some());
+    Ok(victim.may_have_lost_votes() && cannot_vote() && new_keys::replace(world, victim)?)
 }
 
 /// Commits a transaction without effect, and returns its height.
@@ -80,12 +93,6 @@ fn require_all_healthy(world: &World, height: Height) -> Result {
 
 fn require_health(world: &World, node: &Node, height: Height) -> Result {
     let health = node.client.health().map_err(|error| format!("{}: {error}", node.name))?;
-    let has_lost_votes = matches!(health.status, HealthStatus::RecordLost | HealthStatus::Halted)
-        && node.has_suffered(&[Fault::VoteLogDamage], Duration::ZERO);
-    if has_lost_votes && node.client.status()?.record_lost.is_some() {
-        count("node: retired with a damaged vote log");
-        node.stop();
-    }
     let is_gone = |name: &str| world.node(name).is_ok_and(|other| !other.is_in_service());
     let is_excused = health.absent.iter().all(|absent| is_gone(&absent.name))
         && (!health.absent.is_empty() || has_lasting_damage(node, &health));

@@ -3,7 +3,7 @@
 use super::{durations, without_defaults};
 use crate::Result;
 use crate::activity::Activity;
-use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
+use crate::plan::{Choose, LENGTH_MS, Plan};
 use crate::world::World;
 use crate::world::conditions::impose;
 use crate::world::suffering::Fault;
@@ -114,7 +114,9 @@ impl Activity for BadWrites {
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
-        let mut victims: Vec<_> = plan.nodes.iter_mut().filter(|node| node.name != ARCHIVE).collect();
+        let faulty = plan.victim();
+        let mut victims: Vec<_> =
+            plan.nodes.iter_mut().filter(|node| node.name == faulty || !node.is_validator).collect();
         let victim = victims.swap_remove(random.index(victims.len()));
         if random.chance(0.7) {
             victim.settings.insert("scrub_interval_s".to_owned(), 2.into());

@@ -1,10 +1,23 @@
 //! The procedures of the manual, as operators carry them out while the workloads and faults go on.
 
+mod clone;
+mod governance;
+mod membership;
+pub mod new_keys;
+mod parameters;
+mod procedure;
 mod restart;
+mod rotation;
+mod supervision;
 
 use crate::activity::Kind;
 
 #[rustfmt::skip]
 pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<restart::Restart>(),
+    Kind::of::<rotation::Rotation>(),
+    Kind::of::<parameters::Parameters>(),
+    Kind::of::<membership::Membership>(),
+    Kind::of::<supervision::ProactiveRecovery>(),
+    Kind::of::<clone::ClonedValidator>(),
 ];

@@ -1,6 +1,7 @@
 //! The accounts and the genesis document.
 
 use super::World;
+use super::validators::operator;
 use crate::Result;
 use crate::plan::{ARCHIVE, Settings};
 use quorate_kernel::Random;
@@ -48,7 +49,9 @@ pub struct Genesis {
 impl Genesis {
     pub(crate) fn new(world: &World) -> Self {
         let parameters = world.plan.parameters.clone();
-        Self { parameters, options: BTreeMap::new(), accounts: BTreeMap::new(), modelled: Vec::new() }
+        let validators = world.plan.nodes.iter().filter(|node| node.is_validator);
+        let accounts = validators.map(|node| (operator(&node.name), "member")).collect();
+        Self { parameters, options: BTreeMap::new(), accounts, modelled: Vec::new() }
     }
 
     /// Adds an account with roles such as `admin,member`. The reference model ignores it.

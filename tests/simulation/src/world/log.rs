@@ -3,6 +3,7 @@
 use super::node::Node;
 use super::programs::{LOGS, PANIC};
 use super::timeline::{count, fail, note_warning, now, sleep_ms};
+use crate::checks::exits;
 use crate::lock;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, PipeWriter, Write};
@@ -16,6 +17,9 @@ const COUNTED: &[&str] = &[
     "the ledger is damaged",
     "an index file is damaged",
     "a state snapshot is damaged",
+    "equivocation detected",
+    "two nodes are running with the same key",
+    "vote log is incomplete",
 ];
 
 /// Returns the pipe for the output of the node's processes, and copies its lines into a file.
@@ -42,6 +46,9 @@ fn read(node: &'static Node, line: &str) {
     }
     for message in COUNTED.iter().filter(|message| line.contains(**message)) {
         count(format_args!("log: {message}"));
+    }
+    if line.contains("the node exited unexpectedly") {
+        exits::judge_supervised(node, line);
     }
     if line.contains(PANIC) {
         let text = format!("{}: {line}", node.name);

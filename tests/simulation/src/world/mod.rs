@@ -8,6 +8,7 @@ pub mod programs;
 pub mod service;
 pub mod suffering;
 pub mod timeline;
+pub mod validators;
 
 use crate::plan::{Choose, LENGTH_MS, NodePlan, Plan};
 use crate::{Result, lock};
@@ -35,11 +36,7 @@ impl World {
         for planned in &world.plan.nodes {
             let node = world.add_node(planned, None)?;
             if planned.is_validator {
-                node.run(&format!(
-                    "keys new --home . --name {} --address {}",
-                    node.name,
-                    node.p2p_address()
-                ))?;
+                node.create_validator_keys()?;
             } else {
                 observers.push(node.run("keys new --home . --observer")?["network"].take());
             }

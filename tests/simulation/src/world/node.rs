@@ -4,6 +4,7 @@
 
 use super::service::Service;
 use super::suffering::Episode;
+use super::validators::Keys;
 use super::{log, programs};
 use crate::plan::{Settings, settings};
 use crate::{Result, lock};
@@ -38,6 +39,7 @@ pub struct Node {
     pub(super) service: Mutex<Service>,
     pub(super) service_changed: Condvar,
     pub(super) episodes: Mutex<Vec<Episode>>,
+    pub(super) keys: Mutex<Keys>,
     pub(super) log: Mutex<Vec<(Duration, String)>>,
 }
 
@@ -54,6 +56,7 @@ impl Node {
             service: Mutex::default(),
             service_changed: Condvar::new(),
             episodes: Mutex::default(),
+            keys: Mutex::default(),
             log: Mutex::default(),
         }));
         let mut all = settings([
@@ -134,6 +137,12 @@ impl Node {
     /// of service. Faults of the network, the disk and the host still reach a reserved node.
     pub fn reserve(&self) -> Option<MutexGuard<'_, ()>> {
         self.reservation.try_lock().ok().filter(|_| self.is_in_service())
+    }
+
+    /// Waits until no step has reserved the node, and then takes it out of service for good.
+    pub fn retire(&self) {
+        let _reservation = lock(&self.reservation);
+        self.stop();
     }
 }
 

@@ -13,6 +13,8 @@ use std::process::Child;
 use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
+/// The arguments with which every node starts.
+const NODE: &str = "node --home .";
 /// The pause before a failed node is started again.
 const RESTART_MS: u64 = 1_000;
 /// The time in which a node must obey SIGTERM. It gives up by itself after 25 seconds.
@@ -27,6 +29,8 @@ pub struct Launch {
     pub program: &'static str,
     /// The arguments, separated by spaces.
     pub arguments: String,
+    /// The options of `quorate supervise`, if that runs the node.
+    pub supervisor: Option<String>,
 }
 
 pub(super) struct Service {
@@ -46,7 +50,7 @@ enum Process {
 
 impl Default for Service {
     fn default() -> Self {
-        let launch = Launch { program: programs::CURRENT, arguments: "node --home .".to_owned() };
+        let launch = Launch { program: programs::CURRENT, arguments: NODE.to_owned(), supervisor: None };
         Self { launch, is_wanted: false, process: Process::Absent, since: Duration::ZERO }
     }
 }
@@ -60,6 +64,11 @@ impl Node {
     /// Sets the command line for the node's next start.
     pub fn set_launch(&self, launch: Launch) {
         lock(&self.service).launch = launch;
+    }
+
+    /// Sets the options for the node's next starts, such as a trusted checkpoint.
+    pub fn set_start_options(&self, options: &str) {
+        lock(&self.service).launch.arguments = format!("{NODE} {options}");
     }
 
     /// Checks whether the node should be running.
@@ -156,7 +165,11 @@ impl Node {
     }
 
     fn spawn(&self, output: &PipeWriter) -> io::Result<Child> {
-        let mut command = self.command(&self.launch().arguments);
+        let Launch { program, arguments, supervisor } = self.launch();
+        let mut command = match supervisor {
+            Some(options) => self.command(&format!("supervise {options} -- {program} {arguments}")),
+            None => self.command(&arguments),
+        };
         command.stdout(output.try_clone()?).stderr(output.try_clone()?);
         on_host(&self.name, || command.spawn())?
     }

@@ -1,0 +1,117 @@
+//! A validator whose virtual machine was cloned, and the remedy in `docs/operating/troubleshooting.md`.
+
+use super::new_keys;
+use crate::Result;
+use crate::activity::Activity;
+use crate::plan::{Choose, NodePlan, Plan};
+use crate::world::World;
+use crate::world::conditions::{Imposed, impose};
+use crate::world::node::Node;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, sleep_ms, wait_until};
+use quorate_kernel::Random;
+use quorate_kernel::control::{Crash, Link, Request, request};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+
+const TWIN: &str = "twin";
+/// The time for which the original stays suspended while its twin starts. The twin votes only if it has missed no vote.
+const HEAD_START: Duration = Duration::from_secs(1);
+
+/// Runs a copy of the [victim](Plan::victim) on a second host, then stops the copy and gives the validator new keys.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ClonedValidator {
+    has_same_address: bool,
+    /// The nodes that reach only the twin, while the others reach only the original. If it is empty, all reach both.
+    with_twin: Vec<String>,
+    for_ms: u64,
+}
+
+impl Activity for ClonedValidator {
+    const NAME: &str = "clone";
+    const SHARE: f64 = 0.15;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        let others = plan.names().into_iter().filter(|name| *name != plan.victim()).collect();
+        let mut with_twin = random.shuffled(others);
+        with_twin.truncate(random.pick(&[0, 1, 2, 2]));
+        let for_ms = random.between(1_000, 4_000);
+        let has_same_address = random.chance(0.5);
+        plan.add_sometime(random, for_ms + 2_000, Self { has_same_address, with_twin, for_ms });
+    }
+
+    fn run(&self, world: &World) -> Result {
+        let original = world.node(&world.plan.victim())?;
+        let Some(_reservation) = original.reserve() else { return Ok(()) };
+        let cloned = original.suffer(Fault::Cloned);
+        let suspended = (original.suffer(Fault::Freeze), impose(&original.name, Request::Freeze(true))?);
+        let twin = self.copy(world, original)?;
+        let _cloned = twin.suffer(Fault::Cloned);
+        twin.start();
+        if self.has_same_address {
+            sleep_ms(HEAD_START.as_millis() as u64 / 2);
+        } else {
+            wait_until(HEAD_START, || twin.client.status().is_ok_and(|status| status.voting));
+        }
+        let split = self.split(world, original, twin)?;
+        drop(suspended);
+        count("operator: clone");
+        sleep_ms(self.for_ms);
+        drop(split);
+        twin.crash(Crash::Kill, 0)?;
+        drop(cloned);
+        new_keys::replace(world, original).map(drop)
+    }
+}
+
+impl ClonedValidator {
+    /// Creates the twin from the original's keys and ledger. It gets no vault and no webhooks.
+    fn copy(&self, world: &World, original: &Node) -> Result<&'static Node> {
+        let planned = world.plan.nodes.iter().find(|planned| planned.name == original.name);
+        let planned =
+            NodePlan { name: TWIN.to_owned(), ..planned.ok_or("the victim is not in the plan")?.clone() };
+        let twin = world.add_node(&planned, self.has_same_address.then_some(original.address))?;
+        if self.has_same_address {
+            // The workloads rely on the original's API.
+            twin.set("rpc_listen", json!(format!("{}:26610", twin.address)))?;
+        }
+        twin.set_launch(original.launch());
+        for name in ["genesis.json", "keys", "data"] {
+            copy_tree(&original.home.join(name), &twin.home.join(name))?;
+        }
+        for fault in original.faults_since(Duration::ZERO).into_iter().chain([Fault::Crash]) {
+            drop(twin.suffer(fault));
+        }
+        Ok(twin)
+    }
+
+    fn split(&self, world: &World, original: &Node, twin: &Node) -> Result<Vec<Imposed>> {
+        let mut cuts = Vec::new();
+        let others = world.plan.names().into_iter().filter(|name| *name != original.name);
+        for other in others.filter(|_| !self.with_twin.is_empty()) {
+            let hidden = if self.with_twin.contains(&other) { &original.name } else { &twin.name };
+            for (from, to) in [(&other, hidden), (hidden, &other)] {
+                cuts.push(impose(from, Request::Link(to.clone(), Link { loss: 1.0, ..Link::default() }))?);
+            }
+            // Otherwise the node would keep its dead connection for longer than the twin lives.
+            request(&other, &Request::Reset(hidden.clone()))?;
+            drop(world.node(&other)?.suffer(Fault::Network));
+        }
+        Ok(cuts)
+    }
+}
+
+fn copy_tree(from: &Path, to: &Path) -> Result {
+    if !from.is_dir() {
+        return Ok(fs::copy(from, to).map(drop)?);
+    }
+    fs::create_dir(to)?;
+    fs::read_dir(from)?.try_for_each(|entry| {
+        let name = entry?.file_name();
+        copy_tree(&from.join(&name), &to.join(name))
+    })
+}

@@ -1,0 +1,144 @@
+//! A proactive recovery, as in `docs/operating/proactive-recovery.md`.
+
+use super::procedure::{has_previous_release, persist};
+use crate::Result;
+use crate::activity::Activity;
+use crate::plan::{ARCHIVE, Choose, Plan};
+use crate::world::World;
+use crate::world::node::Node;
+use crate::world::service::Launch;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, now, or_fail, sleep_ms, wait_until};
+use quorate_kernel::Random;
+use quorate_kernel::control::Crash;
+use quorate_rpc_types::recovery::{Recovered, RecoveryOf, Supervised};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::thread;
+use std::time::Duration;
+
+/// Puts a validator under `quorate supervise` for the rest of the run, and requests a recovery.
+///
+/// The node stays reserved, because the supervisor ignores other steps' changes of its settings and its program.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ProactiveRecovery {
+    node: String,
+    /// Whether the supervisor may submit the key rotation through the archive node.
+    via: bool,
+    /// A crash of the host, with its time since the request in milliseconds.
+    interruption: Option<(Crash, u64)>,
+}
+
+impl Activity for ProactiveRecovery {
+    const NAME: &str = "proactive_recovery";
+    const SHARE: f64 = 0.2;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        let mut validators: Vec<_> =
+            plan.nodes.iter_mut().filter(|node| node.is_validator && node.name != ARCHIVE).collect();
+        let node = validators.swap_remove(random.index(validators.len()));
+        // The history is at risk only on a node that has pruned, and has blocks below its older snapshot.
+        if random.chance(0.7) {
+            node.settings.insert("history".to_owned(), json!(true));
+            node.settings.insert("retain_blocks".to_owned(), json!(random.pick(&[25, 35])));
+            plan.settings.insert("base_distance_bytes".to_owned(), json!(8_192));
+        }
+        let crash = (random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss]), random.below(800));
+        let step = Self {
+            node: node.name.clone(),
+            via: random.chance(0.5),
+            interruption: random.chance(0.3).then_some(crash),
+        };
+        plan.add(random.between(4_000, 9_000), step);
+    }
+
+    fn run(&self, world: &World) -> Result {
+        let node = world.node(&self.node)?;
+        let Some(_reservation) = node.reserve() else { return Ok(()) };
+        if has_previous_release(world) || !node.claim_rotation() {
+            return Ok(());
+        }
+        let _supervised = node.suffer(Fault::Reconfigured);
+        let via = if self.via { format!("--via {}", world.node(ARCHIVE)?.url()) } else { String::new() };
+        node.stop();
+        let supervisor = Some(format!("--every 28d {} {via}", node.rotation_options()));
+        node.set_launch(Launch { supervisor, ..node.launch() });
+        node.start();
+        wait_until(Duration::from_secs(2), || node.client.live().is_ok());
+
+        let began = now();
+        let recovered = thread::scope(|scope| {
+            let mut request = scope.spawn(|| request_recovery(node));
+            if let Some((crash, after_ms)) = self.interruption {
+                sleep_ms(after_ms);
+                or_fail("interrupting the recovery", node.crash(crash, 0));
+                count("operator: proactive recovery interrupted");
+                node.start();
+            }
+            persist(world, &format!("the proactive recovery of {}", node.name), || {
+                // Such a node would have to wait for ten minutes, or for ever.
+                if node.may_have_lost_votes() || !node.is_validator(world)? {
+                    node.stop();
+                    return Ok(None);
+                }
+                let supervised = report(node)?;
+                if supervised.stage.is_none() && supervised.last.is_none() && request.is_finished() {
+                    request = scope.spawn(|| request_recovery(node));
+                }
+                let unfinished = format!("its stage is {:?}", supervised.stage);
+                Ok(Some(supervised.last.ok_or(unfinished)?))
+            })
+        });
+        if let Some(recovered) = recovered {
+            check(world, node, &recovered, began);
+        }
+        while !world.is_over() {
+            sleep_ms(100);
+        }
+        if node.may_have_lost_votes() {
+            node.stop();
+        }
+        Ok(())
+    }
+}
+
+/// Runs `supervise --now`. Its failure does not matter, because the supervisor's report shows what has happened.
+fn request_recovery(node: &Node) {
+    let _ = node.run(&format!("supervise --dir {}.supervisor --now", node.home.display()));
+}
+
+fn report(node: &Node) -> Result<Supervised> {
+    let seats = node.client.ask(&RecoveryOf {})?.seats;
+    let own = seats.into_iter().find(|seat| seat.name == node.name);
+    Ok(own.and_then(|seat| seat.supervised).ok_or("the node reports no supervisor")?)
+}
+
+/// Checks that the validator has new keys, and that the recovery has raised no false alarm.
+fn check(world: &World, node: &Node, recovered: &Recovered, began: Duration) {
+    count("operator: proactive recovery");
+    let has_left = persist(world, "finding the keys of a proactive recovery", || {
+        let has_left = !node.is_validator(world)?;
+        Ok((has_left || node.rotated_keys(world)?.is_some())
+            .then_some(has_left)
+            .ok_or("they are the old ones")?)
+    });
+    let is_suspect = has_left
+        || node.has_suffered(Fault::DAMAGE, Duration::ZERO)
+        || node.has_suffered(Fault::FAILED_CALLS, Duration::ZERO)
+        || node.has_suffered(&[Fault::Freeze], began);
+    // A newcomer's descriptor and the positions of webhooks are removed by every recovery.
+    let is_routine = |finding: &str| finding.contains("peers/") || finding.contains("data/consumers");
+    for finding in recovered.mended.iter().filter(|finding| !is_routine(finding)) {
+        count("operator: proactive recovery with a finding");
+        if !is_suspect {
+            fail(
+                "false-alarm",
+                format_args!("the recovery of the intact node {} found: {finding}", node.name),
+            );
+        }
+        if finding.contains("moved aside") {
+            drop(node.suffer(Fault::LedgerReplaced));
+        }
+    }
+}
