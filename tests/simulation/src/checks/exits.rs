@@ -2,7 +2,8 @@
 
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, now};
+use crate::world::timeline::{count, fail, now, or_fail};
+use crate::world::vaults;
 use rustix::process::Signal;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
@@ -32,6 +33,15 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     if has_failed && node.may_have_lost_votes() && node.logged("journal/votes", started).is_some() {
         count("node: exited with a damaged vote log");
         return Next::Retire;
+    }
+    if has_failed && node.logged(vaults::REFUSED, started).is_some() {
+        if suffered(&[Fault::VaultMismatch]) {
+            return Next::Continue;
+        } else if ever(Fault::VaultDamage) {
+            count("vault: rebuilt after damage");
+            or_fail("rebuilding a vault", node.wipe_vault());
+            return Next::Continue;
+        }
     }
     let is_valid = match status.signal().and_then(Signal::from_named_raw) {
         Some(Signal::KILL) => suffered(&[Fault::Crash]),

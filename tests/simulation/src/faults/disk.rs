@@ -4,6 +4,7 @@ use super::{durations, without_defaults};
 use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{Choose, LENGTH_MS, Plan};
+use crate::workloads::private_records::vault_nodes;
 use crate::world::World;
 use crate::world::conditions::impose;
 use crate::world::suffering::Fault;
@@ -131,6 +132,36 @@ impl Activity for BadWrites {
                 faults.flipped_bit = 0.3;
             } else {
                 faults.misplaced_write = 0.3;
+            }
+            plan.add_sometime(random, for_ms, Self(Faulty { node: node.clone(), faults, for_ms }));
+        }
+    }
+
+    fn run(&self, world: &World) -> Result {
+        self.0.run(world)
+    }
+}
+
+/// Makes a few operations on the files of one vault fail or go wrong, if the plan has vaults.
+#[derive(Serialize, Deserialize)]
+pub(super) struct VaultDisk(Faulty);
+
+impl Activity for VaultDisk {
+    const NAME: &str = "vault_disk";
+    const SHARE: f64 = 0.45;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        let Some(node) = random.shuffled(vault_nodes(plan)).pop() else { return };
+        for for_ms in durations(random, 2).into_iter().map(|for_ms| for_ms + 1_000) {
+            let mut faults = few_faults(random, &["/vault/", "/vault/record-keys", "/vault/records.sqlite"]);
+            let probability = random.pick(&[0.1, 0.5, 1.0]);
+            match random.below(6) {
+                0 => faults.read_error = probability,
+                1 => faults.write_error = probability,
+                2 => faults.sync_error = probability,
+                3 => faults.misplaced_write = probability,
+                _ => faults.flipped_bit = probability,
             }
             plan.add_sometime(random, for_ms, Self(Faulty { node: node.clone(), faults, for_ms }));
         }

@@ -20,6 +20,7 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<disk::SlowDisk>(),
     Kind::of::<disk::IoErrors>(),
     Kind::of::<disk::BadWrites>(),
+    Kind::of::<disk::VaultDisk>(),
     Kind::of::<host::WrongClock>(),
     Kind::of::<host::Lack>(),
     Kind::of::<host::Stalls>(),

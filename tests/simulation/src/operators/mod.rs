@@ -9,11 +9,14 @@ mod procedure;
 mod restart;
 mod rotation;
 mod supervision;
+mod vault_files;
 
 use crate::activity::Kind;
 
 #[rustfmt::skip]
 pub(crate) const KINDS: &[Kind] = &[
+    Kind::of::<vault_files::LostVault>(),
+    Kind::of::<vault_files::MismatchedVault>(),
     Kind::of::<restart::Restart>(),
     Kind::of::<rotation::Rotation>(),
     Kind::of::<parameters::Parameters>(),

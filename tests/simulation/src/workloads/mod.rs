@@ -1,13 +1,17 @@
 //! The clients, which use the network through its API, its SDK and its commands.
 
 pub mod payments;
+pub mod private_records;
 mod reader;
 mod saved_mempool;
+mod shared_folder;
 
 use crate::activity::Kind;
 
 pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<payments::Payments>(),
+    Kind::of::<private_records::PrivateRecords>(),
+    Kind::of::<shared_folder::SharedFolder>(),
     Kind::of::<reader::Reader>(),
     Kind::of::<saved_mempool::SavedMempool>(),
 ];

@@ -9,6 +9,7 @@ pub mod service;
 pub mod suffering;
 pub mod timeline;
 pub mod validators;
+pub mod vaults;
 
 use crate::plan::{Choose, LENGTH_MS, NodePlan, Plan};
 use crate::{Result, lock};

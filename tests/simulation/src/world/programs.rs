@@ -16,9 +16,9 @@ pub const CURRENT: &str = "/tmp/bin/quorate";
 pub const PREVIOUS: &str = "/tmp/bin/previous";
 pub(crate) const PLAN: &str = "/tmp/bin/plan.json";
 /// The directory for the output of nodes and commands, which no disk fault reaches.
-pub(super) const LOGS: &str = "/tmp/logs";
+pub(crate) const LOGS: &str = "/tmp/logs";
 /// The text with which Rust reports a panic.
-pub(super) const PANIC: &str = "panicked at";
+pub(crate) const PANIC: &str = "panicked at";
 
 static ENVIRONMENT: OnceLock<Vec<String>> = OnceLock::new();
 static COMMANDS: AtomicUsize = AtomicUsize::new(0);

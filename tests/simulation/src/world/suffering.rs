@@ -42,6 +42,12 @@ pub enum Fault {
     VoteLogDamage,
     /// Another file was damaged, such as a journal segment or a state snapshot.
     FileDamage,
+    /// A file of the vault was damaged.
+    VaultDamage,
+    /// An operator deleted the vault's directory, or replaced it with an old copy.
+    VaultReplaced,
+    /// The vault's database and its keys did not match, until an operator put the right files back.
+    VaultMismatch,
     /// An operator deleted or replaced the ledger.
     LedgerReplaced,
     /// An operator changed the node's keys, its role or its program.
@@ -62,6 +68,7 @@ impl Fault {
         match path.to_string_lossy() {
             path if path.contains("data/journal/votes") => Self::VoteLogDamage,
             path if path.contains("data/state") => Self::StoreDamage,
+            path if path.contains("/vault/") => Self::VaultDamage,
             _ => Self::FileDamage,
         }
     }
