@@ -30,7 +30,10 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let was_stopped = suffered(&[Fault::Stop]);
     let is_starting = now() - started < STARTING;
     let has_failed = status.code() == Some(1);
-    if has_failed && node.may_have_lost_votes() && node.logged("journal/votes", started).is_some() {
+    // Damage that went unnoticed before a key rotation also prevents a start with the new keys.
+    let lacks_votes = (node.may_have_lost_votes() && node.logged("journal/votes", started).is_some())
+        || (ever(Fault::VoteLogDamage) && node.has_logged_corrupt_votes(started));
+    if has_failed && lacks_votes {
         count("node: exited with a damaged vote log");
         return Next::Retire;
     }

@@ -3,7 +3,7 @@
 use super::new_keys;
 use crate::Result;
 use crate::activity::Activity;
-use crate::plan::{Choose, NodePlan, Plan};
+use crate::plan::{ARCHIVE, Choose, NodePlan, Plan};
 use crate::world::World;
 use crate::world::conditions::{Imposed, impose};
 use crate::world::node::Node;
@@ -21,12 +21,17 @@ const TWIN: &str = "twin";
 /// The time for which the original stays suspended while its twin starts. The twin votes only if it has missed no vote.
 const HEAD_START: Duration = Duration::from_secs(1);
 
+/// The time between two restarts of a primary.
+const TERM_MS: u64 = 500;
+
 /// Runs a copy of the [victim](Plan::victim) on a second host, then stops the copy and gives the validator new keys.
 #[derive(Serialize, Deserialize)]
 pub(super) struct ClonedValidator {
     has_same_address: bool,
     /// The nodes that reach only the twin, while the others reach only the original. If it is empty, all reach both.
     with_twin: Vec<String>,
+    /// Whether primaries are restarted until the cloned validator leads, so that both copies can propose.
+    becomes_primary: bool,
     for_ms: u64,
 }
 
@@ -38,10 +43,14 @@ impl Activity for ClonedValidator {
     fn generate(random: &mut Random, plan: &mut Plan) {
         let others = plan.names().into_iter().filter(|name| *name != plan.victim()).collect();
         let mut with_twin = random.shuffled(others);
-        with_twin.truncate(random.pick(&[0, 1, 2, 2]));
-        let for_ms = random.between(1_000, 4_000);
-        let has_same_address = random.chance(0.5);
-        plan.add_sometime(random, for_ms + 2_000, Self { has_same_address, with_twin, for_ms });
+        with_twin.truncate(random.pick(&[0, 0, 1, 2, 2]));
+        let for_ms = random.between(2_000, 4_000);
+        let (has_same_address, becomes_primary) = (random.chance(0.5), random.chance(0.7));
+        plan.add_sometime(
+            random,
+            for_ms + 2_000,
+            Self { has_same_address, with_twin, becomes_primary, for_ms },
+        );
     }
 
     fn run(&self, world: &World) -> Result {
@@ -60,7 +69,13 @@ impl Activity for ClonedValidator {
         let split = self.split(world, original, twin)?;
         drop(suspended);
         count("operator: clone");
-        sleep_ms(self.for_ms);
+        for _ in 0..self.for_ms / TERM_MS {
+            if self.becomes_primary {
+                // Without an answer from the archive node, the primary stays.
+                let _ = restart_primary(world);
+            }
+            sleep_ms(TERM_MS);
+        }
         drop(split);
         twin.crash(Crash::Kill, 0)?;
         drop(cloned);
@@ -103,6 +118,17 @@ impl ClonedValidator {
         }
         Ok(cuts)
     }
+}
+
+/// Restarts the primary, which gives up its view, unless it is reserved as the cloned validator is.
+fn restart_primary(world: &World) -> Result {
+    let index = world.node(ARCHIVE)?.client.status()?.primary;
+    let primary = *world.validators()?.get(usize::from(index.0)).ok_or("the validator set has changed")?;
+    if let Some(_reservation) = primary.reserve() {
+        primary.stop();
+        primary.start();
+    }
+    Ok(())
 }
 
 fn copy_tree(from: &Path, to: &Path) -> Result {

@@ -36,7 +36,7 @@ pub(super) struct Rotation {
 
 impl Activity for Rotation {
     const NAME: &str = "rotation";
-    const SHARE: f64 = 0.3;
+    const SHARE: f64 = 0.25;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -82,6 +82,11 @@ impl Node {
         Ok(rotations.find(|validator| *validator.name == *self.name))
     }
 
+    /// Checks whether the node has refused to start since the given time, because its first vote log is corrupt.
+    pub fn has_logged_corrupt_votes(&self, since: Duration) -> bool {
+        self.logged("journal/votes/", since).is_some_and(|line| line.contains("is corrupt"))
+    }
+
     /// Records that the node gets new keys with an empty vote log.
     pub fn forget_old_votes(&self) {
         lock(&self.keys).replaced = now();
