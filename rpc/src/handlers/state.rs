@@ -6,8 +6,8 @@ use quorate_history::Query;
 use quorate_ledger::{LedgerError, Reader, StateAt};
 use quorate_rpc_types::At;
 use quorate_rpc_types::state::{After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
-use quorate_types::TimestampMs;
 use quorate_types::proof::Proof;
+use quorate_types::{Height, TimestampMs};
 
 /// The number of entries that can be read in less time than it takes to wake another thread.
 const FEW_KEYS: usize = 2;
@@ -128,10 +128,33 @@ fn read<C: StateCall>(
         return Ok(Read { after, value, proof: None });
     }
     // The genesis state has no commit certificate, so it cannot be proven.
-    let Some(block) = reader.certified(after.height)? else {
+    if after.height == Height::ZERO {
         return Ok(Read { after, value: None, proof: None });
-    };
+    }
+    // A recent state can stay in memory after its block has been pruned.
+    let pruned = || LedgerError::Pruned { first: reader.first_block(), last: reader.tip().height };
+    let block = reader.certified(after.height)?.ok_or_else(pruned)?;
     let (value, content) = state.prove_read(|recorded| call.read(recorded, after))?;
     let proof = Some(Box::new(Proof { block, content }));
     Ok(Read { after, value, proof })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+    use quorate_rpc_types::state::Account;
+    use quorate_types::AccountId;
+
+    #[tokio::test]
+    async fn a_proof_of_a_state_that_has_outlived_its_block_fails_as_pruned() {
+        let chain = TestChain::pruned();
+        let reader = &chain.api.view.reader;
+        let (first, last) = (reader.first_block(), reader.tip().height);
+        let has_only_state =
+            |height: &Height| reader.at(*height).is_ok() && reader.certified(*height).unwrap().is_none();
+        let height = (1..first.0).map(Height).find(has_only_state).unwrap();
+        let call = Account { height: At::Height(height), prove: true, ..Account::new(AccountId([1; 32])) };
+        assert_eq!(chain.api.clone().state(call).await.map(drop), Err(ApiError::Pruned { first, last }));
+    }
 }
