@@ -8,8 +8,10 @@ use std::collections::BTreeMap;
 
 /// The time in which the steps start and the workloads run, in virtual milliseconds.
 pub const LENGTH_MS: u64 = 10_000;
-/// The validator that keeps an intact copy of every block. No step may damage, prune or wipe its ledger.
+/// The validator that keeps every block. No step may prune or wipe its ledger, and only `damage` may damage it.
 pub const ARCHIVE: &str = "v0";
+/// The settings that enable pruning.
+pub const RETENTION: [&str; 2] = ["retain_blocks", "retain_time"];
 
 /// Values by name, such as the keys of `config.toml`. A name with a dot belongs to a table.
 pub type Settings = BTreeMap<String, Value>;
@@ -77,8 +79,19 @@ impl Plan {
                 (kind.generate)(random, &mut plan);
             }
         }
+        plan.keep_second_archive();
         plan.steps.sort_by_key(|step| step.at_ms);
         plan
+    }
+
+    /// Lets another validator keep all blocks, as the manual asks. Otherwise the archive could fall behind for good.
+    fn keep_second_archive(&mut self) {
+        let mut others: Vec<_> =
+            self.nodes.iter_mut().filter(|node| node.is_validator && node.name != ARCHIVE).collect();
+        if others.iter().all(|node| node.prunes()) {
+            let index = Random::new(self.seed, "archive").index(others.len());
+            others[index].keep_all_blocks();
+        }
     }
 
     /// Adds a step.
@@ -143,6 +156,16 @@ impl NodePlan {
             }
         }
         Self { name: name.to_owned(), is_validator: name.starts_with('v'), settings }
+    }
+
+    /// Checks whether the node starts with settings that enable pruning.
+    pub fn prunes(&self) -> bool {
+        RETENTION.iter().any(|name| self.settings.contains_key(*name))
+    }
+
+    /// Makes the node an archive node.
+    pub fn keep_all_blocks(&mut self) {
+        self.settings.retain(|name, _| !RETENTION.contains(&name.as_str()));
     }
 }
 

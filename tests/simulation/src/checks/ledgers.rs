@@ -1,12 +1,13 @@
 //! Stops the nodes, and checks what they have left behind.
 
-use super::recovery;
+use super::{recovery, repair};
 use crate::Result;
 use crate::plan::ARCHIVE;
 use crate::world::World;
+use crate::world::node::Node;
 use crate::world::programs::Failed;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, retry};
+use crate::world::timeline::{fail, retry};
 use quorate_rpc_types::epochs::EpochView;
 use std::time::Duration;
 
@@ -15,21 +16,28 @@ const ACCUSATIONS: [&str; 3] =
     ["equivocation detected", "banned a peer that violated the protocol", "are running with the same key"];
 
 pub(crate) fn check(world: &World) -> Result {
-    let nodes = world.nodes_in_service();
     let epochs = retry(recovery::limit(world), || world.epochs())?;
+    repair::check(world)?;
+    let nodes = world.nodes_in_service();
     nodes.iter().for_each(|node| node.stop());
     check_accusations(world, &epochs)?;
-    for node in nodes {
-        let execute = if node.name == ARCHIVE { "--execute" } else { "" };
-        let Err(error) = node.run(&format!("ledger verify --home . {execute}")) else { continue };
-        let failed = error.downcast::<Failed>()?;
-        // A node cannot repair damage that it has not read yet.
-        if failed.status.code() != Some(1) || !node.has_suffered(Fault::DAMAGE, Duration::ZERO) {
-            fail("ledger-verify", format_args!("{}: {failed}", node.name));
+    for node in nodes.into_iter().filter(|node| !repair::may_stay_damaged(node)) {
+        if let Some(report) = verify(node)? {
+            fail("ledger-verify", format_args!("{}: {report}", node.name));
         }
-        count("node: stopped with damage");
     }
     Ok(())
+}
+
+/// Verifies the ledger of a stopped node, and returns the report if it is damaged.
+pub(super) fn verify(node: &Node) -> Result<Option<Failed>> {
+    let execute = if node.name == ARCHIVE { "--execute" } else { "" };
+    let Err(error) = node.run(&format!("ledger verify --home . {execute}")) else { return Ok(None) };
+    let failed = error.downcast::<Failed>()?;
+    if failed.status.code() != Some(1) {
+        fail("ledger-verify", format_args!("{}: {failed}", node.name));
+    }
+    Ok(Some(*failed))
 }
 
 /// Checks that evidence names only a validator with lost or copied votes, and that no log accuses anyone without one.

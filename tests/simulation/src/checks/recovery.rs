@@ -8,7 +8,7 @@ use crate::operators::new_keys;
 use crate::world::genesis::{Genesis, key};
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, note, now, retry, sleep_ms};
+use crate::world::timeline::{fail, note, now, retry, sleep_ms};
 use crate::world::{World, block_on};
 use quorate_rpc_types::idempotency::unique_marker;
 use quorate_rpc_types::node::{Health, HealthStatus};
@@ -21,7 +21,7 @@ use std::time::Duration;
 /// The account that shows whether the chain commits.
 const PROBE: &str = "probe";
 /// The messages about damage that the manual allows to last until the block is pruned or the ledger is replaced.
-const LASTING_DAMAGE: [&str; 2] = ["cannot be computed again", "does not fit"];
+pub(super) const LASTING_DAMAGE: [&str; 2] = ["cannot be computed again", "does not fit"];
 
 pub(crate) fn prepare(genesis: &mut Genesis) {
     genesis.add_modelled_account(PROBE);
@@ -106,7 +106,7 @@ fn has_lasting_damage(node: &Node, health: &Health) -> bool {
         && health.notes.iter().any(|note| LASTING_DAMAGE.iter().any(|message| note.contains(message)))
 }
 
-/// Checks that each node serves the final chain from its oldest block on, and that an archive has lost none.
+/// Checks that each node serves the final chain from its oldest block on.
 pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
     for node in world.nodes_in_service() {
         let mut next = Height(1);
@@ -118,14 +118,6 @@ pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
 
 fn read_blocks(node: &Node, chain: &Chain, next: &mut Height) -> Result {
     let first = node.client.ask(&SyncOf {})?.first_block;
-    if first > Height(1) {
-        let may_prune =
-            ["retain_blocks", "retain_time", "state_transfer"].iter().any(|key| !node.setting(key).is_null());
-        if !may_prune && !node.has_suffered(&[Fault::LedgerReplaced], Duration::ZERO) {
-            return Err(format!("it is an archive node, but its first block is {first}").into());
-        }
-        count("node: pruned");
-    }
     *next = first.max(*next);
     while let Some(expected) = chain.block(*next) {
         match node.client.block(Some(*next)) {

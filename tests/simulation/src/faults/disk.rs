@@ -184,6 +184,10 @@ struct Faulty {
 impl Faulty {
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
+        // The previous release repairs less damage.
+        if node.is_previous() && self.faults.flipped_bit + self.faults.misplaced_write > 0.0 {
+            return Ok(());
+        }
         let _imposed = impose(&node.name, Request::Disk(self.faults.clone()))?;
         sleep_ms(self.for_ms);
         node.collect_incidents();

@@ -1,5 +1,6 @@
 //! The faults of the network, the hosts and their disks. Each step ends its own fault.
 
+mod damage;
 mod disk;
 mod host;
 mod network;
@@ -24,6 +25,8 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<host::WrongClock>(),
     Kind::of::<host::Lack>(),
     Kind::of::<host::Stalls>(),
+    // This comes last, because it may remove other steps from the plan.
+    Kind::of::<damage::Damage>(),
 ];
 
 /// Returns the durations of one to `most` faults, in milliseconds. Some are shorter than a time-out, and some longer.

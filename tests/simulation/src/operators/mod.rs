@@ -1,14 +1,20 @@
 //! The procedures of the manual, as operators carry them out while the workloads and faults go on.
 
+mod backup;
 mod clone;
 mod governance;
+mod ledger_tools;
+mod lost_disk;
 mod membership;
 pub mod new_keys;
 mod parameters;
 mod procedure;
 mod restart;
 mod rotation;
+mod state_sync;
+mod storage_settings;
 mod supervision;
+mod upgrade;
 mod vault_files;
 
 use crate::activity::Kind;
@@ -23,4 +29,11 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<membership::Membership>(),
     Kind::of::<supervision::ProactiveRecovery>(),
     Kind::of::<clone::ClonedValidator>(),
+    Kind::of::<backup::Backup>(),
+    Kind::of::<ledger_tools::RepairIndex>(),
+    Kind::of::<ledger_tools::ReplaceLedger>(),
+    Kind::of::<lost_disk::LostDisk>(),
+    Kind::of::<state_sync::StateSync>(),
+    Kind::of::<storage_settings::StorageSettings>(),
+    Kind::of::<upgrade::Upgrade>(),
 ];

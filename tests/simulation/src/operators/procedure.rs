@@ -4,7 +4,6 @@ use crate::Result;
 use crate::checks::recovery;
 use crate::plan::{ARCHIVE, LENGTH_MS};
 use crate::world::World;
-use crate::world::programs::PREVIOUS;
 use crate::world::timeline::{fail, note, plan_time, sleep_ms};
 use serde_json::Value;
 use std::time::Duration;
@@ -48,5 +47,5 @@ pub(super) fn start_options(result: &Value) -> Result<String> {
 
 /// Checks whether a node runs the previous release, in which a rotation can cut a running validator off.
 pub(super) fn has_previous_release(world: &World) -> bool {
-    world.nodes().iter().any(|node| node.launch().program == PREVIOUS)
+    world.nodes().iter().any(|node| node.is_previous())
 }

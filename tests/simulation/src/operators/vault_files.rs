@@ -116,7 +116,10 @@ impl Activity for MismatchedVault {
     fn run(&self, world: &World) -> Result<Vec<Pending>> {
         let Some(vault) = world.vault(&self.node) else { return Ok(Vec::new()) };
         let node = vault.node;
-        let Some(_reservation) = node.reserve() else { return Ok(Vec::new()) };
+        // The previous release destroys keys or records in this case.
+        let Some(_reservation) = node.reserve().filter(|_| !node.is_previous()) else {
+            return Ok(Vec::new());
+        };
         // Each copy has a record more than the one before, so that any mixture is a mismatch.
         let Ok(first) = store(vault, "first") else { return Ok(Vec::new()) };
         let mut pending = vec![first];

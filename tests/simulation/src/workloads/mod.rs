@@ -3,6 +3,7 @@
 pub mod payments;
 pub mod private_records;
 mod reader;
+mod retention;
 mod saved_mempool;
 mod shared_folder;
 
@@ -13,5 +14,6 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<private_records::PrivateRecords>(),
     Kind::of::<shared_folder::SharedFolder>(),
     Kind::of::<reader::Reader>(),
+    Kind::of::<retention::Retention>(),
     Kind::of::<saved_mempool::SavedMempool>(),
 ];

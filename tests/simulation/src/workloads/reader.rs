@@ -19,8 +19,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The faults that cannot make a node return to an earlier block.
-const HARMLESS: [Fault; 6] =
-    [Fault::Network, Fault::Stop, Fault::Freeze, Fault::Stall, Fault::Clock, Fault::MemoryPressure];
+const HARMLESS: [Fault; 8] = [
+    Fault::Network,
+    Fault::Stop,
+    Fault::Freeze,
+    Fault::Stall,
+    Fault::Clock,
+    Fault::MemoryPressure,
+    Fault::Reindexed,
+    Fault::Previous,
+];
 
 /// Asks a random node after each pause.
 #[derive(Serialize, Deserialize)]

@@ -9,10 +9,11 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, PipeWriter, Write};
 use std::time::Duration;
 
+const STATE_SYNCED: &str = "downloaded and verified a state snapshot";
 /// The messages that show that a seed has reached a rare part of the node.
 const COUNTED: &[&str] = &[
     "repaired a damaged journal segment",
-    "downloaded and verified a state snapshot",
+    STATE_SYNCED,
     "restarting the node process",
     "the ledger is damaged",
     "an index file is damaged",
@@ -66,5 +67,10 @@ impl Node {
         let log = lock(&self.log);
         let mut recent = log.iter().rev().take_while(|(at, _)| *at >= since);
         recent.find(|(_, line)| line.contains(text)).map(|(_, line)| line.clone())
+    }
+
+    /// Checks whether the node has downloaded a state snapshot at or after `since`.
+    pub fn has_synced_state(&self, since: Duration) -> bool {
+        self.logged(STATE_SYNCED, since).is_some()
     }
 }

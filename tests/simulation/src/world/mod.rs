@@ -1,6 +1,7 @@
 //! The simulated network, as the steps and the checks see it.
 
 pub mod conditions;
+pub mod files;
 pub mod genesis;
 mod log;
 pub mod node;
@@ -11,7 +12,7 @@ pub mod timeline;
 pub mod validators;
 pub mod vaults;
 
-use crate::plan::{Choose, LENGTH_MS, NodePlan, Plan};
+use crate::plan::{ARCHIVE, Choose, LENGTH_MS, NodePlan, Plan};
 use crate::{Result, lock};
 use node::Node;
 use quorate_kernel::Random;
@@ -82,6 +83,18 @@ impl World {
     /// Checks whether any node has suffered one of the faults since the given time.
     pub fn has_suffered(&self, faults: &[Fault], since: Duration) -> bool {
         self.nodes().iter().any(|node| node.has_suffered(faults, since))
+    }
+
+    /// Waits briefly until the archive node has every block that another node reports, so that the others may lose
+    /// theirs. Returns `false` if it does not get there.
+    pub fn is_archive_complete(&self) -> bool {
+        let height = |node: &Node| node.client.status().ok().map(|status| status.height);
+        let Some(highest) = self.nodes_in_service().into_iter().filter_map(height).max() else {
+            return false;
+        };
+        timeline::wait_until(Duration::from_secs(2), || {
+            self.node(ARCHIVE).ok().and_then(height) >= Some(highest)
+        })
     }
 
     /// Checks whether the workloads should end.

@@ -4,9 +4,10 @@
 
 use super::service::Service;
 use super::suffering::Episode;
+use super::timeline::retry;
 use super::validators::Keys;
 use super::{log, programs};
-use crate::plan::{Settings, settings};
+use crate::plan::{RETENTION, Settings, settings};
 use crate::{Result, lock};
 use quorate_kernel::control::{Request, disk_of, request};
 use quorate_rpc_client::Client;
@@ -21,6 +22,8 @@ use std::time::Duration;
 
 /// The time limit of a client's request.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// The time in which a full disk has room again.
+pub const SPACE_LIMIT: Duration = Duration::from_secs(20);
 /// The settings that are passed in the environment, because the previous release rejects them in its file.
 const IN_ENVIRONMENT: [&str; 2] = ["journal_segment_bytes", "checkpoint_blocks"];
 
@@ -91,10 +94,15 @@ impl Node {
         lock(&self.settings).get(name).cloned().unwrap_or_default()
     }
 
-    /// Changes a setting in `config.toml`. The value `null` removes it.
+    /// Checks whether the node's settings enable pruning.
+    pub fn prunes(&self) -> bool {
+        RETENTION.iter().any(|name| !self.setting(name).is_null())
+    }
+
+    /// Changes a setting in `config.toml`. The value `null` removes it. It waits while the disk is full.
     pub fn set(&self, name: &str, value: Value) -> Result {
         lock(&self.settings).insert(name.to_owned(), value);
-        self.write_settings()
+        retry(SPACE_LIMIT, || self.write_settings())
     }
 
     /// Writes `config.toml` again.

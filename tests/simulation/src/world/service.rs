@@ -71,6 +71,11 @@ impl Node {
         lock(&self.service).launch.arguments = format!("{NODE} {options}");
     }
 
+    /// Checks whether the node's program is the previous release.
+    pub fn is_previous(&self) -> bool {
+        self.launch().program == programs::PREVIOUS
+    }
+
     /// Checks whether the node should be running.
     pub fn is_in_service(&self) -> bool {
         lock(&self.service).is_wanted

@@ -52,6 +52,10 @@ pub enum Fault {
     LedgerReplaced,
     /// An operator changed the node's keys, its role or its program.
     Reconfigured,
+    /// An operator turned the history on or off.
+    Reindexed,
+    /// The node ran the previous release, with its known faults.
+    Previous,
     /// A second node ran with the same keys.
     Cloned,
 }
@@ -103,6 +107,23 @@ impl Node {
     /// Checks whether the node has suffered one of the faults at or after the given [time](now).
     pub fn has_suffered(&self, faults: &[Fault], since: Duration) -> bool {
         self.faults_since(since).iter().any(|fault| faults.contains(fault))
+    }
+
+    /// Checks whether the node's files were never damaged, and its host has had no crash and no failed system call
+    /// since the given [time](now).
+    pub fn has_sound_host(&self, since: Duration) -> bool {
+        !self.has_suffered(Fault::DAMAGE, Duration::ZERO)
+            && !self.has_suffered(Fault::FAILED_CALLS, since)
+            && !self.has_suffered(&[Fault::Crash], since)
+    }
+
+    /// Returns the [time](now) at which the last of these faults ended, or zero if there was none.
+    pub fn last_suffered(&self, faults: &[Fault]) -> Duration {
+        self.collect_incidents();
+        let episodes = lock(&self.episodes);
+        let ends =
+            episodes.iter().filter(|episode| faults.contains(&episode.fault)).map(|episode| episode.until);
+        ends.max().unwrap_or_default()
     }
 
     /// Returns the faults that the node has suffered at or after the given [time](now).

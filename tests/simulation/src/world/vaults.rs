@@ -2,7 +2,7 @@
 
 use super::World;
 use super::genesis::{Genesis, key};
-use super::node::{Node, REQUEST_TIMEOUT};
+use super::node::{Node, REQUEST_TIMEOUT, SPACE_LIMIT};
 use super::suffering::Fault;
 use super::timeline::{note, retry};
 use crate::{Result, lock};
@@ -21,8 +21,6 @@ use std::{fs, io};
 
 /// The message with which a node refuses the files of its vault.
 pub const REFUSED: &str = "cannot start the vault";
-/// The time in which a full disk has room again.
-const FULL_DISK_LIMIT: Duration = Duration::from_secs(20);
 
 static VAULTS: Mutex<Vec<&'static Vault>> = Mutex::new(Vec::new());
 
@@ -132,7 +130,7 @@ impl Node {
     pub fn set_vault_file(&self, name: &str, contents: Option<&[u8]>) -> Result {
         let path = self.vault_directory().join(name);
         match contents {
-            Some(bytes) => retry(FULL_DISK_LIMIT, || fs::write(&path, bytes))?,
+            Some(bytes) => retry(SPACE_LIMIT, || fs::write(&path, bytes))?,
             None if path.exists() => fs::remove_file(path)?,
             None => {}
         }

@@ -1,0 +1,263 @@
+//! The procedures of `docs/operating/ledger-tools.md`, which keep a validator's keys and vote log.
+
+use super::backup;
+use super::procedure::first_start_options;
+use crate::Result;
+use crate::activity::Activity;
+use crate::checks::audit;
+use crate::checks::chain::Chain;
+use crate::plan::{ARCHIVE, Choose, Plan};
+use crate::world::World;
+use crate::world::node::Node;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, note, now, retry, sleep_ms};
+use quorate_kernel::Random;
+use quorate_kernel::control::{Crash, Request, request};
+use quorate_rpc_types::sync::SyncOf;
+use quorate_types::Height;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::fs;
+use std::sync::MutexGuard;
+use std::time::Duration;
+
+/// The time for which an operator waits for a node's first response.
+const START_LIMIT: Duration = Duration::from_secs(3);
+
+/// A crash of a host at one of its next disk operations.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Interruption {
+    pub(super) crash: Crash,
+    pub(super) at_operation: u32,
+}
+
+impl Interruption {
+    pub(super) fn sometimes(random: &mut Random) -> Option<Self> {
+        let crash = random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss]);
+        let latest = random.pick(&[20, 100]);
+        random.chance(0.5).then(|| Self { crash, at_operation: random.between(1, latest) as u32 })
+    }
+}
+
+/// Rebuilds a node's store with `ledger repair-index`. If that is interrupted, the next start finishes it.
+#[derive(Serialize, Deserialize)]
+pub(super) struct RepairIndex {
+    node: String,
+    interruption: Option<Interruption>,
+}
+
+impl Activity for RepairIndex {
+    const NAME: &str = "repair_index";
+    const SHARE: f64 = 0.12;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        let step = Self { node: random.pick(&plan.names()), interruption: Interruption::sometimes(random) };
+        plan.add_sometime(random, 500, step);
+    }
+
+    fn run(&self, world: &World) -> Result {
+        let node = world.node(&self.node)?;
+        let Some(_reservation) = node.reserve() else { return Ok(()) };
+        let asked = now();
+        let Ok(status) = node.client.status() else { return Ok(()) };
+        node.stop();
+        if let Some(result) = run_interrupted(node, "ledger repair-index --home .", self.interruption)? {
+            count("operator: repair-index");
+            if height_in(&result, "height")? < status.height && node.has_sound_host(asked) {
+                fail(
+                    "ledger-tool",
+                    format_args!("{} had height {}, but now {result}", node.name, status.height),
+                );
+            }
+        }
+        node.start();
+        Ok(())
+    }
+
+    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
+        audit::check_node(world, &self.node, chain)
+    }
+}
+
+/// Moves a node's ledger aside, and perhaps loads a file. The node fetches the rest from its peers.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ReplaceLedger {
+    node: String,
+    source: Source,
+    interruption: Option<Interruption>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Source {
+    Peers,
+    BackupOf(String),
+    ExportOf(String),
+}
+
+impl Activity for ReplaceLedger {
+    const NAME: &str = "replace_ledger";
+    const SHARE: f64 = 0.25;
+    type Record = ();
+
+    fn generate(random: &mut Random, plan: &mut Plan) {
+        let backup = Source::BackupOf(random.pick(&plan.names()));
+        let archives = plan.nodes.iter().filter(|node| !node.prunes()).map(|node| node.name.clone());
+        let export = Source::ExportOf(random.pick(&archives.collect::<Vec<_>>()));
+        let step = Self {
+            node: pick_replaceable(random, plan),
+            source: random.pick(&[Source::Peers, backup.clone(), backup, export.clone(), export]),
+            interruption: Interruption::sometimes(random),
+        };
+        plan.add(random.between(1_000, 8_000), step);
+    }
+
+    fn run(&self, world: &World) -> Result {
+        let path = format!("/tmp/{}-{}.ledger", self.node, now().as_nanos());
+        let saved = match &self.source {
+            Source::Peers => None,
+            Source::BackupOf(name) => backup::create(world.node(name)?, &path)?.zip(Some("backup restore")),
+            Source::ExportOf(name) => export(world.node(name)?, &path)?.zip(Some("ledger import")),
+        };
+        let node = world.node(&self.node)?;
+        let Some(_reservation) = reserve_ledger(world, node) else {
+            return Ok(());
+        };
+        node.stop();
+        let _replaced = node.suffer(Fault::LedgerReplaced);
+        move_ledger_aside(node)?;
+        count("operator: replaced a ledger");
+        match saved {
+            Some((height, command)) => self.load(node, command, &path, height),
+            None => {
+                trust_archive(world, node);
+                node.start();
+                Ok(())
+            }
+        }
+    }
+
+    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
+        audit::check_node(world, &self.node, chain)
+    }
+}
+
+impl ReplaceLedger {
+    /// Loads a file that ends at `height`, and starts the node.
+    fn load(&self, node: &Node, command: &str, path: &str, height: Height) -> Result {
+        let arguments = format!("{command} --home . --from {path}");
+        let mut result = run_interrupted(node, &arguments, self.interruption)?;
+        if result.is_none() {
+            // A restore may have been complete when it was interrupted, and then refuses to run again.
+            let is_restored = command == "backup restore" && node.home.join("data/journal/chain").exists();
+            result = run_tool(node, &arguments, || is_restored);
+        }
+        let loaded = now();
+        node.start();
+        let Some(result) = result else { return Ok(()) };
+        count(format_args!("operator: {command}"));
+        if height_in(&result, "height")? != height {
+            fail("ledger-tool", format_args!("{command} of height {height} on {} gives {result}", node.name));
+        }
+        if let Ok(status) = retry(START_LIMIT, || node.client.status())
+            && status.height < height
+            && node.has_sound_host(loaded)
+        {
+            fail("ledger-tool", format_args!("{} starts at {} after {result}", node.name, status.height));
+        }
+        Ok(())
+    }
+}
+
+/// Exports all blocks of an archive node in two parts, and returns the last height.
+fn export(node: &Node, path: &str) -> Result<Option<Height>> {
+    let Some(_reservation) = node.reserve() else { return Ok(None) };
+    let asked = now();
+    let Ok(sync) = node.client.ask(&SyncOf {}) else { return Ok(None) };
+    if sync.first_block > Height(1) || sync.height == Height::ZERO {
+        return Ok(None);
+    }
+    node.stop();
+    let arguments = format!("ledger export --home . --to {path} --resume");
+    let may_have_changed = || !node.has_sound_host(asked) || node.prunes();
+    let result =
+        run_tool(node, &format!("{arguments} --to-height {}", sync.height.0.div_ceil(2)), may_have_changed)
+            .and_then(|_| run_tool(node, &arguments, may_have_changed));
+    node.start();
+    let Some(result) = result.filter(|result| result["first_height"] == 1) else { return Ok(None) };
+    let height = height_in(&result, "last_height")?;
+    if height < sync.height && node.has_sound_host(asked) {
+        fail("ledger-tool", format_args!("{} had height {}, but exports {result}", node.name, sync.height));
+    }
+    count("operator: ledger export");
+    Ok(Some(height))
+}
+
+/// Runs a command on the node's host. It may fail only because of a fault, or if `is_excused` says so.
+pub(super) fn run_tool(node: &Node, arguments: &str, is_excused: impl Fn() -> bool) -> Option<Value> {
+    let started = now();
+    let result = node.run(arguments).inspect_err(|error| {
+        let text = format!("`{arguments}` fails on {}: {error}", node.name);
+        if node.has_sound_host(started) && !is_excused() {
+            fail("ledger-tool", text);
+        }
+        note(text);
+    });
+    result.ok()
+}
+
+/// Runs a command on a stopped node's host, which crashes during the command or else just after it.
+fn run_interrupted(
+    node: &Node,
+    arguments: &str,
+    interruption: Option<Interruption>,
+) -> Result<Option<Value>> {
+    let Some(Interruption { crash, at_operation }) = interruption else {
+        return Ok(run_tool(node, arguments, || false));
+    };
+    request(&node.name, &Request::Crash(crash, at_operation))?;
+    let result = run_tool(node, arguments, || false);
+    node.crash(crash, 0)?;
+    // The crash must not excuse what follows.
+    sleep_ms(100);
+    Ok(result)
+}
+
+pub(super) fn height_in(result: &Value, field: &str) -> Result<Height> {
+    Ok(Height::deserialize(&result[field])?)
+}
+
+/// Returns a node that may lose its ledger.
+pub(super) fn pick_replaceable(random: &mut Random, plan: &Plan) -> String {
+    let mut names = plan.names();
+    names.retain(|name| name != ARCHIVE);
+    random.pick(&names)
+}
+
+/// Moves the ledger of a stopped node out of its way, and leaves the vote log in place.
+pub(super) fn move_ledger_aside(node: &Node) -> Result {
+    let data = node.home.join("data");
+    let old = data.join(format!("old-{}", now().as_nanos()));
+    fs::create_dir_all(&old)?;
+    for (from, to) in [("chain", "chain"), ("state", "state"), ("journal/chain", "journal")] {
+        // Damage may have deleted it.
+        if data.join(from).exists() {
+            fs::rename(data.join(from), old.join(to))?;
+        }
+    }
+    request(&node.name, &Request::Sync)?;
+    Ok(())
+}
+
+/// Gives a node the options for a first start, if the archive node responds.
+pub(super) fn trust_archive(world: &World, node: &Node) {
+    if let Ok(options) = first_start_options(world) {
+        node.set_start_options(&options);
+    }
+}
+
+/// Reserves a node whose ledger is to be deleted, unless it has a supervisor or may have the only copy of a block.
+pub(super) fn reserve_ledger<'a>(world: &World, node: &'a Node) -> Option<MutexGuard<'a, ()>> {
+    node.reserve().filter(|_| node.launch().supervisor.is_none() && world.is_archive_complete())
+}

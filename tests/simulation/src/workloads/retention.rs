@@ -1,0 +1,172 @@
+//! A monitor of the blocks that each node stores. Pruning must respect the settings, and must free disk space.
+
+use crate::Result;
+use crate::activity::Activity;
+use crate::checks::chain::Chain;
+use crate::checks::recovery;
+use crate::plan::Plan;
+use crate::world::World;
+use crate::world::files::list;
+use crate::world::node::Node;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, now, retry, sleep_ms};
+use quorate_kernel::Random;
+use quorate_rpc_types::sync::{SyncOf, SyncView};
+use quorate_types::Height;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+const PAUSE_MS: u64 = 1_000;
+/// A lower bound for the bytes of a block and its commit in the journal.
+const BLOCK_BYTES_MIN: u64 = 400;
+/// An upper bound for the pruned blocks that share segments with the body of a retained one, because of the window.
+const OVERLAP_BLOCKS: u64 = 16;
+/// An upper bound for the age of any block, even on a wrong clock.
+const AGE_MS_MAX: u64 = 86_400_000;
+
+/// Asks every node for its range of blocks, once a second and at the end.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Retention {}
+
+/// The observations of each node, oldest first.
+pub(super) type Samples = BTreeMap<String, Vec<Sample>>;
+
+pub(super) struct Sample {
+    asked: Duration,
+    policy: Policy,
+    sync: SyncView,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Policy {
+    blocks: Option<u64>,
+    time_ms: Option<u64>,
+}
+
+impl Activity for Retention {
+    const NAME: &str = "retention";
+    const SHARE: f64 = 1.0;
+    type Record = Samples;
+
+    fn generate(_: &mut Random, plan: &mut Plan) {
+        plan.add(0, Self {});
+    }
+
+    fn run(&self, world: &World) -> Result<Samples> {
+        let mut samples = Samples::new();
+        while !world.is_over() {
+            add_samples(world, &mut samples);
+            sleep_ms(PAUSE_MS);
+        }
+        Ok(samples)
+    }
+
+    fn check(&self, mut samples: Samples, world: &World, chain: &Chain) -> Result {
+        add_samples(world, &mut samples);
+        for (name, samples) in &samples {
+            let node = world.node(name)?;
+            samples.windows(2).for_each(|pair| check_deletion(node, &pair[0], &pair[1], chain));
+            let Some(last) = samples.last().filter(|_| node.is_in_service()) else { continue };
+            if let Err(why) = retry(recovery::limit(world), || require_pruning(node, last)) {
+                fail(
+                    "not-pruned",
+                    format_args!("{name} has {:?} and {:?}, but {why}", last.policy, last.sync),
+                );
+            }
+        }
+        Ok(())
+    }
+}
+
+fn add_samples(world: &World, samples: &mut Samples) {
+    for node in world.nodes_in_service() {
+        let (asked, policy) = (now(), Policy::of(node));
+        let Ok(sync) = node.client.ask(&SyncOf {}) else { continue };
+        if policy == Policy::of(node) {
+            samples.entry(node.name.clone()).or_default().push(Sample { asked, policy, sync });
+        }
+    }
+}
+
+impl Policy {
+    /// Reads a node's settings. `retain_time` must be in seconds.
+    fn of(node: &Node) -> Self {
+        let time = node.setting("retain_time");
+        let seconds = time.as_str().map(|time| time.trim_end_matches('s').parse().unwrap_or(0));
+        Self {
+            blocks: node.setting("retain_blocks").as_u64(),
+            time_ms: seconds.map(|seconds: u64| seconds * 1_000),
+        }
+    }
+
+    fn prunes(self) -> bool {
+        self.blocks.is_some() || self.time_ms.is_some()
+    }
+
+    /// Checks whether a block may be deleted that is this many blocks and milliseconds behind the chain.
+    fn has_expired(self, depth: u64, age_ms: u64) -> bool {
+        self.prunes()
+            && self.blocks.is_none_or(|retained| depth >= retained)
+            && self.time_ms.is_none_or(|retained| age_ms > retained)
+    }
+}
+
+/// Fails if a node has deleted a block that its settings cover.
+fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
+    if after.sync.first_block <= before.sync.first_block {
+        return;
+    }
+    count("node: pruned");
+    let policies = [before.policy, after.policy];
+    let is_pruned = policies.iter().any(|policy| policy.prunes()) || before.sync.first_block > Height(1);
+    let has_consent = node.setting("state_transfer") == true;
+    let has_synced = node.has_synced_state(Duration::ZERO);
+    if node.has_suffered(&[Fault::LedgerReplaced, Fault::Cloned], before.asked)
+        || (is_pruned && node.has_suffered(&[Fault::FileDamage], Duration::ZERO))
+        || (has_consent && has_synced)
+    {
+        return;
+    }
+    let lost = after.sync.first_block.previous().min(before.sync.height);
+    let time_ms = |height| chain.block(height).map(|block| block.view.block.header.timestamp_ms.0);
+    // The node's own height is the measure, unless it has skipped blocks or may have lost its last ones.
+    let is_exact = !has_synced && node.has_sound_host(before.asked);
+    let tip = if is_exact { after.sync.height } else { chain.height().max(after.sync.highest) };
+    let age_ms = time_ms(tip).zip(time_ms(lost)).filter(|_| is_exact).map(|(tip, lost)| tip - lost);
+    let depth = tip.0.saturating_sub(lost.0);
+    if !policies.iter().any(|policy| policy.has_expired(depth, age_ms.unwrap_or(AGE_MS_MAX))) {
+        let text = format!("{} has deleted block {lost} at height {tip} despite {policies:?}", node.name);
+        fail("pruned-too-much", text);
+    }
+}
+
+/// Requires that the node prunes up to its older snapshot if that has expired, and deletes the segments below.
+fn require_pruning(node: &Node, Sample { policy, sync, .. }: &Sample) -> Result {
+    let has_consumers = !list(&node.home.join("data/consumers")).is_empty();
+    if !policy.prunes() || has_consumers || node.has_suffered(Fault::DAMAGE, Duration::ZERO) {
+        return Ok(());
+    }
+    if let [older, _] = &sync.bases[..]
+        && policy.has_expired(sync.height.0.saturating_sub(older.height.0), 0)
+        && sync.first_block < older.height
+        && node.client.ask(&SyncOf {})?.first_block < older.height
+    {
+        return Err("it keeps blocks below its older snapshot".into());
+    }
+    // Otherwise the segments have other sizes or numbers.
+    if node.has_synced_state(Duration::ZERO)
+        || node.has_suffered(&[Fault::LedgerReplaced, Fault::Previous], Duration::ZERO)
+    {
+        return Ok(());
+    }
+    let pruned_bytes = sync.first_block.0.saturating_sub(OVERLAP_BLOCKS) * BLOCK_BYTES_MIN;
+    let expected = pruned_bytes / node.setting("journal_segment_bytes").as_u64().unwrap_or(u64::MAX);
+    for number in 1..=expected {
+        if node.home.join(format!("data/journal/chain/{number:010}.journal")).exists() {
+            return Err(format!("it keeps segment {number}").into());
+        }
+        count("node: deleted a pruned segment");
+    }
+    Ok(())
+}
