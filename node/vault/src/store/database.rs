@@ -1,6 +1,7 @@
 //! Opens a vault's files, and runs transactions and queries.
 
 use super::keys::{ID_BYTES, KeyFile};
+use super::log::Log;
 use crate::error::{Result, VaultError};
 use borsh::BorshDeserialize;
 use quorate_types::codec::decode;
@@ -21,17 +22,18 @@ pub(super) const ACCEPT_MISMATCH: &str = "accept-mismatch";
 /// The SQLite settings. The exclusive lock keeps other processes out. Temporary data stays in memory, and the
 /// page cache has 16 MiB.
 const PRAGMAS: &str = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
-    PRAGMA fullfsync = ON; PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384;
-    PRAGMA journal_size_limit = 16777216;";
+    PRAGMA fullfsync = ON; PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384;";
 
 /// The open files of a vault. All changes happen between [`Self::begin`] and [`Self::commit`].
 pub(crate) struct Store {
     pub(super) database: Connection,
     pub(super) keys: KeyFile,
+    log: Log,
     directory: File,
     /// Whether a commit currently syncs the database's log.
     is_durable: bool,
-    /// Whether the current transaction has added keys, or found the two files with different stamps.
+    /// Whether the current transaction has added keys, or found the two files with different stamps. It stays set
+    /// if that transaction fails.
     pub(super) needs_stamp: Cell<bool>,
     /// Whether the operator has created [`ACCEPT_MISMATCH`], and the files have not been checked since.
     pub(super) accepts_mismatch: Cell<bool>,
@@ -104,6 +106,7 @@ impl Store {
             }
         }
         let keys = KeyFile::open(&path.join("record-keys"))?;
+        let log = Log::open(&path.join("records.sqlite-wal"), &database)?;
         let accepts_mismatch = fs::remove_file(path.join(ACCEPT_MISMATCH)).is_ok();
         let directory = File::open(path)?;
         directory.sync_all()?;
@@ -111,6 +114,7 @@ impl Store {
         Ok(Self {
             database,
             keys,
+            log,
             directory,
             is_durable: true,
             needs_stamp: Cell::new(false),
@@ -126,24 +130,34 @@ impl Store {
             self.database.pragma_update(None, "synchronous", if durable { "FULL" } else { "NORMAL" })?;
             self.is_durable = durable;
         }
-        self.needs_stamp.set(false);
+        self.log.repair()?;
+        if self.needs_stamp.get() {
+            // A crash could recover the failed commit from the log, after the key file has dropped its stamp.
+            self.log.empty(&self.database)?;
+            self.needs_stamp.set(false);
+        }
         self.execute("BEGIN", [])
     }
 
     pub(crate) fn commit(&self) -> Result<()> {
-        if self.needs_stamp.get() {
+        let committed = if self.needs_stamp.get() {
             debug_assert!(self.is_durable, "a transaction that adds keys must be durable");
-            return self.commit_with_stamp();
-        }
-        self.execute("COMMIT", [])
+            self.commit_with_stamp()
+        } else {
+            self.execute("COMMIT", [])
+        };
+        self.log.repair_after(committed)?;
+        self.needs_stamp.set(false);
+        // After a failure, as on a full disk, the next commit tries again.
+        let _ = self.log.checkpoint_if_due(&self.database);
+        Ok(())
     }
 
     /// Empties the database's log if it may contain deleted contents, so that a copy of their keys is of no use.
     /// Call it outside a transaction. After a failure, as on a full disk, the next call tries again.
     pub(crate) fn empty_stale_log(&self) {
         if self.has_stale_log.get() {
-            let is_blocked = self.first("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| Ok(row.get(0)?));
-            self.has_stale_log.set(is_blocked != Ok(Some(false)));
+            self.has_stale_log.set(self.log.empty(&self.database).is_err());
         }
     }
 
@@ -199,4 +213,58 @@ pub(super) fn decoded<T: BorshDeserialize>(row: &Row<'_>, column: usize) -> Resu
 
 pub(super) fn damaged_row() -> VaultError {
     VaultError::Storage("a row of its database is damaged".into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::SystemTime;
+
+    #[test]
+    fn the_log_is_written_again_after_opening_and_after_a_failed_commit() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut store = Store::open(directory.path()).unwrap();
+        let path = directory.path().join("records.sqlite-wal");
+        let log = File::options().write(true).open(&path).unwrap();
+        let take_was_written = || {
+            let modified = log.metadata().unwrap().modified().unwrap();
+            log.set_modified(SystemTime::UNIX_EPOCH).unwrap();
+            modified != SystemTime::UNIX_EPOCH
+        };
+        let before = fs::read(&path).unwrap();
+        take_was_written();
+        for is_first in [true, false] {
+            store.begin(true).unwrap();
+            store.commit().unwrap();
+            assert_eq!(take_was_written(), is_first);
+        }
+        // No transaction is open.
+        store.commit().unwrap_err();
+        assert!(take_was_written() && fs::read(&path).unwrap() == before);
+    }
+
+    #[test]
+    fn the_log_is_emptied_after_a_failed_transaction_that_added_keys() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut store = Store::open(directory.path()).unwrap();
+        store.begin(true).unwrap();
+        store.needs_stamp.set(true);
+        store.roll_back();
+        assert!(size(directory.path(), "records.sqlite-wal").unwrap() > 0);
+        store.begin(true).unwrap();
+        assert_eq!(size(directory.path(), "records.sqlite-wal"), Ok(0));
+    }
+
+    #[test]
+    fn checkpoints_keep_the_log_short() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut store = Store::open(directory.path()).unwrap();
+        store.execute("CREATE TABLE filler (bytes BLOB)", []).unwrap();
+        for _ in 0..12 {
+            store.begin(false).unwrap();
+            store.execute("INSERT INTO filler VALUES (zeroblob(1000000))", []).unwrap();
+            store.commit().unwrap();
+            assert!(size(directory.path(), "records.sqlite-wal").unwrap() < 6_000_000);
+        }
+    }
 }

@@ -8,6 +8,7 @@ mod consents;
 mod contents;
 mod database;
 mod keys;
+mod log;
 mod pairing;
 mod progress;
 mod records;
