@@ -66,7 +66,12 @@ impl Host for LedgerHost {
     }
 
     fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError> {
-        let committed = self.reader.block(height).map_err(unreadable)?;
+        let has_later_state = || self.reader.snapshot_headers().iter().any(|last| last.height >= height);
+        let committed = match self.reader.block(height) {
+            // The repair may take arbitrarily long, so the vault skips a damaged block like a pruned one.
+            Err(error) if error.is_under_repair() && has_later_state() => None,
+            read => read.map_err(unreadable)?,
+        };
         Ok(committed.map(|committed| Change::of_block(&committed.block, &committed.receipts)))
     }
 
@@ -82,5 +87,58 @@ impl Host for LedgerHost {
         }
         let found = collections_of(member, (self.genesis)().map_err(StateError::Store)?.entries);
         Ok(CollectionScan { height: Height::ZERO, batches: Box::new(std::iter::once(Ok(found))) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_ledger::fixture::{commit, next_block};
+    use quorate_ledger::{LedgerOptions, Upkeep, UpkeepOptions};
+    use quorate_types::Epoch;
+    use quorate_types::parameters::Parameters;
+    use quorate_types::validator::fixture::validator_set;
+    use std::collections::BTreeMap;
+    use std::fs::File;
+    use std::ops::ControlFlow;
+    use std::os::unix::fs::FileExt;
+    use std::sync::Arc;
+
+    fn genesis() -> GenesisState {
+        let entries = BTreeMap::from([
+            (StateKey::Parameters, StateValue::Parameters(Parameters::default())),
+            (StateKey::Validators, StateValue::Validators(Epoch(0), validator_set(4))),
+        ]);
+        GenesisState {
+            chain: ChainId([7; 32]),
+            timestamp_ms: TimestampMs(1),
+            validators: validator_set(4),
+            entries,
+        }
+    }
+
+    #[test]
+    fn a_damaged_block_is_skipped_if_a_state_snapshot_covers_it() {
+        for has_snapshot in [false, true] {
+            let directory = tempfile::tempdir().unwrap();
+            let options = LedgerOptions { background: false, ..LedgerOptions::default() };
+            let mut opened = options.open(directory.path(), &genesis()).unwrap();
+            // The first block leaves the cache of recent blocks.
+            for _ in 0..70 {
+                let block = next_block(&opened.ledger, Vec::new());
+                commit(&mut opened.ledger, &block, &[0, 1, 2]).unwrap();
+            }
+            opened.ledger.checkpoint().unwrap();
+            if has_snapshot {
+                let mut options = UpkeepOptions::default();
+                options.distance_bytes = 8 * 1024;
+                let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
+                assert!(upkeep.step(&mut || ControlFlow::Continue(())).unwrap());
+            }
+            let segment = directory.path().join("journal/chain/0000000001.journal");
+            File::options().write(true).open(segment).unwrap().write_all_at(&[0xaa; 512], 512).unwrap();
+            let host = LedgerHost::new(opened.reader.clone(), || Ok(genesis()), || true);
+            assert_eq!(host.changes(Height(1)).ok(), has_snapshot.then_some(None));
+        }
     }
 }
