@@ -118,7 +118,6 @@ impl Blobs {
         if !named.is_empty() {
             File::open(&self.directory)?.sync_all()?;
         }
-        // Nothing may fail from here on. Applying a record twice would mark the blobs of later records as dead.
         for record in records {
             self.apply(record, &sizes);
         }

@@ -77,7 +77,7 @@ fn the_removal_of_a_live_blob_is_found() {
 }
 
 #[test]
-fn a_failed_sync_can_be_repeated_without_losing_a_blob() {
+fn the_floor_does_not_rise_after_a_failed_sync() {
     let directory = TempDir::new().unwrap();
     let store = opened(directory.path());
     write_rounds(&store, 0..2);
@@ -88,10 +88,13 @@ fn a_failed_sync_can_be_repeated_without_losing_a_blob() {
     fs::rename(&newest, &away).unwrap();
     // A link to itself cannot be opened.
     std::os::unix::fs::symlink(&newest, &newest).unwrap();
+    let floor = fs::read(directory.path().join("floor")).unwrap();
     store.sync().unwrap_err();
     fs::rename(&away, &newest).unwrap();
-    store.sync().unwrap();
-    assert_eq!(needed_after_a_kill(directory.path(), 1), Some(blob_names(directory.path())));
+    store.sync().unwrap_err();
+    drop(store);
+    assert_eq!(fs::read(directory.path().join("floor")).unwrap(), floor);
+    assert!(SledStore::was_left_open(directory.path()));
 }
 
 #[test]

@@ -15,7 +15,7 @@ use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// The name of the file that records the floor, the position up to which sled's log is durable. It fits into
 /// one sector and is overwritten in place.
@@ -40,6 +40,9 @@ pub(super) struct Floor {
     changed_bytes: AtomicU64,
     /// Size in bytes of sled's log and live blobs when the floor (the durable log position) was last raised.
     disk_bytes: AtomicU64,
+    /// Whether a sync of sled's files has failed. A later one could succeed without writing the lost pages, so the floor
+    /// stays where it is, and the next opening discards what lies above it.
+    has_failed: AtomicBool,
 }
 
 impl Floor {
@@ -55,6 +58,7 @@ impl Floor {
             at: Mutex::new(Rank::Floor, (0, blobs)),
             changed_bytes: AtomicU64::new(0),
             disk_bytes: AtomicU64::new(0),
+            has_failed: AtomicBool::new(false),
         };
         floor.raise(database)?;
         File::open(directory)?.sync_all()?;
@@ -89,8 +93,12 @@ impl Floor {
         let mut guard = self.at.lock();
         let (at, blobs) = &mut *guard;
         let written = written(database).max(*at);
-        blobs.sync_new(database, &self.log, written)?;
-        self.log.sync_data()?;
+        if self.has_failed.load(Ordering::Relaxed) {
+            return Err(io::Error::other("an earlier sync of the state store has failed. Restart the node"));
+        }
+        let synced = blobs.sync_new(database, &self.log, written).and_then(|()| self.log.sync_data());
+        self.has_failed.store(synced.is_err(), Ordering::Relaxed);
+        synced?;
         self.note.write_all_at(&note_of(&self.directory, written)?, 0)?;
         self.note.sync_data()?;
         *at = written;
