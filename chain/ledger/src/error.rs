@@ -4,7 +4,7 @@ use crate::options::IndexLevel;
 use quorate_journal::{self as journal, Lack};
 use quorate_types::ids::{BlockHash, ChainId, Height, ResultHash};
 use quorate_types::state::StateError;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// An error from opening, reading or writing the ledger.
 #[derive(Debug, thiserror::Error)]
@@ -34,7 +34,7 @@ pub enum LedgerError {
     )]
     ChainFile(PathBuf),
     /// The journal failed or is damaged.
-    #[error("cannot use the block journal: {0}")]
+    #[error("{}", journal_failure(.0))]
     Journal(journal::Error),
     /// sled failed or holds a damaged value.
     #[error("{0}")]
@@ -226,6 +226,21 @@ pub enum StoreError {
         /// The key of the damaged value, in hex.
         key: String,
     },
+}
+
+/// Describes a failure of the block journal or of a vote log, whose directory is named `votes` or `votes-ID`.
+fn journal_failure(error: &journal::Error) -> String {
+    let is_of_votes = |segment: &Path| {
+        let directory = segment.parent().and_then(Path::file_name);
+        directory.is_some_and(|name| name.as_encoded_bytes().starts_with(b"votes"))
+    };
+    match error {
+        journal::Error::Corrupt { path, .. } if is_of_votes(path) => format!(
+            "cannot use the vote log: {error}. Its key must not vote again. Give the validator new keys with \
+             `quorate validator renew`"
+        ),
+        _ => format!("cannot use the journal: {error}"),
+    }
 }
 
 impl From<StateError> for LedgerError {

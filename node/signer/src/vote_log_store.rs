@@ -127,6 +127,15 @@ impl VoteJournal {
         keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))
     }
 
+    /// Returns whether the vote log of these keys exists, but its contents keep it from being opened. A log that is in use
+    /// does not count, and neither does a resource shortage or a failure of the disk.
+    pub fn is_damaged(keys: &HotKeys) -> bool {
+        let is_damage =
+            |error: LedgerError| error.lack().is_none() && !matches!(error, LedgerError::Locked(_));
+        // Opening one that is missing would make it.
+        keys.check_record().is_ok() && Self::open(&keys.record(), keys.owner()).is_err_and(is_damage)
+    }
+
     /// Returns the validator's voting state, which results from applying all records of the vote log.
     pub fn state(&self) -> DurableState {
         self.state.clone()
@@ -200,6 +209,27 @@ mod tests {
         assert!(refused(true));
         votes.belong_to(folder.path(), right, false).unwrap();
         assert!(refused(false));
+    }
+
+    #[test]
+    fn a_corrupt_vote_log_counts_as_damaged_and_its_error_names_the_next_step() {
+        let home = tempfile::tempdir().unwrap();
+        let keys = HotKeys::make(home.path()).unwrap();
+        let open = || VoteJournal::open(&keys.record(), keys.owner());
+        let mut votes = open().unwrap();
+        (1..=2).for_each(|start| votes.write([Record::Start(start)]).unwrap());
+        assert!(!VoteJournal::is_damaged(&keys), "it is in use");
+        drop(votes);
+        assert!(!VoteJournal::is_damaged(&keys));
+
+        let segment = keys.record().join("0000000001.journal");
+        let mut bytes = std::fs::read(&segment).unwrap();
+        // The first record follows the segment's header of 512 bytes.
+        bytes[520] ^= 1;
+        std::fs::write(&segment, bytes).unwrap();
+        assert!(VoteJournal::is_damaged(&keys));
+        let error = open().err().unwrap().to_string();
+        assert!(error.contains("the vote log") && error.contains("quorate validator renew"), "{error}");
     }
 
     #[test]

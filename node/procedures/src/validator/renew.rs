@@ -141,10 +141,14 @@ pub fn renew(
     let is_old = |keys: &HotKeys| keys.consensus().public() == old.consensus;
     // A node that is running with the old keys in this directory switches to the new ones by itself.
     let is_in_place = before.iter().any(|keys| is_old(keys) && VoteJournal::is_open(keys));
-    // These keys will never vote, because their vote log is lost or they come from earlier attempts that this
-    // one invalidates (R53). A key that can still vote is left for the node to erase, because the node has
-    // verified the chain.
-    let is_useless = |keys: &&HotKeys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys);
+    // These keys will never vote, because their vote log is lost or damaged, or they come from earlier attempts
+    // that this one invalidates (R53). A key that can still vote is left for the node to erase, because the node
+    // has verified the chain.
+    let is_useless = |keys: &&HotKeys| {
+        keys.is_lost()
+            || !is_old(keys) && !VoteJournal::was_taken_up(keys)
+            || !is_in_place && VoteJournal::is_damaged(keys)
+    };
     let useless: Vec<_> = before.iter().filter(is_useless).collect();
     if is_in_place && *address != *was_at {
         warn_if_unreachable(&address, user);

@@ -7,8 +7,6 @@ use crate::world::World;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::count;
-use std::fs;
-use std::time::Duration;
 
 /// Stops a validator, rotates its keys through the archive node, and starts it again. The caller must have reserved
 /// the node, whose directory needs only the settings and the genesis document.
@@ -20,11 +18,6 @@ pub fn replace(world: &World, node: &Node) -> Result<bool> {
         return Ok(false);
     }
     let _reconfiguring = node.suffer(Fault::Reconfigured);
-    if node.has_logged_corrupt_votes(Duration::ZERO) {
-        // Only a lost or outdated vote log allows the existing directory to be used.
-        drop(node.suffer(Fault::LedgerReplaced));
-        ["keys", "data"].iter().try_for_each(|part| fs::remove_dir_all(node.home.join(part)))?;
-    }
     node.forget_old_votes();
     let renew =
         format!("validator renew --home . {} --rpc {}", node.rotation_options(), world.node(ARCHIVE)?.url());
