@@ -215,7 +215,7 @@ impl<'a> Facts<'a> {
             }
             let since = match one.last_heard_ms {
                 Some(heard) => format!("for {}", span(self.now.0.saturating_sub(heard.0))),
-                None => "since this node started".to_owned(),
+                None => "since this node started or the validator last rotated its keys".to_owned(),
             };
             let dialled = self.node.unreached.get(&one.validator);
             format!(
