@@ -3,8 +3,9 @@
 use crate::Result;
 use crate::activity::{FinalCheck, Kind};
 use crate::checks::chain::Chain;
-use crate::checks::{health, ledgers, observations, recovery};
+use crate::checks::{health, history, ledgers, observations, recovery};
 use crate::plan::{Plan, Step};
+use crate::workloads::payments::add_payers;
 use crate::world::genesis::Genesis;
 use crate::world::timeline::{self, fail, note, or_fail, sleep_ms, wait_until};
 use crate::world::{World, programs};
@@ -30,6 +31,7 @@ fn run() -> Result {
     let world = &World::create(plan)?;
     let mut genesis = Genesis::new(world);
     recovery::prepare(&mut genesis);
+    add_payers(&mut genesis);
     for step in &world.plan.steps {
         (Kind::named(&step.run)?.prepare)(step, world, &mut genesis)?;
     }
@@ -43,6 +45,7 @@ fn run() -> Result {
     recovery::check(world)?;
     let chain = Chain::fetch(world, &accounts)?;
     recovery::check_blocks_are_served(world, &chain);
+    history::check(world, &chain);
     for check in final_checks {
         check(world, &chain)?;
     }

@@ -101,7 +101,7 @@ fn require_health(world: &World, node: &Node, height: Height) -> Result {
     if is_healthy && health.height >= height { Ok(()) } else { Err(describe(node, &health).into()) }
 }
 
-fn has_lasting_damage(node: &Node, health: &Health) -> bool {
+pub(super) fn has_lasting_damage(node: &Node, health: &Health) -> bool {
     node.has_suffered(&[Fault::FileDamage], Duration::ZERO)
         && health.notes.iter().any(|note| LASTING_DAMAGE.iter().any(|message| note.contains(message)))
 }

@@ -75,6 +75,11 @@ impl Activity for Lack {
             let node = random.pick(&plan.names());
             plan.add_sometime(random, for_ms, Self { node, of, for_ms });
         }
+        // A library may start its threads at its first use, which can come at any time.
+        if random.chance(0.5) {
+            let (node, for_ms) = (random.pick(&plan.names()), LENGTH_MS - 500);
+            plan.add_sometime(random, for_ms, Self { node, of: Resource::Threads, for_ms });
+        }
     }
 
     fn run(&self, world: &World) -> Result {

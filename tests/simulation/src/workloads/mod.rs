@@ -1,11 +1,16 @@
 //! The clients, which use the network through its API, its SDK and its commands.
 
+mod auditor;
+mod contracts;
+mod multisig;
 pub mod payments;
 pub mod private_records;
 mod reader;
 mod retention;
 mod saved_mempool;
 mod shared_folder;
+mod subscriber;
+mod webhook;
 
 use crate::activity::Kind;
 
@@ -15,5 +20,10 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<shared_folder::SharedFolder>(),
     Kind::of::<reader::Reader>(),
     Kind::of::<retention::Retention>(),
+    Kind::of::<auditor::Auditor>(),
+    Kind::of::<contracts::Contracts>(),
+    Kind::of::<multisig::Multisig>(),
+    Kind::of::<subscriber::Subscriber>(),
+    Kind::of::<webhook::Webhook>(),
     Kind::of::<saved_mempool::SavedMempool>(),
 ];

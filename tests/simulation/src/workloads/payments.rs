@@ -60,11 +60,6 @@ impl Activity for Payments {
         }
     }
 
-    fn prepare(&self, _: &World, genesis: &mut Genesis) -> Result {
-        add_payers(genesis);
-        Ok(())
-    }
-
     fn run(&self, world: &World) -> Result<Vec<Payment>> {
         let random = &mut world.random(&self.client);
         block_on(async {

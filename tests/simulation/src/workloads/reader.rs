@@ -1,12 +1,12 @@
 //! A client that asks single nodes for their status, for accounts and for blocks.
 
-use super::payments::{PAYERS, add_payers};
+use super::payments::PAYERS;
 use crate::Result;
 use crate::activity::Activity;
 use crate::checks::observations::{saw_account, saw_block, saw_hashes};
 use crate::plan::{Choose, Plan};
 use crate::world::World;
-use crate::world::genesis::{Genesis, address};
+use crate::world::genesis::address;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, sleep_ms};
@@ -43,11 +43,6 @@ impl Activity for Reader {
 
     fn generate(random: &mut Random, plan: &mut Plan) {
         plan.add(0, Self { pause_ms: random.between(100, 300) });
-    }
-
-    fn prepare(&self, _: &World, genesis: &mut Genesis) -> Result {
-        add_payers(genesis);
-        Ok(())
     }
 
     fn run(&self, world: &World) -> Result {

@@ -102,6 +102,13 @@ impl World {
         timeline::plan_time() >= Duration::from_millis(LENGTH_MS)
     }
 
+    /// Sleeps for some milliseconds, or until the workloads should end. Returns whether they should go on.
+    pub fn pause(&self, milliseconds: u64) -> bool {
+        let left = Duration::from_millis(LENGTH_MS).saturating_sub(timeline::plan_time());
+        std::thread::sleep(left.min(Duration::from_millis(milliseconds)));
+        !self.is_over()
+    }
+
     /// Returns the generator for a step's own choices.
     pub fn random(&self, purpose: &str) -> Random {
         Random::new(self.plan.seed, purpose)

@@ -8,9 +8,7 @@ use crate::activity::Activity;
 use crate::checks::audit::{self, Audit};
 use crate::checks::chain::Chain;
 use crate::plan::{ARCHIVE, Choose, Plan};
-use crate::workloads::payments::add_payers;
 use crate::world::World;
-use crate::world::genesis::Genesis;
 use crate::world::node::Node;
 use crate::world::timeline::{count, sleep_ms};
 use crate::{Result, operators};
@@ -61,11 +59,6 @@ impl Activity for Damage {
             }
         }
         plan.add(random.between(2_000, 8_000), Self { stopped, harms });
-    }
-
-    fn prepare(&self, _: &World, genesis: &mut Genesis) -> Result {
-        add_payers(genesis);
-        Ok(())
     }
 
     fn run(&self, world: &World) -> Result<Audit> {

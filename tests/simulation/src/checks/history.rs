@@ -1,0 +1,142 @@
+//! Sends requests about the past, verifies their proofs, and checks that a node refuses one only for a true reason.
+
+use super::chain::Chain;
+use super::questions::{Boundary, Question, Subject};
+use super::recovery;
+use crate::Result;
+use crate::workloads::payments::PAYERS;
+use crate::world::World;
+use crate::world::genesis::{GENESIS, address};
+use crate::world::node::Node;
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, now, or_fail, retry};
+use quorate_rpc_client::ClientError;
+use quorate_rpc_types::RpcError;
+use quorate_rpc_types::sync::SyncOf;
+use quorate_types::Height;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use std::fmt::Display;
+use std::time::Duration;
+
+/// The faults, besides damage, after which the history may start at a state snapshot instead of the oldest block.
+const GAP_FAULTS: [Fault; 4] = [Fault::LedgerReplaced, Fault::Reindexed, Fault::Previous, Fault::Cloned];
+/// The messages after which the history may start at a state snapshot.
+const GAP_MESSAGES: [&str; 3] = [
+    "downloaded and verified a state snapshot",
+    "rebuilding the index of lists and history",
+    "its next block is no longer stored",
+];
+
+/// The data that a node must have for a request.
+#[derive(Clone, Copy, Debug)]
+pub enum Needs {
+    /// The blocks from this height on.
+    Blocks(Height),
+    /// The setting `history`, and the states from this height on.
+    States(Height),
+}
+
+/// Calls a method, and verifies the proof if the parameter `prove` is set. Only a truthful error is returned.
+pub fn ask<T: DeserializeOwned>(node: &Node, method: &str, params: &Value, needs: Needs) -> Result<T> {
+    let request = format!("{method} {params}");
+    let asked = now();
+    let answer = if params["prove"] == true {
+        ask_with_proof(node, method, params)
+    } else {
+        node.client.call(method, params)
+    };
+    match &answer {
+        Err(ClientError::Rpc(error)) => check_refusal(node, &request, needs, error, asked),
+        Err(error @ ClientError::NotANode { status: 200, .. }) => fail("wrong-answer", error),
+        _ => {}
+    }
+    Ok(serde_json::from_value(answer?).unwrap_or_else(|error| {
+        fail("wrong-answer", format_args!("{} gave a malformed answer to {request}: {error}", node.name))
+    }))
+}
+
+fn ask_with_proof(node: &Node, method: &str, params: &Value) -> std::result::Result<Value, ClientError> {
+    let genesis = || Ok(quorate_genesis::Genesis::from_json(&std::fs::read_to_string(GENESIS)?)?);
+    let saved = node.client.save_proof(method, params.clone())?;
+    if let Err(error) = saved.verify(or_fail("reading the genesis document", genesis()).to_light_client()) {
+        fail("wrong-proof", format_args!("{} has not proven {method} {params}: {error}", node.name));
+    }
+    count(format_args!("proof: {method}"));
+    Ok(json!(saved)["result"].take())
+}
+
+/// Fails unless the error is a truthful response to a valid request, which was sent at the time `asked`.
+pub fn check_refusal(node: &Node, request: impl Display, needs: Needs, error: &RpcError, asked: Duration) {
+    let ever = |faults| node.has_suffered(faults, Duration::ZERO);
+    let lacks_history = matches!(needs, Needs::States(_)) && !has_history(node);
+    let (check, is_truthful) = match error.reason() {
+        "behind" | "busy" | "stopping" | "timeout" => return,
+        "pruned" => ("falsely-pruned", lacks_history || may_have_pruned(node, needs, asked)),
+        "not_indexed" => ("wrong-error", lacks_history),
+        "internal" => ("wrong-error", ever(Fault::FAILED_CALLS) || ever(Fault::DAMAGE)),
+        // A node that is behind cannot prove a period that has not begun for it.
+        "bad_parameters" => ("wrong-error", error.message.starts_with("no proof is available")),
+        _ => ("wrong-error", false),
+    };
+    if !is_truthful && !node.has_suffered(&[Fault::Previous, Fault::Reindexed], asked) {
+        fail(check, format_args!("{} refuses {request}, which needs {needs:?}: {error}", node.name));
+    }
+    count(format_args!("refusal: {}", error.reason()));
+}
+
+fn has_history(node: &Node) -> bool {
+    node.setting("history") == true
+}
+
+fn may_have_pruned(node: &Node, needs: Needs, asked: Duration) -> bool {
+    let (Needs::Blocks(lowest) | Needs::States(lowest)) = needs;
+    // The node does not say which blocks it had at the time of the request, but only a restart can lower the first one.
+    let Ok(first) = first_promised(node, needs) else { return true };
+    lowest < first || node.has_suffered(&[Fault::Stop, Fault::Crash, Fault::Exit], asked)
+}
+
+/// Returns the lowest height for which the manual promises that the node has this kind of data.
+fn first_promised(node: &Node, needs: Needs) -> Result<Height> {
+    let sync = node.client.ask(&SyncOf {})?;
+    if sync.first_block <= Height(1) {
+        return Ok(Height::ZERO);
+    }
+    let may_have_gap = matches!(needs, Needs::States(_))
+        && (node.has_suffered(Fault::DAMAGE, Duration::ZERO)
+            || node.has_suffered(&GAP_FAULTS, Duration::ZERO)
+            || GAP_MESSAGES.iter().any(|message| node.logged(message, Duration::ZERO).is_some()));
+    let snapshots = sync.bases.iter().map(|snapshot| snapshot.height).filter(|_| may_have_gap);
+    Ok(snapshots.fold(sync.first_block, Height::max))
+}
+
+/// Checks that each node with `history` has the states and the movements of all its blocks.
+pub(crate) fn check(world: &World, chain: &Chain) {
+    for node in world.nodes_in_service().into_iter().filter(|node| has_history(node)) {
+        if let Err(why) = retry(recovery::limit(world), || read_all(node, chain)) {
+            fail("lost-history", format_args!("{} does not serve its history: {why}", node.name));
+        }
+    }
+}
+
+fn read_all(node: &Node, chain: &Chain) -> Result {
+    let first = first_promised(node, Needs::States(Height::ZERO))?;
+    if first >= chain.height() || recovery::has_lasting_damage(node, &node.client.health()?) {
+        return Ok(());
+    }
+    let after = |height| Some(Boundary::after(height, chain.block(height)?.view.block.header.timestamp_ms));
+    let question = Question {
+        subject: Subject::Statement { prove: false },
+        account: address(PAYERS[0]),
+        from: after(first),
+        to: after(chain.height()),
+        limit: 100,
+    };
+    question.ask(|| node)?.check(chain);
+    count(if first > Height::ZERO {
+        "history: checked on a pruned node"
+    } else {
+        "history: checked on an archive"
+    });
+    Ok(())
+}
