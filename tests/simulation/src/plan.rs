@@ -86,8 +86,10 @@ impl Plan {
 
     /// Lets another validator keep all blocks, as the manual asks. Otherwise the archive could fall behind for good.
     fn keep_second_archive(&mut self) {
-        let mut others: Vec<_> =
-            self.nodes.iter_mut().filter(|node| node.is_validator && node.name != ARCHIVE).collect();
+        // The victim may lose its disk or leave.
+        let victim = self.victim();
+        let is_candidate = |node: &NodePlan| node.is_validator && node.name != ARCHIVE && node.name != victim;
+        let mut others: Vec<_> = self.nodes.iter_mut().filter(|node| is_candidate(node)).collect();
         if others.iter().all(|node| node.prunes()) {
             let index = Random::new(self.seed, "archive").index(others.len());
             others[index].keep_all_blocks();

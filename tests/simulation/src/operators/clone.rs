@@ -4,17 +4,17 @@ use super::new_keys;
 use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{ARCHIVE, Choose, NodePlan, Plan};
-use crate::world::World;
 use crate::world::conditions::{Imposed, impose};
+use crate::world::genesis::GENESIS;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, sleep_ms, wait_until};
+use crate::world::{World, files};
 use quorate_kernel::Random;
 use quorate_kernel::control::{Crash, Link, Request, request};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::fs;
-use std::path::Path;
 use std::time::Duration;
 
 const TWIN: &str = "twin";
@@ -95,8 +95,9 @@ impl ClonedValidator {
             twin.set("rpc_listen", json!(format!("{}:26610", twin.address)))?;
         }
         twin.set_launch(original.launch());
-        for name in ["genesis.json", "keys", "data"] {
-            copy_tree(&original.home.join(name), &twin.home.join(name))?;
+        fs::copy(GENESIS, twin.home.join("genesis.json"))?;
+        for name in ["keys", "data"] {
+            files::copy(&original.home.join(name), &twin.home.join(name))?;
         }
         for fault in original.faults_since(Duration::ZERO).into_iter().chain([Fault::Crash]) {
             drop(twin.suffer(fault));
@@ -129,15 +130,4 @@ fn restart_primary(world: &World) -> Result {
         primary.start();
     }
     Ok(())
-}
-
-fn copy_tree(from: &Path, to: &Path) -> Result {
-    if !from.is_dir() {
-        return Ok(fs::copy(from, to).map(drop)?);
-    }
-    fs::create_dir(to)?;
-    fs::read_dir(from)?.try_for_each(|entry| {
-        let name = entry?.file_name();
-        copy_tree(&from.join(&name), &to.join(name))
-    })
 }

@@ -84,8 +84,8 @@ impl Activity for Membership {
 
 fn join(world: &World, replacement: &str) -> Result {
     let mut planned = NodePlan::generate(&mut world.random(NEWCOMER), NEWCOMER);
-    // With this setting, the node could choose state sync, which leaves gaps in its history.
-    planned.settings.remove("retain_blocks");
+    // A node that prunes could choose state sync, which leaves gaps in its history.
+    planned.keep_all_blocks();
     let newcomer = world.add_node(&planned, None)?;
     let _joining = newcomer.suffer(Fault::Reconfigured);
     newcomer.create_validator_keys()?;
