@@ -8,7 +8,7 @@ use crate::world::World;
 use crate::world::node::Node;
 use crate::world::service::Launch;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, now, or_fail, sleep_ms, wait_until};
+use crate::world::timeline::{count, fail, now, or_fail, retry, sleep_ms, wait_until};
 use quorate_kernel::Random;
 use quorate_kernel::control::Crash;
 use quorate_rpc_types::recovery::{Recovered, RecoveryOf, Supervised};
@@ -16,6 +16,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::thread;
 use std::time::Duration;
+
+/// The time for which the operator waits for another step to release the node.
+const RESERVE_LIMIT: Duration = Duration::from_secs(4);
 
 /// Puts a validator under `quorate supervise` for the rest of the run, and requests a recovery.
 ///
@@ -55,7 +58,7 @@ impl Activity for ProactiveRecovery {
 
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
-        let Some(_reservation) = node.reserve() else { return Ok(()) };
+        let Ok(_reservation) = retry(RESERVE_LIMIT, || node.reserve().ok_or(())) else { return Ok(()) };
         if has_previous_release(world) || !node.claim_rotation() {
             return Ok(());
         }
