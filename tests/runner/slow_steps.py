@@ -56,6 +56,8 @@ SLOW_STEPS = {
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
     **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
+    "simulation": Step("all", "six seeds of the whole-program simulator, twice", "{simulate} {optimised} --seeds 0..6 --twice"),
+    "model": compiling("all searches of the protocol's model", "cargo run --locked -p quorate-model", LINTED),
     "features": compiling(
         "Clippy's lints with all optional features", "cargo check --locked --workspace --all-features", LINTED
     ),
