@@ -60,7 +60,7 @@ error_kinds! {
     NotFound => (1009, NOT_FOUND, "not_found", "height, proof", "The item does not exist at `height`, and `proof` proves this if a state query set `prove`."),
     NotIndexed => (1010, NOT_IMPLEMENTED, "not_indexed", "", "The node lacks the index that the request needs, and the message names the setting that enables it."),
     Pruned => (1011, GONE, "pruned", "first, last", "The node has the requested block or state only for heights `first` to `last` (an archive node has all blocks)."),
-    Behind => (1012, PRECONDITION_FAILED, "behind", "wanted, height", "The node has not reached the `wanted` height, such as the `height`, `min_height` or cursor of a query."),
+    Behind => (1012, PRECONDITION_FAILED, "behind", "wanted, height", "The node has not reached the `wanted` height, which is the `height` or `min_height` of a query."),
     Stale => (1013, PRECONDITION_FAILED, "stale", "age_ms, max_age_ms", "The block that the query would read is older than `max_age_ms`."),
     NotProvable => (1014, CONFLICT, "not_provable", "", "No proof exists before the first block, so submit a transaction first or omit `prove`."),
     NotAValidator => (1015, CONFLICT, "not_a_validator", "", "The node is not a voting validator, so request the attestation from another node."),

@@ -74,18 +74,12 @@ impl<'a> Places<'a> {
         before: Option<Cursor>,
         time: Duration,
         clock: fn() -> Instant,
-    ) -> Result<Self, ApiError> {
-        let height = reader.tip().height;
-        // Continuing from this node's tip would skip the blocks between it and a cursor from another node.
-        let wanted = before.map_or(Height::ZERO, |before| before.height.min(filter.last));
-        if wanted > height {
-            return Err(ApiError::Behind { wanted, height });
-        }
-        let top = Cursor { height: filter.last.min(height), index: None };
+    ) -> Self {
+        let top = Cursor { height: filter.last.min(reader.tip().height), index: None };
         // A cursor without an index sorts after all transactions of its block.
         let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
         let until = clock() + time;
-        Ok(Self { reader, filter, at, until, clock, found: Vec::new(), block: None })
+        Self { reader, filter, at, until, clock, found: Vec::new(), block: None }
     }
 
     /// Returns the block and index of the next candidate transaction, or `None` at the end or when the time
@@ -178,7 +172,7 @@ impl Api {
         let clock = self.search_clock;
         let read = move |reader: &Reader| {
             let mut page = Page::new(call.page, call.per_page);
-            let mut places = Places::new(reader, &filter, call.before, time, clock)?;
+            let mut places = Places::new(reader, &filter, call.before, time, clock);
             let (mut transactions, mut bytes) = (Vec::new(), 0);
             while !page.is_full()
                 && bytes <= PAGE_BYTES_MAX
@@ -202,7 +196,7 @@ impl Api {
         let clock = self.search_clock;
         let read = move |reader: &Reader| {
             let mut page = Page::new(call.page, call.per_page);
-            let mut places = Places::new(reader, &filter, call.before, SEARCH_TIME_MAX, clock)?;
+            let mut places = Places::new(reader, &filter, call.before, SEARCH_TIME_MAX, clock);
             let mut blocks = Vec::new();
             while !page.is_full()
                 && let Some((block, index)) = places.next()?
@@ -251,19 +245,5 @@ mod tests {
 
         let blocks = BlockSearch { query: query.to_owned(), page: 1, per_page: 1, before: None };
         assert_eq!(chain.api.clone().block_search(blocks).await.unwrap().next, stop);
-    }
-
-    #[tokio::test]
-    async fn a_search_from_a_cursor_that_the_node_has_not_reached_fails_as_behind() {
-        let mut chain = TestChain::new();
-        chain.commit(1);
-        let before = Some(Cursor { height: Height(3), index: Some(0) });
-        let behind = Err(ApiError::Behind { wanted: Height(3), height: Height(1) });
-        for (query, expected) in [("", behind), ("height <= 1", Ok(()))] {
-            let transactions = TxSearch { query: query.to_owned(), page: 1, per_page: 1, before };
-            assert_eq!(chain.api.clone().tx_search(transactions).await.map(drop), expected);
-            let blocks = BlockSearch { query: query.to_owned(), page: 1, per_page: 1, before };
-            assert_eq!(chain.api.clone().block_search(blocks).await.map(drop), expected);
-        }
     }
 }

@@ -128,8 +128,7 @@ impl Query<'_> {
     /// Lists the blocks of a period.
     ///
     /// # Errors
-    /// Fails if a parameter is invalid, if the period or the cursor lies in pruned history, or if the cursor is above
-    /// the query's height.
+    /// Fails if a parameter is invalid, or if the period or the cursor lies in pruned history.
     pub fn list_blocks(&self, call: &ListBlocks) -> Result<Page<BlockRow>> {
         let limit = page_size(call.limit)?;
         let reverse = is_reverse(call.order, Order::Desc);
@@ -138,7 +137,6 @@ impl Query<'_> {
         let (mut low, mut high) = (period.opening.next(), period.closing);
         if let Some(cursor) = &call.cursor {
             let cursor = Height(cursor.parse().map_err(|_| invalid_cursor())?);
-            self.check_reached(cursor)?;
             self.check_kept(None, cursor)?;
             if reverse {
                 high = high.min(cursor.previous());

@@ -139,10 +139,6 @@ impl<'a> Query<'a> {
         if height < self.floor(index) { Err(self.pruned(index)) } else { Ok(()) }
     }
 
-    fn check_reached(&self, wanted: Height) -> Result<()> {
-        if wanted > self.height { Err(HistoryError::Behind { wanted, height: self.height }) } else { Ok(()) }
-    }
-
     fn not_found(&self, what: String) -> HistoryError {
         HistoryError::NotFound { what, height: self.height }
     }

@@ -36,7 +36,9 @@ impl Query<'_> {
     /// Fails if the history is not indexed, or if the height is pruned, not indexed yet or above the height of this query.
     pub fn state_at(&self, height: Height) -> Result<PastState<'_>> {
         let store = self.past()?;
-        self.check_reached(height)?;
+        if height > self.height {
+            return Err(HistoryError::Behind { wanted: height, height: self.height });
+        }
         self.indexed_up_to(height)?;
         self.check_kept(Some(store), height)?;
         let header = self.indexed_header(store, height).ok();

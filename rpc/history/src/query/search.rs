@@ -156,8 +156,7 @@ impl Query<'_> {
     /// Lists the transactions that match all conditions of a request.
     ///
     /// # Errors
-    /// Fails if a parameter is invalid, if the period or the cursor lies in pruned history, or if the cursor is above
-    /// the query's height.
+    /// Fails if a parameter is invalid, or if the period or the cursor lies in pruned history.
     pub fn list_transactions(&self, call: &ListTransactions) -> Result<Page<TransactionRow>> {
         let limit = page_size(call.limit)?;
         let reverse = is_reverse(call.order, Order::Desc);
@@ -167,7 +166,6 @@ impl Query<'_> {
         let (mut low, mut high) = (Position::new(period.opening.next(), 0), Position::end_of(period.closing));
         if let Some(cursor) = &call.cursor {
             let cursor: Cursor = cursor.parse().map_err(|_| invalid_cursor())?;
-            self.check_reached(cursor.height)?;
             let next = Position::new(cursor.height, cursor.index.unwrap_or(u32::MAX)).step(reverse);
             self.check_kept(index, if reverse { cursor.height } else { next.height().previous() })?;
             if reverse {

@@ -111,12 +111,18 @@ impl Question {
         params["from"] = json!(self.from.map(|from| Time::from(from.time)));
         params["to"] = json!(self.to.map(|to| Time::from(to.time)));
         let mut pages = Vec::new();
+        let mut height = None;
         while pages.len() < PAGES {
             let node = next_node();
             let page: Value = match ask(node, method, &params, self.needs(&params["cursor"])) {
                 Err(_) if !pages.is_empty() => break,
                 page => page?,
             };
+            // The manual tells clients to discard a page from a node that is behind the previous one.
+            if page["height"].as_u64() < height {
+                break;
+            }
+            height = page["height"].as_u64();
             if node.name == ARCHIVE && !page["first_block"].is_null() {
                 fail("falsely-pruned", format_args!("{ARCHIVE} answers {method} {params} with {page}"));
             }

@@ -65,8 +65,7 @@ impl Activity for Auditor {
             let next_node = || {
                 let stays = std::mem::take(&mut is_first) || random.chance(0.5);
                 let other = random.pick(&world.nodes());
-                // The previous release skips items if it has not reached a cursor.
-                if stays || node.is_previous() || other.is_previous() { node } else { other }
+                if stays { node } else { other }
             };
             let Ok(answer) = question.ask(next_node) else { continue };
             for (height, time) in answer.blocks() {
