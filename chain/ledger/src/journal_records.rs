@@ -15,7 +15,6 @@ mod references;
 pub(super) use references::{Reference, find_references};
 
 use crate::error::LedgerError;
-use crate::state_and_index_updates::BlockPlace;
 use borsh::io::{ErrorKind, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::{self as journal, Journal, Position};
@@ -313,14 +312,11 @@ pub(super) fn read_long_commit(
 /// Reads a block's commit like [`read_long_commit`], and checks that it is not another block's.
 pub(super) fn read_commit_of(
     journal: &journal::Reader,
-    place: BlockPlace,
+    hash: BlockHash,
+    position: Position,
 ) -> Result<LongCommit, LedgerError> {
-    let found = read_long_commit(journal, place.commit)?;
-    if found.commit.block == place.hash {
-        Ok(found)
-    } else {
-        Err(another_record(journal, place.commit, "commit"))
-    }
+    let found = read_long_commit(journal, position)?;
+    if found.commit.block == hash { Ok(found) } else { Err(another_record(journal, position, "commit")) }
 }
 
 #[cfg(test)]

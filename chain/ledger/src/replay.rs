@@ -262,7 +262,7 @@ fn tip_at(
     let place = place.ok_or_else(|| {
         damaged(height, "the last block that was applied to the state store is missing from its index")
     })?;
-    let commit = read_commit_of(&journal.reader(), place)?.commit;
+    let commit = read_commit_of(&journal.reader(), place.hash, place.commit)?.commit;
     let block = read_body_of(&journal.reader(), place.hash, place.body)?;
     // Take the validator set from the epoch index, because the state may already hold later changes.
     let epoch = block.header.epoch;
@@ -318,7 +318,7 @@ pub(super) fn reindex(
     for height in shelf.first().0..=tip.0 {
         let place: Option<BlockPlace> = stored(store, Table::Blocks, height)?;
         let place = place.ok_or_else(|| damaged(Height(height), "the block is missing from the ledger"))?;
-        let record = read_commit_of(&journal.reader(), place)?.commit;
+        let record = read_commit_of(&journal.reader(), place.hash, place.commit)?.commit;
         let block = read_body_of(&journal.reader(), place.hash, place.body)?;
         let commit = Commit { record: record.as_ref(), position: place.commit, block: &block };
         let entries = commit.run_entries(level).into_iter();

@@ -31,10 +31,12 @@ pub(super) fn belongs(shared: &Shared, position: Position, kind: u8, payload: &[
         // Changes directly precede their commit, so they need their own confirmation only if it is in a later segment.
         CHANGES => {
             let height = first_committed_from(shared, position.segment + 1, shared.tip().height);
-            height.ok().and_then(place).is_some_and(|place| match read_commit_of(&shared.journal, place) {
-                Ok(found) => found.others.contains(&position),
-                // The repair of that commit needs its changes, and compares them.
-                Err(_) => true,
+            height.ok().and_then(place).is_some_and(|place| {
+                match read_commit_of(&shared.journal, place.hash, place.commit) {
+                    Ok(found) => found.others.contains(&position),
+                    // The repair of that commit needs its changes, and compares them.
+                    Err(_) => true,
+                }
             })
         }
         _ => {
@@ -63,7 +65,7 @@ pub(super) fn blocks(
         let (lacks_body, mut lacks_commit) = (segment.require(place.body), segment.require(place.commit));
         let mut commit = None;
         if may_have_changes && !lacks_commit {
-            let found = match read_commit_of(&shared.journal, place) {
+            let found = match read_commit_of(&shared.journal, place.hash, place.commit) {
                 // The commit is restored with the segment that holds it.
                 Err(LedgerError::Journal(error)) if error.is_damage() && place.commit.segment > number => {
                     None

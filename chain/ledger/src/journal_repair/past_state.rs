@@ -158,7 +158,8 @@ impl State {
     fn follow_journal(&mut self, shared: &Shared, pace: Pace<'_>) -> Result<(), Obstacle> {
         rest(pace)?;
         let height = self.height.next();
-        let found = shared.read_block(height, |place| read_commit_of(&shared.journal, place))?;
+        let found =
+            shared.read_block(height, |place| read_commit_of(&shared.journal, place.hash, place.commit))?;
         let found = found.ok_or(Obstacle::NoState(height))?;
         let others: Vec<Changes> = found.others(&shared.journal).collect::<Result<_, _>>()?;
         for changes in others.iter().chain([&found.commit.changes]) {

@@ -147,7 +147,8 @@ impl Upkeep {
         mut take: impl FnMut(&Changes) -> Result<(), LedgerError>,
     ) -> Result<(), LedgerError> {
         let journal = &self.shared.journal;
-        let found = self.shared.read_block(height, |place| read_commit_of(journal, place))?;
+        let found =
+            self.shared.read_block(height, |place| read_commit_of(journal, place.hash, place.commit))?;
         let found = found.ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
         take(&found.commit.changes)?;
         found.others(journal).try_for_each(|changes| take(&changes?))
