@@ -58,6 +58,7 @@ FULL_ONLY = [
     "tests:integration:enumerate::a_share_of_all",
     "tests:integration:sim::six_to_ten_replicas_eight_heights_in_flight",
     "tests:integration:known::two_halves_for_an_hour",
+    "tests:integration:mutations::the_model_exposes_*",
     "tests:integration:mutations::those_that_are_found_soon_are_found",
     "tests:integration:schedules::s15_picky_client::r4*",
     "tests:sim:shrink::tests::a_planted_mistake_needs_few_faults",

@@ -29,6 +29,11 @@ struct Shadow {
 
 impl Shadow {
     fn take(&mut self, network: &model::Network, action: Action) -> Result<(), String> {
+        // A node may record a vote for a P-anchor again once its compacted vote log has discarded it (R8).
+        let is_vote = matches!(action, Action::Prepare(_) | Action::Commit { .. });
+        if is_vote && action.message().is_some_and(|message| self.durable.covers(message)) {
+            return Ok(());
+        }
         self.replica.step(network, &action).map_err(|refusal| format!("{refusal}, but it {action}"))?;
         self.unconfirmed.push_back(action);
         Ok(())

@@ -57,6 +57,12 @@ impl Stage {
         &self.checker.violations
     }
 
+    /// Describes the first step of a validator that the protocol's model has forbidden, if any.
+    #[must_use]
+    pub fn deviation(&self) -> Option<&str> {
+        self.monitor.deviation()
+    }
+
     /// Returns the heights at which two different blocks are certified, which violates safety (S1).
     #[must_use]
     pub fn forks(&self) -> Vec<u64> {

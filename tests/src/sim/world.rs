@@ -409,10 +409,11 @@ impl World {
         if before != after {
             self.note(Mark::At(node), || format!("v{} {phase:?}, time-out {timeout_ms} ms", term.1));
         }
-        self.carry_out(node, effects)?;
-        if let Some(anchor) = anchor.filter(|_| self.nodes[node].standing == Standing::Honest) {
-            self.checker.entered(term, &anchor)?;
-        }
+        // A wrong anchor is reported before its consequences, but the monitor must still see the effects.
+        let anchor = anchor.filter(|_| self.nodes[node].standing == Standing::Honest);
+        let entered = anchor.map_or(Ok(()), |anchor| self.checker.entered(term, &anchor));
+        let carried_out = self.carry_out(node, effects);
+        entered.and(carried_out)?;
         self.schedule_tick(node);
         Ok(())
     }

@@ -15,6 +15,9 @@ use std::collections::BTreeMap;
 const WALKS: u64 = 100;
 /// The number of steps in each walk.
 const STEPS: usize = 150;
+/// The lowest accepted average of actions that the replicas take on request in a walk. A walk skips an action that
+/// another one has ruled out, so without this limit it could pass while replaying almost nothing.
+const ACTIONS_MIN: u64 = 50;
 
 fn walk(seed: u64, mistakes: &[Mistake]) -> Result<Vec<Action>, String> {
     let end = EpochEnd { height: Height(4), next: validator_set(4) };
@@ -48,12 +51,15 @@ fn kind(action: &Action) -> &'static str {
 
 #[test]
 fn real_replicas_follow_random_walks_of_the_model() {
-    let mut counts = BTreeMap::<_, usize>::new();
-    for seed in 0..std::env::var("QUORATE_WALKS").map_or(WALKS, |walks| walks.parse().unwrap()) {
+    let walks: u64 = std::env::var("QUORATE_WALKS").map_or(WALKS, |walks| walks.parse().unwrap());
+    let mut counts = BTreeMap::<_, u64>::new();
+    for seed in 0..walks {
         walk(seed, &[]).unwrap().iter().for_each(|action| *counts.entry(kind(action)).or_default() += 1);
     }
     println!("{counts:#?}");
     assert_eq!(counts.len(), 11, "some kind of action never occurred");
+    let total: u64 = counts.values().sum();
+    assert!(total >= ACTIONS_MIN * walks, "the replicas took only {total} actions in {walks} walks");
 }
 
 #[test]
@@ -76,10 +82,10 @@ fn replay_fork(bug: Bug, mistakes: &[Mistake]) -> Action {
     broken.loses_vote_logs = bug == Bug::LogNotDurable;
     assert_eq!(broken.follow(&run), Ok(()));
     assert_eq!(broken.stage.forks(), [1]);
-    assert!(broken.deviation().is_some());
+    assert!(broken.stage.deviation().is_some());
     let mut correct = Replay::new(Setup::of(4), 1, BYZANTINE);
     let refused = correct.follow(&run).unwrap_err();
-    assert_eq!((correct.deviation(), correct.stage.violations()), (None, &[][..]));
+    assert_eq!((correct.stage.deviation(), correct.stage.violations()), (None, &[][..]));
     refused
 }
 

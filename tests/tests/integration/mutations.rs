@@ -102,6 +102,10 @@ fn the_model_exposes_those_that_break_safety() {
         if !breaks_safety || !["core", "driver"].contains(&location) || OUTSIDE_THE_MODEL.contains(&name) {
             continue;
         }
+        // These variants also remove the limit of R7. The monitor would report that even if it missed the bug.
+        if name.ends_with("-long-chains") {
+            continue;
+        }
         let (settings, scenario) = (guided::settings(mutation), mutation.scenario());
         let found = (1..=SOON).find_map(|seed| Some((seed, deviation(seed, settings, scenario)?)));
         let (seed, text) = found.unwrap_or_else(|| panic!("the model permits {SOON} runs with {name}"));

@@ -51,12 +51,6 @@ impl Replay {
         }
     }
 
-    /// Describes the first step of a real replica that the model has forbidden, if any.
-    #[must_use]
-    pub fn deviation(&self) -> Option<&str> {
-        self.stage.monitor.deviation()
-    }
-
     /// Replays a counterexample that stays in epoch 0, and in views whose primary is the Byzantine validator.
     ///
     /// # Errors

@@ -35,7 +35,7 @@ impl Replay {
             self.prepare_for(seat, &action);
             let is_due = self.is_permitted(seat, &action);
             self.cause(seat, &action);
-            if let Some(deviation) = self.deviation() {
+            if let Some(deviation) = self.stage.deviation() {
                 return Err(deviation.to_owned());
             }
             if !is_due {
@@ -49,7 +49,7 @@ impl Replay {
                 return Err(format!("validator {seat} stays idle, whereas the model's replica {action}"));
             }
         }
-        self.deviation().map_or(Ok(taken), |deviation| Err(deviation.to_owned()))
+        self.stage.deviation().map_or(Ok(taken), |deviation| Err(deviation.to_owned()))
     }
 
     /// Draws the next action. Among the forbidden ones, each reason for a refusal is equally likely.

@@ -46,9 +46,13 @@ fn r08_what_a_short_record_has_forgotten_is_not_voted_on_again() {
     assert_eq!(stage.violations(), []);
     assert_eq!(stage.heal(20), Ok(()));
     assert_eq!(stage.violations(), []);
+    assert_eq!(stage.deviation(), None);
 }
 
 #[test]
 fn r08_forks_if_what_is_forgotten_counts_as_unvoted() {
-    assert_eq!(schedule(&[Mistake::VotesWhereForgotten]).forks(), [1]);
+    let stage = schedule(&[Mistake::VotesWhereForgotten]);
+    assert_eq!(stage.forks(), [1]);
+    let deviation = stage.deviation();
+    assert!(deviation.is_some_and(|text| text.contains("R8:")), "{deviation:?}");
 }
