@@ -7,7 +7,7 @@ use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Form, Segment, Shared, Size};
 use super::disk::{DiskFile, read_exact_at};
-use super::error::{Corruption, Error};
+use super::error::{Corruption, Error, is_lost_data};
 use super::format::{RecordHeader, SegmentHeader, is_zero, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
 
@@ -21,11 +21,15 @@ const READ_WINDOW_BYTES: usize = 4 * 1024;
 pub(super) struct Window {
     buffer: Vec<u8>,
     start: u64,
+    /// Set once a read has met lost data, after which the window no longer reads ahead.
+    is_exact: bool,
 }
 
 impl Window {
     /// Returns `length` bytes at `offset`. If they are not buffered, it reads at least `chunk` bytes, but
     /// none at or after `limit`. The caller must ensure that `offset + length <= limit`.
+    ///
+    /// A truncation or an unreadable sector after the requested bytes causes no error.
     pub(super) fn bytes(
         &mut self,
         file: &dyn DiskFile,
@@ -34,7 +38,8 @@ impl Window {
     ) -> io::Result<&[u8]> {
         let held = self.start..self.start + self.buffer.len() as u64;
         if offset < held.start || offset + length as u64 > held.end {
-            let count = (length.max(chunk) as u64).min(limit - offset) as usize;
+            let ahead = (length.max(chunk) as u64).min(limit - offset) as usize;
+            let count = if self.is_exact { length } else { ahead };
             if count > self.buffer.len() {
                 // The allocator provides the zeros. `resize` would write them one by one in a debug build.
                 self.buffer = vec![0; count];
@@ -43,6 +48,10 @@ impl Window {
             self.start = offset;
             if let Err(error) = read_exact_at(file, offset, &mut self.buffer) {
                 self.buffer.clear();
+                if count > length && is_lost_data(&error) {
+                    self.is_exact = true;
+                    return self.bytes(file, (offset, length), (chunk, limit));
+                }
                 return Err(error);
             }
         }

@@ -69,9 +69,8 @@ impl Remains {
     pub(super) fn walk(&self, visit: Visit<'_>) -> io::Result<()> {
         let Some(file) = self.file.as_deref() else { return Ok(()) };
         let (mut window, mut offset) = (Window::default(), SEGMENT_HEADER_BYTES);
-        let mut chunk = SCAN_WINDOW_BYTES;
         while offset < self.segment.bytes {
-            let next = match slot(&mut window, file, &self.segment, offset, chunk) {
+            let next = match slot(&mut window, file, &self.segment, offset, SCAN_WINDOW_BYTES) {
                 Ok(Slot::Record(header, record)) => {
                     let payload = &record[RECORD_HEADER_BYTES as usize..][..header.length as usize];
                     if visit(offset, &header, payload).is_break() {
@@ -84,11 +83,6 @@ impl Remains {
             };
             offset = match next {
                 Ok(next) => next.unwrap_or(self.segment.bytes),
-                // The unreadable sector may lie after this record, so read no more than necessary from now on.
-                Err(error) if is_lost_data(&error) && chunk > 0 => {
-                    chunk = 0;
-                    offset
-                }
                 Err(error) if is_lost_data(&error) => (offset + 1).next_multiple_of(PAGE_BYTES),
                 Err(error) => return Err(error),
             };

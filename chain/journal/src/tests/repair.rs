@@ -84,6 +84,31 @@ fn a_flipped_bit_anywhere_before_the_last_record_is_repaired() {
     }
 }
 
+#[test]
+fn a_segment_that_shrinks_in_an_open_journal_loses_only_the_records_after_the_cut() {
+    // Segment 1 is closed, and segment 5 is being written. Each cut is in the segment's second record.
+    for (first, kept_bytes) in [(0, 0), (0, 100), (40, 0), (40, 100)] {
+        let (disk, records) = written();
+        let (intact, lost) = (&records[first], records[first + 1].position);
+        let mut journal = open_damaged(&disk).unwrap();
+        let (path, cut) = (segment(lost.segment), lost.offset + kept_bytes);
+        let contents = disk.contents(&path).unwrap();
+        disk.remove(&path).unwrap();
+        crate::write_all_at(disk.create(&path, cut).unwrap().as_ref(), 0, &contents[..cut as usize]).unwrap();
+        assert!(journal.reader().check_segment(lost.segment).unwrap_err().is_damage());
+
+        assert_eq!(journal.read(intact.position).unwrap(), (intact.kind, intact.payload.clone()));
+        assert!(journal.read(lost).unwrap_err().is_damage());
+        let mut scan = journal.scan(intact.position);
+        assert_eq!(&scan.next().unwrap().unwrap(), intact);
+        assert!(scan.next().unwrap().unwrap_err().is_damage());
+
+        repair(&mut journal, &records).unwrap();
+        assert_eq!(journal.reader().damaged_segments(), [0; 0]);
+        assert_eq!(all(&journal), records);
+    }
+}
+
 /// Moves the bytes of up to three records as a bad disk does: to another offset, to another segment, or nowhere.
 fn misplace(disk: &MemDisk, records: &[Entry], random: &mut impl FnMut(u64) -> u64) {
     let closed = |random: &mut dyn FnMut(u64) -> u64| [1, 2, 4][random(3) as usize];
