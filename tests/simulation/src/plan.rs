@@ -25,6 +25,8 @@ pub struct Plan {
     /// Whether the steps may use the previous release.
     #[serde(default)]
     pub has_previous: bool,
+    /// The [victim](Self::victim), which stays the same if the seed is changed.
+    victim: String,
     /// The chain parameters in the genesis document.
     pub parameters: Settings,
     /// The settings that all nodes share.
@@ -68,6 +70,7 @@ impl Plan {
         let mut plan = Self {
             seed,
             has_previous,
+            victim: Random::new(seed, "victim").pick(&["v1", "v2", "v3"]).to_owned(),
             parameters: parameters(random),
             settings: settings([("base_distance_bytes", json!(random.pick(&[8_192, 16_384, 32_768])))]),
             nodes: names.into_iter().map(|name| NodePlan::generate(random, name)).collect(),
@@ -114,7 +117,7 @@ impl Plan {
     /// Returns the only validator that may become faulty or leave. Steps may damage its vote log, clone it, or keep it
     /// stopped until the others have committed a block.
     pub fn victim(&self) -> String {
-        Random::new(self.seed, "victim").pick(&["v1", "v2", "v3"]).to_owned()
+        self.victim.clone()
     }
 
     /// Returns the plan as JSON with one line for each node and step.
@@ -126,6 +129,7 @@ impl Plan {
         let fields = [
             format!("\"seed\": {}", self.seed),
             format!("\"has_previous\": {}", self.has_previous),
+            format!("\"victim\": {}", json!(self.victim)),
             format!("\"parameters\": {}", json!(self.parameters)),
             format!("\"settings\": {}", json!(self.settings)),
             format!("\"nodes\": {}", lines(&self.nodes)),
@@ -145,7 +149,7 @@ impl NodePlan {
         ]);
         let optional = [
             (if name == ARCHIVE { 0.0 } else { 0.5 }, "retain_blocks", json!(random.pick(&[1, 10, 25, 40]))),
-            (0.2, "scrub_interval_s", json!(random.between(2, 4))),
+            (0.05, "scrub_interval_s", json!(random.between(2, 4))),
             (0.2, "compact_journal", json!(false)),
             (0.3, "retain_states", json!(2)),
             (0.5, "cache_bytes", json!(random.pick(&[0, 65_536]))),

@@ -3,11 +3,10 @@
 use crate::Result;
 use crate::activity::{FinalCheck, Kind};
 use crate::checks::chain::Chain;
-use crate::checks::{health, history, ledgers, observations, recovery};
+use crate::checks::{audit, health, history, ledgers, observations, recovery, retention};
 use crate::plan::{Plan, Step};
-use crate::workloads::payments::add_payers;
 use crate::world::genesis::Genesis;
-use crate::world::timeline::{self, fail, note, or_fail, sleep_ms, wait_until};
+use crate::world::timeline::{self, fail, note, now, or_fail, sleep_ms};
 use crate::world::{World, programs};
 use std::thread;
 use std::time::Duration;
@@ -30,8 +29,7 @@ fn run() -> Result {
     let plan: Plan = serde_json::from_slice(&std::fs::read(programs::PLAN)?)?;
     let world = &World::create(plan)?;
     let mut genesis = Genesis::new(world);
-    recovery::prepare(&mut genesis);
-    add_payers(&mut genesis);
+
     for step in &world.plan.steps {
         (Kind::named(&step.run)?.prepare)(step, world, &mut genesis)?;
     }
@@ -40,16 +38,21 @@ fn run() -> Result {
     recovery::await_first_health(world);
     timeline::start_plan();
 
-    let final_checks = run_steps(world);
+    let (final_checks, samples) = thread::scope(|scope| {
+        let monitor = scope.spawn(|| retention::monitor(world));
+        (run_steps(world), monitor.join().unwrap_or_default())
+    });
     note("all steps have ended");
     recovery::check(world)?;
     let chain = Chain::fetch(world, &accounts)?;
     recovery::check_blocks_are_served(world, &chain);
     history::check(world, &chain);
+    audit::check(world, &chain);
     for check in final_checks {
         check(world, &chain)?;
     }
     observations::check(&chain);
+    retention::check(samples, world, &chain)?;
     ledgers::check(world)
 }
 
@@ -61,12 +64,13 @@ fn run_steps(world: &World) -> Vec<FinalCheck> {
         let threads: Vec<_> = world.plan.steps.iter().map(start).collect();
         let running = || threads.iter().find(|(_, thread)| !thread.is_finished()).map(|(step, _)| step);
         let mut watch = health::Watch::default();
-        wait_until(STEPS_LIMIT, || {
+        let deadline = now() + STEPS_LIMIT;
+        while let Some(step) = running() {
+            if now() > deadline {
+                fail("stuck-step", format_args!("{step} has not ended after {STEPS_LIMIT:?}"));
+            }
             watch.poll(world);
-            running().is_none()
-        });
-        if let Some(step) = running() {
-            fail("stuck-step", format_args!("{step} has not ended after {STEPS_LIMIT:?}"));
+            sleep_ms(health::INTERVAL_MS);
         }
         threads.into_iter().filter_map(|(_, thread)| thread.join().ok()).collect()
     })

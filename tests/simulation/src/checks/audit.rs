@@ -2,7 +2,7 @@
 
 use super::chain::Chain;
 use super::observations::{saw_account, saw_block};
-use super::{recovery, repair};
+use super::recovery;
 use crate::plan::Choose;
 use crate::workloads::payments::PAYERS;
 use crate::world::World;
@@ -30,14 +30,14 @@ pub struct Audit(Vec<(String, Answer)>);
 #[derive(Debug)]
 enum Answer {
     Block(Box<BlockView>),
-    Receipts(ResultsView),
+    Receipts(Box<ResultsView>),
     Transaction(Box<TransactionAnswer>),
     /// The result of a search, which must include all that the account has sent at these heights.
     Search(AccountId, RangeInclusive<Height>, Vec<TransactionId>),
 }
 
 impl Audit {
-    /// Queries a node, which may be down or busy. This needs the [`PAYERS`] in the genesis document.
+    /// Queries a node, which may be down or busy.
     pub fn try_node(&mut self, node: &Node, random: &mut Random) {
         match node.client.ask(&state::Account::new(address(random.pick(&PAYERS)))) {
             Ok(answer) => saw_account(&node.name, answer.height, &answer.value),
@@ -66,10 +66,8 @@ impl Audit {
         let first = node.client.ask(&SyncOf {})?.first_block;
         // Only the same process must still have the blocks that it has reported.
         let is_same_process = node.logged("restarting the node process", since).is_none()
-            && !node.has_suffered(
-                &[Fault::Stop, Fault::Crash, Fault::Exit, Fault::Reconfigured, Fault::Cloned],
-                since,
-            );
+            && !node.has_suffered(Fault::RESTARTS, since)
+            && !node.has_suffered(&[Fault::Reconfigured, Fault::Cloned], since);
         if let Some((lowest, found)) = search.filter(|_| is_same_process) {
             self.0.push((node.name.clone(), Answer::Search(account, lowest.max(first)..=height, found)));
         }
@@ -85,7 +83,7 @@ impl Audit {
     fn look_up(&mut self, node: &Node, height: Height) -> Result<(), ClientError> {
         let mut record = |answer| self.0.push((node.name.clone(), answer));
         let results = node.client.ask(&BlockResults { height: At::Height(height), prove: false })?.value;
-        record(Answer::Receipts(results.clone()));
+        record(Answer::Receipts(Box::new(results.clone())));
         let view = node.client.ask(&BlockByHash { hash: results.hash, prove: false })?.value;
         saw_block(&node.name, &view);
         if view.block.header.height != height {
@@ -127,19 +125,20 @@ impl Audit {
     }
 }
 
-/// Queries a node after the network's recovery, and fails unless it correctly answers all that its settings cover.
-pub fn check_node(world: &World, name: &str, chain: &Chain) -> crate::Result {
-    let node = world.node(name)?;
-    if !node.is_in_service() || repair::may_stay_damaged(node) {
-        return Ok(());
-    }
-    let random = &mut world.random(name);
+/// Queries each node after the network's recovery, and fails unless it correctly answers all that its settings cover.
+pub(crate) fn check(world: &World, chain: &Chain) {
     let mut audit = Audit::default();
-    if let Err(error) = retry(recovery::limit(world), || audit.ask(node, random)) {
-        fail("no-answer", format_args!("{name}: {error}"));
+    for node in world.nodes_in_service() {
+        let random = &mut world.random(&node.name);
+        let answered = retry(recovery::settling_limit(node), || match audit.ask(node, random) {
+            Err(error) if recovery::is_about_lasting_damage(node, &error) => Ok(()),
+            result => result,
+        });
+        if let Err(error) = answered {
+            fail("no-answer", format_args!("{}: {error}", node.name));
+        }
     }
     audit.check(chain);
-    Ok(())
 }
 
 fn lacks_index(node: &Node) -> bool {

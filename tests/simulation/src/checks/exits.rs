@@ -14,6 +14,19 @@ const STARTING: Duration = Duration::from_secs(1);
 /// The exit code of the dynamic loader if it cannot load a library.
 const LOADER_FAILED: i32 = 127;
 
+/// The messages with which a running node may exit after a failed system call.
+const CAUSES: [&str; 6] = [
+    "the ledger failed",
+    "the vote log failed",
+    STOPPED,
+    "lacks a resource",
+    "cannot start a thread",
+    "cannot open a file descriptor",
+];
+const STOPPED: &str = "the ledger has stopped";
+/// The messages that show that a node has recovered from damage to its store before.
+const REBUILT: [&str; 2] = ["so it is being rebuilt", "restarting the node process"];
+
 /// What becomes of a node after an exit.
 #[derive(PartialEq, Eq)]
 pub(crate) enum Next {
@@ -26,13 +39,11 @@ pub(crate) enum Next {
 /// Fails unless the exit of the process that started at the given time has a valid reason.
 pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next {
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
-    let ever = |fault| node.has_suffered(&[fault], Duration::ZERO);
+    let ever = |fault| node.has_ever_suffered(&[fault]);
     let was_stopped = suffered(&[Fault::Stop]);
     let is_starting = now() - started < STARTING;
     let has_failed = status.code() == Some(1);
-    // Damage that went unnoticed before a key rotation also prevents a start with the new keys.
-    let lacks_votes = (node.may_have_lost_votes() && node.logged("journal/votes", started).is_some())
-        || (ever(Fault::VoteLogDamage) && node.has_logged_corrupt_votes(started));
+    let lacks_votes = node.may_have_lost_votes() && node.logged("journal/votes", started).is_some();
     if has_failed && lacks_votes {
         count("node: exited with a damaged vote log");
         return Next::Retire;
@@ -55,11 +66,15 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         Some(Signal::SEGV) => suffered(&[Fault::Memory]) && node.logged("", started).is_none(),
         _ if status.code() == Some(LOADER_FAILED) => suffered(&[Fault::Memory, Fault::Descriptors]),
         _ if has_failed => {
-            // A running node pauses if it lacks space or descriptors. It exits if its store is damaged twice.
-            suffered(&[Fault::IoError, Fault::Threads, Fault::Memory])
+            let has_cause = is_starting || CAUSES.iter().any(|cause| node.logged(cause, started).is_some());
+            let is_damaged_again = ever(Fault::StoreDamage)
+                && node.logged(STOPPED, started).is_some()
+                && REBUILT.iter().any(|message| node.logged(message, Duration::ZERO).is_some());
+            // A running node pauses if it lacks space or descriptors.
+            (suffered(&[Fault::IoError, Fault::Threads, Fault::Memory]) && (has_cause || was_stopped))
                 || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
                 || (suffered(Fault::FAILED_CALLS) && node.launch().supervisor.is_some())
-                || (ever(Fault::StoreDamage) && node.logged("the ledger has stopped", started).is_some())
+                || is_damaged_again
         }
         _ => status.success() && was_stopped,
     };
@@ -72,7 +87,10 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
 
 /// Fails unless a fault explains the exit of a supervised node, which its supervisor has logged.
 pub(crate) fn judge_supervised(node: &Node, line: &str) {
-    if ![Fault::FAILED_CALLS, Fault::DAMAGE].iter().any(|faults| node.has_suffered(faults, Duration::ZERO)) {
+    if ![Fault::FAILED_CALLS, Fault::DAMAGE, &[Fault::VoteLogDamage]]
+        .iter()
+        .any(|faults| node.has_ever_suffered(faults))
+    {
         fail("exit", format_args!("{}: {line}", node.name));
     }
     drop(node.suffer(Fault::Exit));

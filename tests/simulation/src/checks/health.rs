@@ -1,15 +1,18 @@
 //! Checks that the health reports neither hide a missing validator nor raise a false alarm.
 
+use crate::Result;
 use crate::world::World;
-use crate::world::node::Node;
+use crate::world::node::{Node, REQUEST_TIMEOUT};
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, note, now};
 use quorate_rpc_types::node::{Health, HealthStatus};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// The time between two questions, each of which goes to the next node.
-const INTERVAL: Duration = Duration::from_millis(200);
+/// The milliseconds between two questions, each of which goes to the next node.
+pub(crate) const INTERVAL_MS: u64 = 200;
+/// The time within which a node's condition cannot change and change back.
+const INSTANT: Duration = Duration::from_millis(20);
 /// The time in which a node must notice that a validator is down. A dead link takes up to 8 seconds.
 const NOTICE_LIMIT: Duration = Duration::from_secs(10);
 
@@ -17,17 +20,13 @@ const NOTICE_LIMIT: Duration = Duration::from_secs(10);
 #[derive(Default)]
 pub(crate) struct Watch {
     turn: usize,
-    due: Duration,
+
     statuses: BTreeMap<String, HealthStatus>,
 }
 
 impl Watch {
     pub(crate) fn poll(&mut self, world: &World) {
         let asked = now();
-        if asked < self.due {
-            return;
-        }
-        self.due = asked + INTERVAL;
         self.turn += 1;
         let nodes = world.nodes();
         let node = nodes[self.turn % nodes.len()];
@@ -39,8 +38,12 @@ impl Watch {
         if before.unwrap_or(HealthStatus::Ok) != health.status {
             count(format_args!("health: {}", health.status.name()));
             note(describe(node, &health));
+            check_not_ready(node, &health, asked);
         }
-        if !is_justified(world, node, &health) {
+        if health.status == HealthStatus::Ok && !node.has_suffered(Fault::RESTARTS, asked) {
+            node.forget_first_peers();
+        }
+        if !is_justified(world, node, &health, asked) {
             fail("false-alarm", describe(node, &health));
         }
         check_absent(world, node, &health, asked);
@@ -52,34 +55,63 @@ pub(super) fn describe(node: &Node, health: &Health) -> String {
     format!("{} reports {} at height {}. {reason}", node.name, health.status.name(), health.height)
 }
 
-fn is_justified(world: &World, node: &Node, health: &Health) -> bool {
-    let ever = |faults| node.has_suffered(faults, Duration::ZERO);
-    let has_other_votes = ever(&[Fault::VoteLogDamage, Fault::Cloned]);
-    match health.status {
-        HealthStatus::Halted => has_other_votes || ever(Fault::FAILED_CALLS) || ever(Fault::DAMAGE),
-        HealthStatus::RecordLost => has_other_votes,
-        _ if health.absent.is_empty() && health.status != HealthStatus::NoQuorum => true,
-        _ => world.nodes().iter().any(|other| !other.faults_since(Duration::ZERO).is_empty()),
+/// Returns whether `/readyz` tells a load balancer that the node is usable and reaches a quorum.
+pub(super) fn is_ready(node: &Node) -> Result<bool> {
+    let config =
+        ureq::Agent::config_builder().http_status_as_error(false).timeout_global(Some(REQUEST_TIMEOUT));
+    Ok(config.build().new_agent().get(node.url() + "/readyz?quorum=true").call()?.status() == 200)
+}
+
+/// Fails if a node is ready between two reports that it is halted or has no quorum.
+fn check_not_ready(node: &Node, health: &Health, asked: Duration) {
+    if matches!(health.status, HealthStatus::Halted | HealthStatus::NoQuorum)
+        && is_ready(node).unwrap_or(false)
+        && node.client.health().is_ok_and(|again| again.status == health.status)
+        && now() < asked + INSTANT
+    {
+        fail("hidden-outage", format_args!("/readyz succeeds, but {}", describe(node, health)));
     }
 }
 
-/// Checks that a validator names each other validator that has been down for long.
+fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) -> bool {
+    // On an idle chain, a validator stays absent until the next block, however old its fault is.
+    let is_troubled = |node: &Node| !node.faults_since(Duration::ZERO).is_empty();
+    let has_other_votes = node.has_ever_suffered(&[Fault::VoteLogDamage, Fault::Cloned]);
+    match health.status {
+        HealthStatus::Halted => {
+            has_other_votes
+                || node.has_suffered(Fault::FAILED_CALLS, asked.saturating_sub(NOTICE_LIMIT))
+                || node.has_ever_suffered(Fault::DAMAGE)
+        }
+        HealthStatus::RecordLost => has_other_votes,
+        HealthStatus::NoQuorum => world.nodes().into_iter().any(is_troubled),
+        // A faulty primary can keep a sound validator from voting.
+        _ if is_troubled(node) || world.has_ever_suffered(&[Fault::Clock, Fault::Cloned]) => true,
+        _ => health.absent.iter().all(|absent| world.node(&absent.name).is_ok_and(is_troubled)),
+    }
+}
+
+/// Checks that a validator names each other validator that has been down for long, and that two end the quorum.
 fn check_absent(world: &World, node: &Node, health: &Health, asked: Duration) {
     let Some(since) = asked.checked_sub(NOTICE_LIMIT) else { return };
-    let validators = || world.plan.nodes.iter().filter(|planned| planned.is_validator);
     let is_validator = |node: &Node| {
-        validators().any(|planned| planned.name == node.name)
-            && !node.has_suffered(&[Fault::Reconfigured, Fault::Cloned], Duration::ZERO)
+        world.plan.nodes.iter().any(|planned| planned.is_validator && planned.name == node.name)
+            && !node.has_ever_suffered(&[Fault::Reconfigured, Fault::Cloned])
     };
-    for down in world.nodes().into_iter().filter(|other| other.down_since().is_some_and(|at| at < since)) {
-        let may_be_late = node.has_suffered(&[Fault::Freeze, Fault::Clock, Fault::Network], since);
-        if may_be_late || !is_validator(node) || !is_validator(down) {
-            continue;
-        }
-        count("health: checked during a long outage");
-        if health.status == HealthStatus::Ok || !health.absent.iter().any(|absent| absent.name == down.name) {
-            let report = describe(node, health);
-            fail("hidden-outage", format_args!("{} is down for {NOTICE_LIMIT:?}, but {report}", down.name));
-        }
+    let mut down = world.nodes();
+    down.retain(|other| other.down_since().is_some_and(|at| at < since) && is_validator(other));
+    if down.is_empty() || !is_validator(node) || node.has_suffered(&[Fault::Freeze, Fault::Clock], since) {
+        return;
+    }
+    count(format_args!("health: checked with {} down for long", down.len()));
+    let names: Vec<_> = down.iter().map(|other| &other.name).collect();
+    let is_hidden = health.status == HealthStatus::Ok
+        || (health.status == HealthStatus::Degraded
+            && down.len() > 1
+            && !world.has_ever_suffered(&[Fault::Reconfigured]))
+        || !names.iter().all(|name| health.absent.iter().any(|absent| absent.name == **name));
+    if is_hidden {
+        let report = describe(node, health);
+        fail("hidden-outage", format_args!("{names:?} are down for {NOTICE_LIMIT:?}, but {report}"));
     }
 }

@@ -19,14 +19,11 @@ use serde_json::{Value, json};
 use std::fmt::Display;
 use std::time::Duration;
 
-/// The faults, besides damage, after which the history may start at a state snapshot instead of the oldest block.
-const GAP_FAULTS: [Fault; 4] = [Fault::LedgerReplaced, Fault::Reindexed, Fault::Previous, Fault::Cloned];
-/// The messages after which the history may start at a state snapshot.
-const GAP_MESSAGES: [&str; 3] = [
-    "downloaded and verified a state snapshot",
-    "rebuilding the index of lists and history",
-    "its next block is no longer stored",
-];
+/// The faults after which the history may start at a state snapshot instead of the oldest block.
+const GAP_FAULTS: [Fault; 5] =
+    [Fault::FileDamage, Fault::LedgerReplaced, Fault::Reindexed, Fault::Previous, Fault::Cloned];
+/// The time for which a failed system call may cause internal errors.
+const AFTERMATH: Duration = Duration::from_secs(5);
 
 /// The data that a node must have for a request.
 #[derive(Clone, Copy, Debug)]
@@ -68,13 +65,13 @@ fn ask_with_proof(node: &Node, method: &str, params: &Value) -> std::result::Res
 
 /// Fails unless the error is a truthful response to a valid request, which was sent at the time `asked`.
 pub fn check_refusal(node: &Node, request: impl Display, needs: Needs, error: &RpcError, asked: Duration) {
-    let ever = |faults| node.has_suffered(faults, Duration::ZERO);
     let lacks_history = matches!(needs, Needs::States(_)) && !has_history(node);
     let (check, is_truthful) = match error.reason() {
-        "behind" | "busy" | "stopping" | "timeout" => return,
+        "busy" | "stopping" | "timeout" => return,
+        "behind" => ("wrong-error", error.data["wanted"].as_u64() > error.data["height"].as_u64()),
         "pruned" => ("falsely-pruned", lacks_history || may_have_pruned(node, needs, asked)),
         "not_indexed" => ("wrong-error", lacks_history),
-        "internal" => ("wrong-error", ever(Fault::FAILED_CALLS) || ever(Fault::DAMAGE)),
+        "internal" => ("wrong-error", may_fail_internally(node, asked)),
         // A node that is behind cannot prove a period that has not begun for it.
         "bad_parameters" => ("wrong-error", error.message.starts_with("no proof is available")),
         _ => ("wrong-error", false),
@@ -85,6 +82,12 @@ pub fn check_refusal(node: &Node, request: impl Display, needs: Needs, error: &R
     count(format_args!("refusal: {}", error.reason()));
 }
 
+/// Checks whether a fault explains an internal error in response to a request that was sent at the time `asked`.
+pub fn may_fail_internally(node: &Node, asked: Duration) -> bool {
+    node.has_suffered(Fault::FAILED_CALLS, asked.saturating_sub(AFTERMATH))
+        || node.has_ever_suffered(&[Fault::StoreDamage])
+}
+
 fn has_history(node: &Node) -> bool {
     node.setting("history") == true
 }
@@ -93,7 +96,7 @@ fn may_have_pruned(node: &Node, needs: Needs, asked: Duration) -> bool {
     let (Needs::Blocks(lowest) | Needs::States(lowest)) = needs;
     // The node does not say which blocks it had at the time of the request, but only a restart can lower the first one.
     let Ok(first) = first_promised(node, needs) else { return true };
-    lowest < first || node.has_suffered(&[Fault::Stop, Fault::Crash, Fault::Exit], asked)
+    lowest < first || node.has_suffered(Fault::RESTARTS, asked)
 }
 
 /// Returns the lowest height for which the manual promises that the node has this kind of data.
@@ -103,9 +106,9 @@ fn first_promised(node: &Node, needs: Needs) -> Result<Height> {
         return Ok(Height::ZERO);
     }
     let may_have_gap = matches!(needs, Needs::States(_))
-        && (node.has_suffered(Fault::DAMAGE, Duration::ZERO)
-            || node.has_suffered(&GAP_FAULTS, Duration::ZERO)
-            || GAP_MESSAGES.iter().any(|message| node.logged(message, Duration::ZERO).is_some()));
+        && (node.has_ever_suffered(&GAP_FAULTS)
+            || node.has_synced_state(Duration::ZERO)
+            || node.logged("its next block is no longer stored", Duration::ZERO).is_some());
     let snapshots = sync.bases.iter().map(|snapshot| snapshot.height).filter(|_| may_have_gap);
     Ok(snapshots.fold(sync.first_block, Height::max))
 }
@@ -113,7 +116,7 @@ fn first_promised(node: &Node, needs: Needs) -> Result<Height> {
 /// Checks that each node with `history` has the states and the movements of all its blocks.
 pub(crate) fn check(world: &World, chain: &Chain) {
     for node in world.nodes_in_service().into_iter().filter(|node| has_history(node)) {
-        if let Err(why) = retry(recovery::limit(world), || read_all(node, chain)) {
+        if let Err(why) = retry(recovery::settling_limit(node), || read_all(node, chain)) {
             fail("lost-history", format_args!("{} does not serve its history: {why}", node.name));
         }
     }
@@ -121,7 +124,7 @@ pub(crate) fn check(world: &World, chain: &Chain) {
 
 fn read_all(node: &Node, chain: &Chain) -> Result {
     let first = first_promised(node, Needs::States(Height::ZERO))?;
-    if first >= chain.height() || recovery::has_lasting_damage(node, &node.client.health()?) {
+    if first >= chain.height() || recovery::has_lasting_damage(node) {
         return Ok(());
     }
     let after = |height| Some(Boundary::after(height, chain.block(height)?.view.block.header.timestamp_ms));

@@ -4,12 +4,12 @@ use super::{recovery, repair};
 use crate::Result;
 use crate::plan::ARCHIVE;
 use crate::world::World;
+use crate::world::files::list;
 use crate::world::node::Node;
 use crate::world::programs::Failed;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{fail, retry};
 use quorate_rpc_types::epochs::EpochView;
-use std::time::Duration;
 
 /// The messages with which a node accuses another.
 const ACCUSATIONS: [&str; 3] =
@@ -19,9 +19,10 @@ pub(crate) fn check(world: &World) -> Result {
     let epochs = retry(recovery::limit(world), || world.epochs())?;
     repair::check(world)?;
     let nodes = world.nodes_in_service();
+    let whole: Vec<_> = nodes.iter().filter(|node| !recovery::has_lasting_damage(node)).collect();
     nodes.iter().for_each(|node| node.stop());
     check_accusations(world, &epochs)?;
-    for node in nodes.into_iter().filter(|node| !repair::may_stay_damaged(node)) {
+    for node in whole {
         if let Some(report) = verify(node)? {
             fail("ledger-verify", format_args!("{}: {report}", node.name));
         }
@@ -40,25 +41,38 @@ pub(super) fn verify(node: &Node) -> Result<Option<Failed>> {
     Ok(Some(*failed))
 }
 
-/// Checks that evidence names only a validator with lost or copied votes, and that no log accuses anyone without one.
+/// Checks that evidence and logs accuse only a validator with lost or copied votes.
 fn check_accusations(world: &World, epochs: &[EpochView]) -> Result {
     let victim = world.node(&world.plan.victim())?;
-    let is_faulty = victim.has_suffered(&[Fault::Cloned, Fault::VoteLogDamage], Duration::ZERO);
-    let against_victim = epochs.iter().filter(|_| is_faulty).filter_map(|epoch| {
-        let index = epoch.names.iter().position(|name| *name == victim.name)?;
-        Some(format!("epoch-{}-validator-{index}-", epoch.epoch))
-    });
-    let against_victim: Vec<_> = against_victim.collect();
+    let is_faulty = victim.has_ever_suffered(&[Fault::Cloned, Fault::VoteLogDamage]);
+    let marks = if is_faulty { marks_of(victim, epochs) } else { Vec::new() };
+    let is_against_other = |text: &String| !marks.iter().any(|mark| format!("{text} ").contains(mark));
     for node in world.nodes() {
-        let logged = ACCUSATIONS.iter().find_map(|message| node.logged(message, Duration::ZERO));
-        let files = std::fs::read_dir(node.home.join("data/evidence")).into_iter().flatten().flatten();
-        let mut files = files.map(|file| file.file_name().display().to_string());
-        let evidence = files.find(|file| {
-            file.starts_with("epoch-") && !against_victim.iter().any(|start| file.starts_with(start))
-        });
-        if let Some(accusation) = logged.filter(|_| !is_faulty).or(evidence) {
+        let is_confused = is_faulty && (node.name == victim.name || node.has_ever_suffered(&[Fault::Cloned]));
+        let lines = ACCUSATIONS.iter().filter(|_| !is_confused).flat_map(|message| node.all_logged(message));
+        let files = list(&node.home.join("data/evidence")).into_iter().map(|path| path.display().to_string());
+        if let Some(accusation) =
+            lines.chain(files.filter(|path| path.contains("/epoch-"))).find(is_against_other)
+        {
             fail("accusation", format_args!("{} accuses an honest node: {accusation}", node.name));
         }
     }
     Ok(())
+}
+
+/// Returns the texts with which logs and the names of evidence files refer to a validator.
+fn marks_of(validator: &Node, epochs: &[EpochView]) -> Vec<String> {
+    let mut marks =
+        vec![format!("that of {}", validator.name), format!("peer={}", validator.first_network_key())];
+    for epoch in epochs {
+        if let Some(index) = epoch.names.iter().position(|name| *name == validator.name) {
+            marks
+                .extend([format!("epoch-{}-validator-{index}-", epoch.epoch), format!("validator={index} ")]);
+        }
+        let joined = epoch.change.iter().filter_map(|change| change.joined.as_ref());
+        marks.extend(
+            joined.filter(|keys| *keys.name == *validator.name).map(|keys| format!("peer={}", keys.network)),
+        );
+    }
+    marks
 }

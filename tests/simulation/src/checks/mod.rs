@@ -13,3 +13,4 @@ pub mod observations;
 pub(crate) mod questions;
 pub mod recovery;
 mod repair;
+pub(crate) mod retention;

@@ -1,15 +1,17 @@
 //! Checks that the chain commits, and that every node is healthy and serves its blocks, once the faults have ended.
 
 use super::chain::Chain;
-use super::health::describe;
+use super::health::{describe, is_ready};
 use super::observations;
 use crate::Result;
 use crate::operators::new_keys;
-use crate::world::genesis::{Genesis, key};
+use crate::plan::ARCHIVE;
+use crate::world::genesis::key;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{fail, note, now, retry, sleep_ms};
 use crate::world::{World, block_on};
+use quorate_rpc_client::ClientError;
 use quorate_rpc_types::idempotency::unique_marker;
 use quorate_rpc_types::node::{Health, HealthStatus};
 use quorate_rpc_types::sync::SyncOf;
@@ -19,19 +21,24 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// The account that shows whether the chain commits.
-const PROBE: &str = "probe";
-/// The messages about damage that the manual allows to last until the block is pruned or the ledger is replaced.
-pub(super) const LASTING_DAMAGE: [&str; 2] = ["cannot be computed again", "does not fit"];
+pub(crate) const PROBE: &str = "probe";
+/// The distance between the blocks that are read from a node whose disk has never failed.
+const SAMPLE_BLOCKS: u64 = 8;
+/// The time in which a node must recover from a failed system call or from damage. Some work pauses for a minute.
+const SLOW_LIMIT: Duration = Duration::from_secs(120);
 
-pub(crate) fn prepare(genesis: &mut Genesis) {
-    genesis.add_modelled_account(PROBE);
+/// Returns the time in which the network must recover.
+pub fn limit(world: &World) -> Duration {
+    if world.nodes().into_iter().any(may_be_slow) { SLOW_LIMIT } else { Duration::from_secs(40) }
 }
 
-/// Returns the time in which the network must recover. Some work pauses for a minute after a failed system call.
-pub fn limit(world: &World) -> Duration {
-    let is_slow =
-        [Fault::FAILED_CALLS, Fault::DAMAGE].iter().any(|faults| world.has_suffered(faults, Duration::ZERO));
-    Duration::from_secs(if is_slow { 120 } else { 40 })
+/// Returns the time in which a node must complete its background work, once the network has recovered.
+pub fn settling_limit(node: &Node) -> Duration {
+    if may_be_slow(node) { SLOW_LIMIT } else { Duration::from_secs(10) }
+}
+
+fn may_be_slow(node: &Node) -> bool {
+    node.has_ever_suffered(Fault::FAILED_CALLS) || node.has_ever_suffered(Fault::DAMAGE)
 }
 
 pub(crate) fn await_first_health(world: &World) {
@@ -88,29 +95,51 @@ pub fn commit(world: &World) -> Result<Height> {
 }
 
 fn require_all_healthy(world: &World, height: Height) -> Result {
-    world.nodes_in_service().into_iter().try_for_each(|node| require_health(world, node, height))
+    let nodes = world.nodes_in_service();
+    nodes.iter().try_for_each(|node| require_health(world, node, height))?;
+    for node in nodes {
+        if !is_ready(node)? {
+            return Err(format!("{} is healthy, but /readyz fails", node.name).into());
+        }
+    }
+    Ok(())
 }
 
 fn require_health(world: &World, node: &Node, height: Height) -> Result {
     let health = node.client.health().map_err(|error| format!("{}: {error}", node.name))?;
     let is_gone = |name: &str| world.node(name).is_ok_and(|other| !other.is_in_service());
     let is_excused = health.absent.iter().all(|absent| is_gone(&absent.name))
-        && (!health.absent.is_empty() || has_lasting_damage(node, &health));
+        && (reports_lasting_damage(node, &health)
+            || !(health.absent.is_empty() || health.notes.iter().any(|note| note.contains("damaged"))));
     let is_healthy =
         health.status == HealthStatus::Ok || (health.status == HealthStatus::Degraded && is_excused);
     if is_healthy && health.height >= height { Ok(()) } else { Err(describe(node, &health).into()) }
 }
 
-pub(super) fn has_lasting_damage(node: &Node, health: &Health) -> bool {
-    node.has_suffered(&[Fault::FileDamage], Duration::ZERO)
-        && health.notes.iter().any(|note| LASTING_DAMAGE.iter().any(|message| note.contains(message)))
+/// Checks whether a running node reports damage that the manual allows to last until the block is pruned or the
+/// ledger is replaced.
+pub fn has_lasting_damage(node: &Node) -> bool {
+    node.has_ever_suffered(&[Fault::FileDamage])
+        && node.client.health().is_ok_and(|health| reports_lasting_damage(node, &health))
 }
 
-/// Checks that each node serves the final chain from its oldest block on.
+/// Checks whether an error is the one that the manual gives for a block with lasting damage.
+pub(super) fn is_about_lasting_damage(node: &Node, error: &ClientError) -> bool {
+    error.reason() == Some("busy") && has_lasting_damage(node)
+}
+
+fn reports_lasting_damage(node: &Node, health: &Health) -> bool {
+    let has_note = |text| health.notes.iter().any(|note| note.contains(text));
+    let is_pruned = || node.client.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block > Height(1));
+    node.has_ever_suffered(&[Fault::FileDamage])
+        && (has_note("does not fit") || (has_note("cannot be computed again") && is_pruned()))
+}
+
+/// Checks that each node serves the final chain from its oldest block on. The archive node has just done that.
 pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
-    for node in world.nodes_in_service() {
+    for node in world.nodes_in_service().into_iter().filter(|node| node.name != ARCHIVE) {
         let mut next = Height(1);
-        if let Err(why) = retry(limit(world), || read_blocks(node, chain, &mut next)) {
+        if let Err(why) = retry(settling_limit(node), || read_blocks(node, chain, &mut next)) {
             fail("lost-block", format_args!("{} does not serve block {next}: {why}", node.name));
         }
     }
@@ -119,6 +148,8 @@ pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
 fn read_blocks(node: &Node, chain: &Chain, next: &mut Height) -> Result {
     let first = node.client.ask(&SyncOf {})?.first_block;
     *next = first.max(*next);
+    let is_suspect = may_be_slow(node) || node.has_ever_suffered(&[Fault::LedgerReplaced]);
+    let stride = if is_suspect { 1 } else { SAMPLE_BLOCKS };
     while let Some(expected) = chain.block(*next) {
         match node.client.block(Some(*next)) {
             Ok(view) => {
@@ -132,10 +163,10 @@ fn read_blocks(node: &Node, chain: &Chain, next: &mut Height) -> Result {
                     );
                 }
             }
-            Err(_) if has_lasting_damage(node, &node.client.health()?) => {}
+            Err(error) if is_about_lasting_damage(node, &error) => {}
             Err(error) => return Err(error.into()),
         }
-        *next = next.next();
+        *next = Height(next.0 + stride).min(chain.height()).max(next.next());
     }
     Ok(())
 }

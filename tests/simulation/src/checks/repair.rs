@@ -1,7 +1,7 @@
 //! Checks that every damaged node becomes whole again, without more help than a restart, and that no other reports damage.
 
 use super::ledgers::verify;
-use super::recovery::{self, LASTING_DAMAGE};
+use super::recovery;
 use crate::Result;
 use crate::world::World;
 use crate::world::node::Node;
@@ -9,7 +9,6 @@ use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, note, now, wait_until};
 use std::time::Duration;
 
-const DAMAGE: &[Fault] = &[Fault::StoreDamage, Fault::FileDamage];
 /// The messages with which a node reports damage.
 const REPORTS: [&str; 4] = [
     "the ledger is damaged",
@@ -20,31 +19,26 @@ const REPORTS: [&str; 4] = [
 /// The text with which `ledger verify` lists damage in the journal or a snapshot.
 const IN_JOURNAL: &str = r#""part": "journal""#;
 
-/// Checks whether the node has reported damage that the manual allows to last.
-pub(super) fn may_stay_damaged(node: &Node) -> bool {
-    node.has_suffered(&[Fault::FileDamage], Duration::ZERO)
-        && LASTING_DAMAGE.iter().any(|message| node.logged(message, Duration::ZERO).is_some())
-}
-
 /// Stops and verifies the damaged nodes. If one has not read its damaged files yet, they all start again.
 pub(super) fn check(world: &World) -> Result {
     world.nodes().into_iter().for_each(check_reports);
     let mut damaged = world.nodes_in_service();
-    damaged.retain(|node| node.has_suffered(DAMAGE, Duration::ZERO));
+    damaged.retain(|node| node.has_ever_suffered(Fault::DAMAGE));
     let mut scrubbed = Vec::new();
     for node in &damaged {
         if let Some(seconds) = node.setting("scrub_interval_s").as_u64() {
             // The scrub of the snapshots logs nothing, and may be one interval behind.
-            await_scrub(world, node, node.last_suffered(DAMAGE) + Duration::from_secs(seconds));
+            await_scrub(world, node, node.last_suffered(Fault::DAMAGE) + Duration::from_secs(seconds));
             scrubbed.push(&node.name);
         }
     }
     if !scrubbed.is_empty() {
         recovery::check(world)?;
     }
+    let repairable: Vec<_> = damaged.iter().filter(|node| !recovery::has_lasting_damage(node)).collect();
     damaged.iter().for_each(|node| node.stop());
     let mut broken = Vec::new();
-    for node in damaged.iter().filter(|node| !may_stay_damaged(node)) {
+    for node in repairable {
         let Some(report) = verify(node)? else { continue };
         if scrubbed.contains(&&node.name) && report.output.contains(IN_JOURNAL) {
             fail("not-repaired", format_args!("{} was healthy after its scrub, but: {report}", node.name));
@@ -64,9 +58,7 @@ pub(super) fn check(world: &World) -> Result {
 
 /// Fails if a node reports damage although its disk has never failed. Crashes and shortages must damage nothing.
 fn check_reports(node: &Node) {
-    if node.has_suffered(DAMAGE, Duration::ZERO)
-        || node.has_suffered(&[Fault::IoError, Fault::Previous], Duration::ZERO)
-    {
+    if node.has_ever_suffered(Fault::DAMAGE) || node.has_ever_suffered(&[Fault::IoError, Fault::Previous]) {
         return;
     }
     if let Some(line) = REPORTS.iter().find_map(|report| node.logged(report, Duration::ZERO)) {

@@ -4,8 +4,22 @@ use super::job::{self, Report};
 use super::{Named, Options};
 use crate::{Result, lock};
 use std::collections::BTreeMap;
+use std::io::{self, Write};
 use std::sync::Mutex;
 use std::time::Instant;
+
+/// The counts that show that the workloads succeed. Faults excuse their failure in any single run, but not in all.
+const REQUIRED: [&str; 7] = [
+    "contract: Success",
+    "folder: status 201",
+    "mempool: restored",
+    "multisig: submitted",
+    "payment: made",
+    "private: record committed",
+    "private: record erased",
+];
+/// The number of seeds from which a hunt must have reached all [`REQUIRED`] counts.
+const ENOUGH_SEEDS: u32 = 100;
 
 #[derive(Default)]
 struct Summary {
@@ -26,8 +40,8 @@ pub(super) fn hunt(options: &Options, plans: impl Iterator<Item = Named> + Send)
     let work = |cpu| -> Result {
         while let Some(named) = next() {
             let report = job::run(options, &named.plan, cpu)?;
-            println!("{}", report.line(&named.name));
             report.save_failure(options, &named)?;
+            writeln!(io::stdout(), "{}", report.line(&named.name))?;
             lock(&summary).add(named.name, report);
         }
         Ok(())
@@ -38,8 +52,14 @@ pub(super) fn hunt(options: &Options, plans: impl Iterator<Item = Named> + Send)
         jobs.into_iter().try_for_each(|job| job.join().unwrap_or_else(|_| Err("a job has panicked".into())))
     })?;
     let summary = lock(&summary);
-    summary.print(started.elapsed().as_secs_f64());
-    Ok(summary.failures.is_empty())
+    let missing: Vec<_> =
+        REQUIRED.iter().copied().filter(|what| !summary.counts.contains_key(*what)).collect();
+    let is_idle = options.seeds.is_some() && summary.runs >= ENOUGH_SEEDS && !missing.is_empty();
+    summary.print(started.elapsed().as_secs_f64())?;
+    if is_idle {
+        writeln!(io::stdout(), "FAILED, because no seed has reached {missing:?}")?;
+    }
+    Ok(summary.failures.is_empty() && !is_idle)
 }
 
 /// Returns the processor of each job. A single job stays on the one where it starts.
@@ -76,20 +96,23 @@ impl Summary {
         }
     }
 
-    fn print(&self, seconds: f64) {
-        println!("\n{:>6} {:>8}  took effect", "runs", "times");
+    fn print(&self, seconds: f64) -> io::Result<()> {
+        let mut out = io::stdout();
+        writeln!(out, "\n{:>6} {:>8}  took effect", "runs", "times")?;
         for (what, (runs, sum)) in &self.counts {
-            println!("{runs:6} {sum:8}  {what}");
+            writeln!(out, "{runs:6} {sum:8}  {what}")?;
         }
         let runs = f64::from(self.runs);
         let failed: usize = self.failures.values().map(Vec::len).sum();
-        println!(
+        writeln!(
+            out,
             "\n{runs} runs, {failed} failed, {:.0} runs per hour, {:.1} CPU seconds per run",
             runs * 3_600.0 / seconds,
             self.cpu_seconds / runs
-        );
+        )?;
         for (check, names) in &self.failures {
-            println!("{check}: {}", names.join(" "));
+            writeln!(out, "{check}: {}", names.join(" "))?;
         }
+        Ok(())
     }
 }

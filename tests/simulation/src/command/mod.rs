@@ -10,6 +10,7 @@ use crate::activity::Kind;
 use crate::plan::Plan;
 use crate::{Result, run};
 use clap::{ArgGroup, Parser};
+use std::io::{self, Write};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -18,6 +19,9 @@ use std::process::ExitCode;
 const AS_KERNEL: &str = "--as-kernel";
 /// The first argument of this program inside the kernel.
 const INSIDE: &str = "--inside";
+
+/// The exit code of a process that SIGPIPE has ended.
+const OUTPUT_CLOSED: u8 = 141;
 
 /// Test a network of quorate processes in a deterministic simulation, with random workloads and faults
 #[derive(Parser)]
@@ -93,6 +97,9 @@ pub fn main() -> ExitCode {
         Some(INSIDE) => run::main(std::env::args().skip(2).collect()),
         _ => match simulate(&Options::parse()) {
             Ok(has_passed) => ExitCode::from(u8::from(!has_passed)),
+            Err(error) if error.downcast_ref().map(io::Error::kind) == Some(io::ErrorKind::BrokenPipe) => {
+                ExitCode::from(OUTPUT_CLOSED)
+            }
             Err(error) if error.is::<job::Unavailable>() => {
                 eprintln!("{error}");
                 ExitCode::from(quorate_kernel::UNAVAILABLE)
@@ -109,7 +116,7 @@ pub fn main() -> ExitCode {
 fn simulate(options: &Options) -> Result<bool> {
     let mut plans = plans(options)?;
     if options.print_plan {
-        plans.for_each(|named| print!("{}", named.plan.to_json()));
+        plans.try_for_each(|named| write!(io::stdout(), "{}", named.plan.to_json()))?;
         return Ok(true);
     }
     if options.seeds.is_some() || options.plan.len() > 1 {
@@ -120,10 +127,10 @@ fn simulate(options: &Options) -> Result<bool> {
     if let Some(runs) = options.shrink.filter(|_| report.failed_check().is_some()) {
         (named.plan, report) = shrink::shrink(options, named.plan, report, runs)?;
         named.name += "-shrunk";
-        print!("{}", named.plan.to_json());
+        write!(io::stdout(), "{}", named.plan.to_json())?;
     }
-    println!("{}{}", report.timeline, report.line(&named.name));
     report.save_failure(options, &named)?;
+    writeln!(io::stdout(), "{}{}", report.timeline, report.line(&named.name))?;
     Ok(report.failed_check().is_none())
 }
 

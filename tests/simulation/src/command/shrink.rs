@@ -4,9 +4,13 @@ use super::Options;
 use super::job::{self, Report};
 use crate::Result;
 use crate::plan::Plan;
+use std::io::{self, Write};
 
 /// The number of seeds with which a candidate is tried, because any change alters the schedule of the threads.
 const SEEDS_PER_CANDIDATE: u64 = 2;
+
+/// The settings without which some damage would be more than a node can repair.
+const NEEDED_SETTINGS: [&str; 2] = ["state_transfer", "compact_journal"];
 
 struct Shrinker<'a> {
     options: &'a Options,
@@ -30,7 +34,9 @@ pub(super) fn shrink(options: &Options, plan: Plan, report: Report, runs: usize)
         }
     }
     for node in 0..shrinker.plan.nodes.len() {
-        shrinker.attempt(|plan| plan.nodes[node].settings.clear())?;
+        shrinker.attempt(|plan| {
+            plan.nodes[node].settings.retain(|name, _| NEEDED_SETTINGS.contains(&name.as_str()))
+        })?;
     }
     Ok((shrinker.plan, shrinker.report))
 }
@@ -44,7 +50,12 @@ impl Shrinker<'_> {
             self.runs_left -= 1;
             let report = job::run(self.options, &candidate, None)?;
             if report.failed_check() == self.report.failed_check() {
-                eprintln!("still fails with {} steps, {} runs left", candidate.steps.len(), self.runs_left);
+                writeln!(
+                    io::stderr(),
+                    "still fails with {} steps, {} runs left",
+                    candidate.steps.len(),
+                    self.runs_left
+                )?;
                 (self.plan, self.report) = (candidate, report);
                 break;
             }

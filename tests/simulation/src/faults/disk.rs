@@ -184,8 +184,8 @@ struct Faulty {
 impl Faulty {
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
-        // The previous release repairs less damage.
-        if node.is_previous() && self.faults.flipped_bit + self.faults.misplaced_write > 0.0 {
+        // The previous release repairs less damage, and loses data after some errors.
+        if node.is_previous() && self.faults.count.is_some() {
             return Ok(());
         }
         let _imposed = impose(&node.name, Request::Disk(self.faults.clone()))?;

@@ -25,11 +25,14 @@ impl Activity for WrongClock {
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
-        let victims = random.shuffled(plan.names());
+        // Two wrong clocks must not be a quorum of the three validators that remain if the plan's victim leaves.
+        let observers = plan.nodes.iter().filter(|node| !node.is_validator).map(|node| node.name.clone());
+        let dispensable: Vec<_> = observers.chain([plan.victim()]).collect();
+        let victims = [random.pick(&plan.names()), random.pick(&dispensable)];
         for for_ms in durations(random, 3) {
             let for_ms = if random.chance(0.3) { LENGTH_MS } else { for_ms };
             let ahead_ms = random.pick(&[300, 1_900, 5_000, 90_000, 3_600_000]) * random.pick(&[-1, 1]);
-            let node = random.pick(&victims[..2]);
+            let node = random.pick(&victims);
             plan.add_sometime(random, for_ms, Self { node, ahead_ms, for_ms });
         }
     }
@@ -84,7 +87,7 @@ impl Activity for Lack {
 
     fn run(&self, world: &World) -> Result {
         // In the previous release, these shortages cause panics and change the results of contracts.
-        if matches!(self.of, Resource::Threads | Resource::Memory) && world.node(&self.node)?.is_previous() {
+        if !matches!(self.of, Resource::MemoryBudget) && world.node(&self.node)?.is_previous() {
             return Ok(());
         }
         let plenty = Shortage::default();

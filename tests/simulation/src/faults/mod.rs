@@ -9,6 +9,7 @@ mod process;
 use crate::activity::Kind;
 use crate::plan::Choose;
 use quorate_kernel::Random;
+use quorate_kernel::control::Crash;
 use serde::{Serialize, Serializer};
 use serde_json::json;
 
@@ -37,6 +38,11 @@ pub fn durations(random: &mut Random, most: u64) -> Vec<u64> {
         random.between(longest / 4, longest)
     };
     (0..count).map(duration).collect()
+}
+
+/// Returns a random kind of crash.
+pub fn any_crash(random: &mut Random) -> Crash {
+    random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss])
 }
 
 /// Serialises only the fields that differ from their defaults, which keeps a plan readable.

@@ -1,6 +1,6 @@
 //! Kills, power losses and freezes.
 
-use super::durations;
+use super::{any_crash, durations};
 use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{Choose, Plan};
@@ -30,11 +30,11 @@ impl Activity for Outage {
         for mut for_ms in durations(random, 3) {
             let mut nodes = random.shuffled(plan.names());
             nodes.truncate(random.pick(&[1, 1, 1, 1, 2, usize::MAX]));
-            // A long outage leaves the node far behind, and the others must report it.
-            if nodes.len() == 1 && random.chance(0.1) {
+            // A long outage leaves the nodes far behind, and the others must report them.
+            if nodes.len() <= 2 && random.chance(0.15) {
                 for_ms = 12_000;
             }
-            let crash = random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss]);
+            let crash = any_crash(random);
             let at_operation = if random.chance(0.6) { 1 + random.below(40) as u32 } else { 0 };
             plan.add_sometime(random, for_ms.min(9_000), Self { nodes, crash, at_operation, for_ms });
         }

@@ -1,6 +1,6 @@
 //! Backups of a running node, as in `docs/operating/backup.md`.
 
-use super::ledger_tools::{height_in, run_tool};
+use super::procedure::{height_in, run_tool};
 use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{Choose, Plan};
@@ -10,10 +10,8 @@ use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now};
 use crate::world::{World, programs};
 use quorate_kernel::Random;
-use quorate_kernel::control::FIRST_HOST;
 use quorate_types::Height;
 use serde::{Deserialize, Serialize};
-use std::path::Path;
 
 /// Creates a backup, and verifies it on another machine.
 #[derive(Serialize, Deserialize)]
@@ -39,7 +37,7 @@ impl Activity for Backup {
         let path = format!("/tmp/{}-{}.backup", self.node, now().as_nanos());
         let Some(height) = create(world.node(&self.node)?, &path)? else { return Ok(()) };
         let arguments = format!("backup verify --from {path} --genesis {GENESIS}");
-        match programs::run(FIRST_HOST, programs::command(programs::CURRENT, Path::new("/tmp"), &arguments)) {
+        match programs::run_as_client(&arguments) {
             Ok(result) if height_in(&result, "height")? == height => count("backup: verified"),
             result => fail("backup", format_args!("verifying a backup of height {height} gives {result:?}")),
         }

@@ -13,7 +13,6 @@ use crate::world::{World, files};
 use quorate_kernel::Random;
 use quorate_kernel::control::{Crash, Link, Request, request};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::fs;
 use std::time::Duration;
 
@@ -90,10 +89,6 @@ impl ClonedValidator {
         let planned =
             NodePlan { name: TWIN.to_owned(), ..planned.ok_or("the victim is not in the plan")?.clone() };
         let twin = world.add_node(&planned, self.has_same_address.then_some(original.address))?;
-        if self.has_same_address {
-            // The workloads rely on the original's API.
-            twin.set("rpc_listen", json!(format!("{}:26610", twin.address)))?;
-        }
         twin.set_launch(original.launch());
         fs::copy(GENESIS, twin.home.join("genesis.json"))?;
         for name in ["keys", "data"] {

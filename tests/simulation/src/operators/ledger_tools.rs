@@ -1,43 +1,25 @@
 //! The procedures of `docs/operating/ledger-tools.md`, which keep a validator's keys and vote log.
 
 use super::backup;
-use super::procedure::first_start_options;
+use super::procedure::{
+    Interruption, height_in, move_ledger_aside, pick_replaceable, reserve_ledger, run_interrupted, run_tool,
+    trust_archive,
+};
 use crate::Result;
 use crate::activity::Activity;
-use crate::checks::audit;
-use crate::checks::chain::Chain;
-use crate::plan::{ARCHIVE, Choose, Plan};
+use crate::plan::{Choose, Plan};
 use crate::world::World;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, note, now, retry, sleep_ms};
+use crate::world::timeline::{count, fail, now, retry};
 use quorate_kernel::Random;
-use quorate_kernel::control::{Crash, Request, request};
 use quorate_rpc_types::sync::SyncOf;
 use quorate_types::Height;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
-use std::fs;
-use std::sync::MutexGuard;
 use std::time::Duration;
 
 /// The time for which an operator waits for a node's first response.
 const START_LIMIT: Duration = Duration::from_secs(3);
-
-/// A crash of a host at one of its next disk operations.
-#[derive(Clone, Copy, Serialize, Deserialize)]
-pub(super) struct Interruption {
-    pub(super) crash: Crash,
-    pub(super) at_operation: u32,
-}
-
-impl Interruption {
-    pub(super) fn sometimes(random: &mut Random) -> Option<Self> {
-        let crash = random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss]);
-        let latest = random.pick(&[20, 100]);
-        random.chance(0.5).then(|| Self { crash, at_operation: random.between(1, latest) as u32 })
-    }
-}
 
 /// Rebuilds a node's store with `ledger repair-index`. If that is interrupted, the next start finishes it.
 #[derive(Serialize, Deserialize)]
@@ -73,10 +55,6 @@ impl Activity for RepairIndex {
         }
         node.start();
         Ok(())
-    }
-
-    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
-        audit::check_node(world, &self.node, chain)
     }
 }
 
@@ -137,10 +115,6 @@ impl Activity for ReplaceLedger {
             }
         }
     }
-
-    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
-        audit::check_node(world, &self.node, chain)
-    }
 }
 
 impl ReplaceLedger {
@@ -192,72 +166,4 @@ fn export(node: &Node, path: &str) -> Result<Option<Height>> {
     }
     count("operator: ledger export");
     Ok(Some(height))
-}
-
-/// Runs a command on the node's host. It may fail only because of a fault, or if `is_excused` says so.
-pub(super) fn run_tool(node: &Node, arguments: &str, is_excused: impl Fn() -> bool) -> Option<Value> {
-    let started = now();
-    let result = node.run(arguments).inspect_err(|error| {
-        let text = format!("`{arguments}` fails on {}: {error}", node.name);
-        if node.has_sound_host(started) && !is_excused() {
-            fail("ledger-tool", text);
-        }
-        note(text);
-    });
-    result.ok()
-}
-
-/// Runs a command on a stopped node's host, which crashes during the command or else just after it.
-fn run_interrupted(
-    node: &Node,
-    arguments: &str,
-    interruption: Option<Interruption>,
-) -> Result<Option<Value>> {
-    let Some(Interruption { crash, at_operation }) = interruption else {
-        return Ok(run_tool(node, arguments, || false));
-    };
-    request(&node.name, &Request::Crash(crash, at_operation))?;
-    let result = run_tool(node, arguments, || false);
-    node.crash(crash, 0)?;
-    // The crash must not excuse what follows.
-    sleep_ms(100);
-    Ok(result)
-}
-
-pub(super) fn height_in(result: &Value, field: &str) -> Result<Height> {
-    Ok(Height::deserialize(&result[field])?)
-}
-
-/// Returns a node that may lose its ledger.
-pub(super) fn pick_replaceable(random: &mut Random, plan: &Plan) -> String {
-    let mut names = plan.names();
-    names.retain(|name| name != ARCHIVE);
-    random.pick(&names)
-}
-
-/// Moves the ledger of a stopped node out of its way, and leaves the vote log in place.
-pub(super) fn move_ledger_aside(node: &Node) -> Result {
-    let data = node.home.join("data");
-    let old = data.join(format!("old-{}", now().as_nanos()));
-    fs::create_dir_all(&old)?;
-    for (from, to) in [("chain", "chain"), ("state", "state"), ("journal/chain", "journal")] {
-        // Damage may have deleted it.
-        if data.join(from).exists() {
-            fs::rename(data.join(from), old.join(to))?;
-        }
-    }
-    request(&node.name, &Request::Sync)?;
-    Ok(())
-}
-
-/// Gives a node the options for a first start, if the archive node responds.
-pub(super) fn trust_archive(world: &World, node: &Node) {
-    if let Ok(options) = first_start_options(world) {
-        node.set_start_options(&options);
-    }
-}
-
-/// Reserves a node whose ledger is to be deleted, unless it has a supervisor or may have the only copy of a block.
-pub(super) fn reserve_ledger<'a>(world: &World, node: &'a Node) -> Option<MutexGuard<'a, ()>> {
-    node.reserve().filter(|_| node.launch().supervisor.is_none() && world.is_archive_complete())
 }

@@ -1,11 +1,9 @@
 //! A data directory that is lost or replaced by an old copy, as in `docs/operating/replace-disk.md`.
 
-use super::ledger_tools::trust_archive;
 use super::new_keys;
+use super::procedure::trust_archive;
 use crate::Result;
 use crate::activity::Activity;
-use crate::checks::audit;
-use crate::checks::chain::Chain;
 use crate::plan::{Choose, Plan};
 use crate::world::node::SPACE_LIMIT;
 use crate::world::suffering::Fault;
@@ -58,7 +56,7 @@ impl Activity for LostDisk {
             world.plan.nodes.iter().any(|planned| planned.name == node.name && planned.is_validator);
         node.crash(Crash::Kill, 0)?;
         let _replaced = node.suffer(Fault::LedgerReplaced);
-        drop(is_validator.then(|| node.suffer(Fault::VoteLogDamage)));
+
         fs::remove_dir_all(&data)?;
         if self.copy_age_ms.is_some() {
             retry(SPACE_LIMIT, || files::copy(&copy, &data))?;
@@ -71,13 +69,10 @@ impl Activity for LostDisk {
             return Ok(());
         }
         if self.runs_ms > 0 {
+            drop(node.suffer(Fault::VoteLogDamage));
             node.start();
             sleep_ms(self.runs_ms);
         }
         new_keys::replace(world, node).map(drop)
-    }
-
-    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
-        audit::check_node(world, &self.node, chain)
     }
 }

@@ -8,7 +8,7 @@ mod lost_disk;
 mod membership;
 pub mod new_keys;
 mod parameters;
-mod procedure;
+pub(crate) mod procedure;
 mod restart;
 mod rotation;
 mod state_sync;

@@ -1,10 +1,8 @@
 //! State sync of an empty or outdated ledger, as in `docs/operating/state-sync.md`.
 
-use super::ledger_tools::{Interruption, move_ledger_aside, pick_replaceable, reserve_ledger, trust_archive};
+use super::procedure::{Interruption, move_ledger_aside, pick_replaceable, reserve_ledger, trust_archive};
 use crate::Result;
 use crate::activity::Activity;
-use crate::checks::audit;
-use crate::checks::chain::Chain;
 use crate::checks::recovery;
 use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::World;
@@ -81,10 +79,10 @@ impl Activity for StateSync {
         };
         let _replaced = node.suffer(Fault::LedgerReplaced);
         let mut height = node.client.status().map_or(Height::ZERO, |status| status.height);
+        node.stop();
         trust_archive(world, node);
         let usual = node.launch();
         let mut arguments = format!("{} --state-transfer", usual.arguments);
-        node.stop();
         if self.situation == Situation::Outdated {
             arguments += " --retain-blocks 1";
         } else {
@@ -97,10 +95,6 @@ impl Activity for StateSync {
         node.set_launch(usual);
         node.start();
         Ok(())
-    }
-
-    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
-        audit::check_node(world, &self.node, chain)
     }
 }
 

@@ -2,8 +2,6 @@
 
 use crate::Result;
 use crate::activity::Activity;
-use crate::checks::audit;
-use crate::checks::chain::Chain;
 use crate::plan::{ARCHIVE, Choose, Plan, RETENTION, Settings};
 use crate::world::World;
 use crate::world::node::Node;
@@ -54,7 +52,7 @@ impl Activity for StorageSettings {
 
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
-        let Some(_reservation) = node.reserve().filter(|_| node.launch().supervisor.is_none()) else {
+        let Some(_reservation) = node.reserve() else {
             return Ok(());
         };
         node.stop();
@@ -69,10 +67,6 @@ impl Activity for StorageSettings {
         }
         node.start();
         Ok(())
-    }
-
-    fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
-        audit::check_node(world, &self.node, chain)
     }
 }
 

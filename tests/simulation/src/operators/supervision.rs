@@ -3,12 +3,13 @@
 use super::procedure::{has_previous_release, persist};
 use crate::Result;
 use crate::activity::Activity;
-use crate::plan::{ARCHIVE, Choose, Plan};
+use crate::faults::any_crash;
+use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
 use crate::world::World;
 use crate::world::node::Node;
 use crate::world::service::Launch;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, now, or_fail, retry, sleep_ms, wait_until};
+use crate::world::timeline::{count, fail, now, or_fail, sleep_ms, wait_until};
 use quorate_kernel::Random;
 use quorate_kernel::control::Crash;
 use quorate_rpc_types::recovery::{Recovered, RecoveryOf, Supervised};
@@ -47,7 +48,7 @@ impl Activity for ProactiveRecovery {
             node.settings.insert("retain_blocks".to_owned(), json!(random.pick(&[25, 35])));
             plan.settings.insert("base_distance_bytes".to_owned(), json!(8_192));
         }
-        let crash = (random.pick(&[Crash::Kill, Crash::PowerLoss, Crash::TornPowerLoss]), random.below(800));
+        let crash = (any_crash(random), random.below(800));
         let step = Self {
             node: node.name.clone(),
             via: random.chance(0.5),
@@ -58,7 +59,7 @@ impl Activity for ProactiveRecovery {
 
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
-        let Ok(_reservation) = retry(RESERVE_LIMIT, || node.reserve().ok_or(())) else { return Ok(()) };
+        let Some(_reservation) = node.reserve_within(RESERVE_LIMIT) else { return Ok(()) };
         if has_previous_release(world) || !node.claim_rotation() {
             return Ok(());
         }
@@ -96,9 +97,7 @@ impl Activity for ProactiveRecovery {
         if let Some(recovered) = recovered {
             check(world, node, &recovered, began);
         }
-        while !world.is_over() {
-            sleep_ms(100);
-        }
+        world.pause(LENGTH_MS);
         if node.may_have_lost_votes() {
             node.stop();
         }
@@ -127,12 +126,12 @@ fn check(world: &World, node: &Node, recovered: &Recovered, began: Duration) {
             .ok_or("they are the old ones")?)
     });
     let is_suspect = has_left
-        || node.has_suffered(Fault::DAMAGE, Duration::ZERO)
-        || node.has_suffered(Fault::FAILED_CALLS, Duration::ZERO)
+        || node.has_ever_suffered(&[Fault::VoteLogDamage])
+        || node.has_ever_suffered(Fault::DAMAGE)
+        || node.has_ever_suffered(Fault::FAILED_CALLS)
         || node.has_suffered(&[Fault::Freeze], began);
-    // A newcomer's descriptor and the positions of webhooks are removed by every recovery.
-    let is_routine = |finding: &str| finding.contains("peers/") || finding.contains("data/consumers");
-    for finding in recovered.mended.iter().filter(|finding| !is_routine(finding)) {
+    // Every recovery removes a newcomer's descriptor.
+    for finding in recovered.mended.iter().filter(|finding| !finding.contains("peers/")) {
         count("operator: proactive recovery with a finding");
         if !is_suspect {
             fail(

@@ -4,10 +4,8 @@ use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{Choose, Plan};
 use crate::world::genesis::Genesis;
-use crate::world::node::Node;
-use crate::world::service::Launch;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, retry, sleep_ms, wait_until};
+use crate::world::timeline::{count, sleep_ms, wait_until};
 use crate::world::{World, programs};
 use quorate_kernel::Random;
 use quorate_rpc_types::node::HealthStatus;
@@ -43,7 +41,7 @@ impl Activity for Upgrade {
 
     fn prepare(&self, world: &World, _: &mut Genesis) -> Result {
         for name in &self.nodes {
-            set_program(world.node(name)?, programs::PREVIOUS);
+            world.node(name)?.set_program(programs::PREVIOUS);
         }
         Ok(())
     }
@@ -53,12 +51,12 @@ impl Activity for Upgrade {
         let old: Vec<_> = nodes.into_iter().map(|node| (node, node.suffer(Fault::Previous))).collect();
         for (node, _is_old) in old {
             sleep_ms(self.pause_ms);
-            let Ok(_reservation) = retry(RESERVE_LIMIT, || node.reserve().ok_or(())) else {
-                set_program(node, programs::CURRENT);
+            let Some(_reservation) = node.reserve_within(RESERVE_LIMIT) else {
+                node.set_program(programs::CURRENT);
                 continue;
             };
             node.stop();
-            set_program(node, programs::CURRENT);
+            node.set_program(programs::CURRENT);
             node.start();
             count("operator: upgrade");
             wait_until(HEALTH_LIMIT, || {
@@ -67,8 +65,4 @@ impl Activity for Upgrade {
         }
         Ok(())
     }
-}
-
-fn set_program(node: &Node, program: &'static str) {
-    node.set_launch(Launch { program, ..node.launch() });
 }

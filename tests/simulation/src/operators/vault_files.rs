@@ -131,7 +131,7 @@ impl Activity for MismatchedVault {
             pending.push(second);
         }
         let right = stop_and_copy(node);
-        if !node.has_suffered(&[Fault::VaultDamage], Duration::ZERO) {
+        if !node.has_ever_suffered(&[Fault::VaultDamage]) {
             self.start_with_wrong_files(node, &older, &right)?;
         }
         node.start();

@@ -6,7 +6,6 @@ mod multisig;
 pub mod payments;
 pub mod private_records;
 mod reader;
-mod retention;
 mod saved_mempool;
 mod shared_folder;
 mod subscriber;
@@ -19,7 +18,6 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<private_records::PrivateRecords>(),
     Kind::of::<shared_folder::SharedFolder>(),
     Kind::of::<reader::Reader>(),
-    Kind::of::<retention::Retention>(),
     Kind::of::<auditor::Auditor>(),
     Kind::of::<contracts::Contracts>(),
     Kind::of::<multisig::Multisig>(),

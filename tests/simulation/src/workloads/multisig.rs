@@ -8,11 +8,11 @@ use crate::plan::{Choose, Plan};
 use crate::world::World;
 use crate::world::genesis::{Genesis, address, key, key_file};
 use crate::world::node::Node;
-use crate::world::programs;
+use crate::world::programs::run_as_client;
+
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now};
 use quorate_kernel::Random;
-use quorate_kernel::control::FIRST_HOST;
 use quorate_rpc_types::block::{CommittedView, Outcome};
 use quorate_rpc_types::state::{self, AccountView, StateAnswer};
 use quorate_types::codec::Text;
@@ -20,7 +20,6 @@ use quorate_types::state::{AccountKey, asset_id};
 use quorate_types::{AssetId, Height, Instruction, Nonce, PublicKey};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::path::Path;
 use std::time::Duration;
 
 const TREASURY: &str = "treasury";
@@ -181,9 +180,9 @@ impl Round<'_> {
 
     /// Writes a transaction file and lets signers approve it, until that is enough. Returns the name of the file.
     fn approve(&self, random: &mut Random, request: &str, nonce: u64) -> Result<String> {
-        let file = format!("{}-{nonce}.tx", self.started.as_micros());
+        let file = format!("/tmp/accounts/{}-{nonce}.tx", self.started.as_micros());
         let (account, url) = (address(TREASURY), self.node.url());
-        run(&format!("tx {request} --account {account} --nonce {nonce} --out {file} --rpc {url}"))?;
+        run_as_client(&format!("tx {request} --account {account} --nonce {nonce} --out {file} --rpc {url}"))?;
         let mut signed = Vec::new();
         for name in random.shuffled(SIGNERS.to_vec()) {
             let signer = key(name).public();
@@ -198,20 +197,20 @@ impl Round<'_> {
                     "multisig: too few rejected"
                 });
             }
-            run(&format!("tx sign {file} --key {}", key_file(name)))?;
+            run_as_client(&format!("tx sign {file} --key {}", key_file(name)))?;
             signed.push(signer);
         }
         Ok(file)
     }
 
     fn submit(&self, arguments: &str) -> Result<Value> {
-        run(&format!("tx submit {arguments} --rpc {}", self.node.url()))
+        run_as_client(&format!("tx submit {arguments} --rpc {}", self.node.url()))
     }
 
     /// Checks whether the node has had the same account throughout the round.
     fn is_unchanged(&self) -> bool {
         self.node.client.account(address(TREASURY)).is_ok_and(|view| Treasury::of(&view) == self.account)
-            && !self.node.has_suffered(&[Fault::Stop, Fault::Crash, Fault::Exit], self.started)
+            && !self.node.has_suffered(Fault::RESTARTS, self.started)
     }
 }
 
@@ -223,8 +222,4 @@ fn change_of_keys(random: &mut Random) -> String {
     let threshold = random.between(largest + 1, weights.iter().map(|(_, weight)| weight).sum());
     let keys: Vec<_> = weights.iter().map(|(key, weight)| format!("--with {key}={weight}")).collect();
     format!("set-keys --threshold {threshold} {}", keys.join(" "))
-}
-
-fn run(arguments: &str) -> Result<Value> {
-    programs::run(FIRST_HOST, programs::command(programs::CURRENT, Path::new("/tmp/accounts"), arguments))
 }

@@ -5,7 +5,7 @@ use crate::activity::Activity;
 use crate::checks::chain::Chain;
 use crate::checks::observations::{saw_account, saw_commit};
 use crate::plan::{Choose, Plan};
-use crate::world::genesis::{BALANCE, GENESIS, Genesis, address, key};
+use crate::world::genesis::{BALANCE, GENESIS, address, key};
 use crate::world::timeline::{count, fail, note};
 use crate::world::{World, block_on};
 use quorate_kernel::Random;
@@ -15,7 +15,6 @@ use quorate_sdk::{Account, Client, ErrorKind, SendOptions, steps};
 use quorate_types::{Amount, Height, Step};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use std::time::Duration;
 
 /// The accounts that pay one another. The reference model follows them.
 pub const PAYERS: [&str; 3] = ["alice", "bob", "carol"];
@@ -35,11 +34,6 @@ pub(super) struct Payment {
     transfer: Step,
     at_least: usize,
     at_most: usize,
-}
-
-/// Adds the [`PAYERS`] to the genesis document.
-pub fn add_payers(genesis: &mut Genesis) {
-    PAYERS.iter().for_each(|name| genesis.add_modelled_account(name));
 }
 
 impl Activity for Payments {
@@ -79,7 +73,7 @@ impl Activity for Payments {
                 if random.chance(0.2) {
                     seen = self.read(&client, random.pick(&PAYERS), seen).await;
                 }
-                tokio::time::sleep(Duration::from_millis(random.below(self.longest_pause_ms))).await;
+                tokio::time::sleep(world.shorten(random.below(self.longest_pause_ms))).await;
             }
             Ok(payments)
         })
@@ -134,8 +128,12 @@ impl Payments {
         }
         match error.kind() {
             ErrorKind::AlreadyExecuted => (payment.at_least, payment.at_most) = (1, 1),
-            ErrorKind::OutcomeUnknown | ErrorKind::Rejected => payment.at_most = 1,
-            ErrorKind::Failed | ErrorKind::NeverCommitted | ErrorKind::Unavailable => {}
+            ErrorKind::OutcomeUnknown => payment.at_most = 1,
+            ErrorKind::Failed | ErrorKind::NeverCommitted if payment.at_least > 0 => fail(
+                "exactly-once",
+                format_args!("payment {} was made, but its repetition reports: {error}", payment.key),
+            ),
+            ErrorKind::Failed | ErrorKind::NeverCommitted | ErrorKind::Rejected | ErrorKind::Unavailable => {}
             _ => fail("sdk-error", format_args!("payment {}: {error}", payment.key)),
         }
         Ok(Height::ZERO)

@@ -3,13 +3,14 @@
 use super::payments::PAYERS;
 use crate::Result;
 use crate::activity::Activity;
+use crate::checks::history::{Needs, check_refusal};
 use crate::checks::observations::{saw_account, saw_block, saw_hashes};
 use crate::plan::{Choose, Plan};
 use crate::world::World;
 use crate::world::genesis::address;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, now, sleep_ms};
+use crate::world::timeline::{count, fail, now};
 use quorate_kernel::Random;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::{At, state};
@@ -36,6 +37,23 @@ pub(super) struct Reader {
     pause_ms: u64,
 }
 
+#[derive(Clone, Copy, Debug)]
+enum Wanted {
+    Block(Height),
+    PastAccount(Height),
+    /// An account at this height or a later one.
+    LatestAccount(Height),
+}
+
+impl Wanted {
+    fn needs(self) -> Needs {
+        match self {
+            Self::Block(height) | Self::LatestAccount(height) => Needs::Blocks(height),
+            Self::PastAccount(height) => Needs::States(height),
+        }
+    }
+}
+
 impl Activity for Reader {
     const NAME: &str = "reader";
     const SHARE: f64 = 0.9;
@@ -48,8 +66,7 @@ impl Activity for Reader {
     fn run(&self, world: &World) -> Result {
         let random = &mut world.random(Self::NAME);
         let mut latest = BTreeMap::new();
-        while !world.is_over() {
-            sleep_ms(self.pause_ms);
+        while world.pause(self.pause_ms) {
             let node = random.pick(&world.nodes());
             let asked = now();
             let Ok(status) = node.client.status() else { continue };
@@ -58,12 +75,20 @@ impl Activity for Reader {
                 check_not_back(node, status.height, height, since);
             }
             let highest = latest.values().map(|(height, _)| *height).max().unwrap_or_default();
-            match read(random, node, status.height, highest) {
+            let past = Height(status.height.0 - random.below(status.height.0.min(40)));
+            let wanted = match random.below(3) {
+                0 if past > Height::ZERO => Wanted::Block(past),
+                1 => Wanted::PastAccount(past),
+                _ => Wanted::LatestAccount(highest),
+            };
+            match read(random, node, wanted) {
                 Ok(what) => count(format_args!("read: {what}")),
                 Err(ClientError::Rpc(error)) if error.reason() == "not_found" => {
-                    check_not_back(node, Height::ZERO, status.height, asked);
+                    check_not_back(node, past.previous(), status.height, asked);
                 }
-                Err(ClientError::Rpc(error)) => count(format_args!("read: {}", error.reason())),
+                Err(ClientError::Rpc(error)) => {
+                    check_refusal(node, format_args!("{wanted:?}"), wanted.needs(), &error, asked)
+                }
                 Err(error @ ClientError::NotANode { status: 200, .. }) => fail("wrong-answer", error),
                 Err(_) => {}
             }
@@ -73,12 +98,14 @@ impl Activity for Reader {
 }
 
 fn check_not_back(node: &Node, height: Height, before: Height, since: Duration) {
-    let is_intact = || {
-        node.faults_since(since).iter().all(|fault| HARMLESS.contains(fault))
-            && !node.has_suffered(Fault::DAMAGE, Duration::ZERO)
-            && !node.has_suffered(&[Fault::Cloned, Fault::LedgerReplaced], Duration::ZERO)
-    };
-    if height < before && is_intact() {
+    if height >= before
+        || node.has_ever_suffered(Fault::DAMAGE)
+        || node.has_suffered(&[Fault::Cloned, Fault::LedgerReplaced], since)
+    {
+        return;
+    }
+    // The last block is visible before it is durable.
+    if height.next() < before || node.has_suffered_only(&HARMLESS, since) {
         fail(
             "read-went-back",
             format_args!("{} no longer has height {before}, which it has reported", node.name),
@@ -86,17 +113,11 @@ fn check_not_back(node: &Node, height: Height, before: Height, since: Duration) 
     }
 }
 
-/// Makes one request to a node that has reported the height `own`, and returns what it has read.
-fn read(
-    random: &mut Random,
-    node: &Node,
-    own: Height,
-    highest: Height,
-) -> std::result::Result<&'static str, ClientError> {
-    let past = Height(own.0 - random.below(own.0.min(40)));
+/// Makes one request, and returns what it has read.
+fn read(random: &mut Random, node: &Node, wanted: Wanted) -> std::result::Result<&'static str, ClientError> {
     let mut call = state::Account::new(address(random.pick(&PAYERS)));
-    let (what, allowed) = match random.below(3) {
-        0 if own > Height::ZERO => {
+    let (what, allowed) = match wanted {
+        Wanted::Block(past) => {
             let view = node.client.block(Some(past))?;
             if view.block.header.height != past {
                 fail("wrong-answer", format_args!("{} returned another block for height {past}", node.name));
@@ -104,11 +125,11 @@ fn read(
             saw_block(&node.name, &view);
             return Ok("block");
         }
-        1 => {
+        Wanted::PastAccount(past) => {
             call.height = At::Height(past);
             ("past account", past..=past)
         }
-        _ => {
+        Wanted::LatestAccount(highest) => {
             call.min_height = Some(highest);
             ("latest account", highest..=Height(u64::MAX))
         }

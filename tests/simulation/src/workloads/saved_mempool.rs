@@ -21,7 +21,8 @@ const ACCOUNT: &str = "saved-mempool";
 /// The time in which a node that responds must have restored its mempool.
 const RESTORE_LIMIT: Duration = Duration::from_secs(3);
 /// The faults that cannot excuse the loss of the mempool.
-const HARMLESS: [Fault; 4] = [Fault::Network, Fault::Stop, Fault::Stall, Fault::Clock];
+const HARMLESS: [Fault; 6] =
+    [Fault::Freeze, Fault::Reindexed, Fault::Network, Fault::Stop, Fault::Stall, Fault::Clock];
 
 /// Submits an account's second transaction, restarts the node, and then submits the first one.
 #[derive(Serialize, Deserialize)]
@@ -91,8 +92,7 @@ fn check_restored(node: &Node, waiting: &Transaction, submitted: Duration) {
         Ok(TxState::Pending) => Ok(()),
         other => Err(other),
     });
-    let is_excused = node.faults_since(submitted).iter().any(|fault| !HARMLESS.contains(fault))
-        || node.has_suffered(Fault::DAMAGE, Duration::ZERO);
+    let is_excused = !node.has_suffered_only(&HARMLESS, submitted) || node.has_ever_suffered(Fault::DAMAGE);
     match restored {
         Ok(()) => count("mempool: restored"),
         Err(Ok(state)) if !is_excused => fail(

@@ -15,6 +15,8 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use quorate_kernel::Random;
 use quorate_rpc_types::search::Notice;
+use quorate_rpc_types::sync::SyncOf;
+use quorate_types::Height;
 use ring::hmac;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -99,27 +101,28 @@ impl Activity for Webhook {
 
     fn check(&self, receiver: Arc<Receiver>, world: &World, chain: &Chain) -> Result {
         let (node, expected) = (world.node(&self.node)?, self.topic.events(chain));
-        let is_complete = wait_until(recovery::limit(world) + RETRY_LIMIT, || {
-            receiver.count_delivered(node, &expected, chain) == expected.len() || may_have_lost_blocks(node)
-        });
-        if !is_complete {
-            let missing = expected[receiver.count_delivered(node, &expected, chain)].cursor();
+        let delivered = || receiver.count_delivered(node, &expected, chain);
+        if !wait_until(recovery::limit(world) + RETRY_LIMIT, || {
+            delivered() == expected.len() || cannot_deliver(node)
+        }) {
             let status = node.run("webhook list --home .")?;
+            let Some(missing) = expected.get(delivered()).map(Notice::cursor) else { return Ok(()) };
             fail("lost-event", format_args!("{} does not deliver event {missing}: {status}", node.name));
         }
-        count(if may_have_lost_blocks(node) {
-            "webhook: may have lost blocks"
-        } else {
-            "webhook: delivered all"
-        });
+        count(if delivered() == expected.len() { "webhook: delivered all" } else { "webhook: lost blocks" });
         Ok(())
     }
 }
 
-fn may_have_lost_blocks(node: &Node) -> bool {
-    let is_excused = node.has_suffered(&[Fault::LedgerReplaced, Fault::FileDamage], Duration::ZERO)
-        || node.logged("downloaded and verified a state snapshot", Duration::ZERO).is_some();
-    is_excused || !node.is_in_service()
+/// Checks whether the node lacks blocks for a reason that the manual gives, and reports that.
+fn cannot_deliver(node: &Node) -> bool {
+    if !node.is_in_service() || recovery::has_lasting_damage(node) {
+        return true;
+    }
+    (node.has_ever_suffered(&[Fault::LedgerReplaced, Fault::FileDamage])
+        || node.has_synced_state(Duration::ZERO))
+        && node.client.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block > Height(1))
+        && node.run("webhook list --home .").is_ok_and(|list| list.to_string().contains("blocks_lost"))
 }
 
 impl Receiver {
@@ -152,7 +155,7 @@ impl Receiver {
 
     /// Returns how many of the expected events were accepted. Fails if a request has skipped or altered one.
     fn count_delivered(&self, node: &Node, expected: &[Notice], chain: &Chain) -> usize {
-        let may_go_back = node.faults_since(Duration::ZERO).iter().any(|fault| !HARMLESS.contains(fault));
+        let may_go_back = !node.has_suffered_only(&HARMLESS, Duration::ZERO);
         let (mut delivered, mut previous) = (0, 0);
         for (event, is_accepted) in lock(&self.requests).iter() {
             let index = match expected.iter().position(|one| one == event) {

@@ -3,7 +3,9 @@
 use super::World;
 use super::validators::operator;
 use crate::Result;
+use crate::checks::recovery::PROBE;
 use crate::plan::{ARCHIVE, Settings};
+use crate::workloads::payments::PAYERS;
 use quorate_kernel::Random;
 use quorate_kernel::control::{Request, request};
 use quorate_types::AccountId;
@@ -51,7 +53,9 @@ impl Genesis {
         let parameters = world.plan.parameters.clone();
         let validators = world.plan.nodes.iter().filter(|node| node.is_validator);
         let accounts = validators.map(|node| (operator(&node.name), "member")).collect();
-        Self { parameters, options: BTreeMap::new(), accounts, modelled: Vec::new() }
+        let mut genesis = Self { parameters, options: BTreeMap::new(), accounts, modelled: Vec::new() };
+        PAYERS.into_iter().chain([PROBE]).for_each(|name| genesis.add_modelled_account(name));
+        genesis
     }
 
     /// Adds an account with roles such as `admin,member`. The reference model ignores it.

@@ -1,7 +1,8 @@
 //! Reads a node's log as it is written, so that each line has the true time even if the node's clock is wrong.
 
 use super::node::Node;
-use super::programs::{LOGS, PANIC};
+use super::programs::{LOGS, find_panic};
+use super::suffering::Fault;
 use super::timeline::{count, fail, note_warning, now, sleep_ms};
 use crate::checks::exits;
 use crate::lock;
@@ -21,6 +22,13 @@ const COUNTED: &[&str] = &[
     "equivocation detected",
     "two nodes are running with the same key",
     "vote log is incomplete",
+];
+
+/// The messages that no fault excuses, each with the check that it fails.
+const FORBIDDEN: [(&str, &str); 3] = [
+    ("the internal task", "exit"),
+    ("validators computed different execution results", "wrong-execution"),
+    ("execution result contradicts a certificate", "wrong-execution"),
 ];
 
 /// Returns the pipe for the output of the node's processes, and copies its lines into a file.
@@ -51,7 +59,10 @@ fn read(node: &'static Node, line: &str) {
     if line.contains("the node exited unexpectedly") {
         exits::judge_supervised(node, line);
     }
-    if line.contains(PANIC) {
+    if let Some((_, check)) = FORBIDDEN.iter().find(|(message, _)| line.contains(message)) {
+        fail(check, format_args!("{}: {line}", node.name));
+    }
+    if find_panic(line).is_some() && !is_caught(node, line) {
         let text = format!("{}: {line}", node.name);
         // The cause follows on the next line.
         std::thread::spawn(move || {
@@ -61,7 +72,18 @@ fn read(node: &'static Node, line: &str) {
     }
 }
 
+/// Checks whether a panic is one of sled after a fault, which the ledger turns into an error.
+fn is_caught(node: &Node, line: &str) -> bool {
+    line.contains("/sled-")
+        && (node.has_ever_suffered(&[Fault::StoreDamage]) || node.has_ever_suffered(Fault::FAILED_CALLS))
+}
+
 impl Node {
+    /// Returns all lines of the node's log that contain the text.
+    pub fn all_logged(&self, text: &str) -> Vec<String> {
+        lock(&self.log).iter().map(|(_, line)| line).filter(|line| line.contains(text)).cloned().collect()
+    }
+
     /// Returns the latest line of the node's log that contains the text, if it was written at or after `since`.
     pub fn logged(&self, text: &str, since: Duration) -> Option<String> {
         let log = lock(&self.log);

@@ -50,13 +50,14 @@ impl World {
     }
 
     /// Adds a host with a stopped node, whose directory contains only its settings. By default, the host gets
-    /// an address of its own.
+    /// an address of its own. If it shares one, its API gets another port.
     pub fn add_node(&self, planned: &NodePlan, address: Option<Ipv4Addr>) -> Result<&'static Node> {
         let mut nodes = lock(&self.nodes);
+        let api_port = if address.is_some() { 26610 } else { 26600 };
         let address = address.unwrap_or(Ipv4Addr::new(127, 1, 0, 10 + u8::try_from(nodes.len())?));
         let mut settings = self.plan.settings.clone();
         settings.extend(planned.settings.clone());
-        let node = Node::create(&planned.name, address, settings)?;
+        let node = Node::create(&planned.name, address, api_port, settings)?;
         nodes.push(node);
         Ok(node)
     }
@@ -80,9 +81,9 @@ impl World {
             .ok_or(format!("there is no node {name}"))?)
     }
 
-    /// Checks whether any node has suffered one of the faults since the given time.
-    pub fn has_suffered(&self, faults: &[Fault], since: Duration) -> bool {
-        self.nodes().iter().any(|node| node.has_suffered(faults, since))
+    /// Checks whether any node has ever suffered one of the faults.
+    pub fn has_ever_suffered(&self, faults: &[Fault]) -> bool {
+        self.nodes().iter().any(|node| node.has_ever_suffered(faults))
     }
 
     /// Waits briefly until the archive node has every block that another node reports, so that the others may lose
@@ -104,9 +105,14 @@ impl World {
 
     /// Sleeps for some milliseconds, or until the workloads should end. Returns whether they should go on.
     pub fn pause(&self, milliseconds: u64) -> bool {
-        let left = Duration::from_millis(LENGTH_MS).saturating_sub(timeline::plan_time());
-        std::thread::sleep(left.min(Duration::from_millis(milliseconds)));
+        std::thread::sleep(self.shorten(milliseconds));
         !self.is_over()
+    }
+
+    /// Shortens a pause of some milliseconds, so that it does not outlast the workloads.
+    pub fn shorten(&self, milliseconds: u64) -> Duration {
+        let left = Duration::from_millis(LENGTH_MS).saturating_sub(timeline::plan_time());
+        left.min(Duration::from_millis(milliseconds))
     }
 
     /// Returns the generator for a step's own choices.

@@ -4,7 +4,7 @@
 
 use super::service::Service;
 use super::suffering::Episode;
-use super::timeline::retry;
+use super::timeline::{count, note, retry};
 use super::validators::Keys;
 use super::{log, programs};
 use crate::plan::{RETENTION, Settings, settings};
@@ -37,6 +37,7 @@ pub struct Node {
     pub home: PathBuf,
     /// A client of the node's API, which keeps its connections open.
     pub client: Client,
+    url: String,
     settings: Mutex<Settings>,
     reservation: Mutex<()>,
     pub(super) service: Mutex<Service>,
@@ -47,13 +48,20 @@ pub struct Node {
 }
 
 impl Node {
-    pub(super) fn create(name: &str, address: Ipv4Addr, own_settings: Settings) -> Result<&'static Self> {
+    pub(super) fn create(
+        name: &str,
+        address: Ipv4Addr,
+        api_port: u16,
+        own_settings: Settings,
+    ) -> Result<&'static Self> {
         request(name, &Request::Create { address, cores: 2 })?;
+        let url = format!("http://{address}:{api_port}");
         let node: &Self = Box::leak(Box::new(Self {
             name: name.to_owned(),
             address,
             home: disk_of(name).join("node"),
-            client: Client::with_timeout(&url_at(address), REQUEST_TIMEOUT)?,
+            client: Client::with_timeout(&url, REQUEST_TIMEOUT)?,
+            url,
             settings: Mutex::default(),
             reservation: Mutex::default(),
             service: Mutex::default(),
@@ -64,7 +72,7 @@ impl Node {
         }));
         let mut all = settings([
             ("name", json!(name)),
-            ("rpc_listen", json!(format!("{address}:26600"))),
+            ("rpc_listen", json!(format!("{address}:{api_port}"))),
             ("p2p_listen", json!(node.p2p_address())),
             ("workers", json!(1)),
             ("memory_bytes", json!(256 << 20)),
@@ -81,7 +89,7 @@ impl Node {
 
     /// Returns the URL of the node's API.
     pub fn url(&self) -> String {
-        url_at(self.address)
+        self.url.clone()
     }
 
     /// Returns the address at which the node's peers reach it.
@@ -144,7 +152,17 @@ impl Node {
     /// Reserves the right to stop and start the node. Returns `None` if another step has it, or if the node is out
     /// of service. Faults of the network, the disk and the host still reach a reserved node.
     pub fn reserve(&self) -> Option<MutexGuard<'_, ()>> {
-        self.reservation.try_lock().ok().filter(|_| self.is_in_service())
+        self.reserve_within(Duration::ZERO)
+    }
+
+    /// Reserves the node as [`Self::reserve`] does, but waits for another step to release it.
+    pub fn reserve_within(&self, limit: Duration) -> Option<MutexGuard<'_, ()>> {
+        let reservation = retry(limit, || self.reservation.try_lock()).ok().filter(|_| self.is_in_service());
+        if reservation.is_none() {
+            note(format_args!("a step leaves {} out, which is reserved or out of service", self.name));
+            count("step: node not available");
+        }
+        reservation
     }
 
     /// Waits until no step has reserved the node, and then takes it out of service for good.
@@ -152,8 +170,4 @@ impl Node {
         let _reservation = lock(&self.reservation);
         self.stop();
     }
-}
-
-fn url_at(address: Ipv4Addr) -> String {
-    format!("http://{address}:26600")
 }

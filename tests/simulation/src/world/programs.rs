@@ -2,7 +2,7 @@
 
 use super::timeline::fail;
 use crate::Result;
-use quorate_kernel::control::on_host;
+use quorate_kernel::control::{FIRST_HOST, on_host};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::path::Path;
@@ -17,8 +17,8 @@ pub const PREVIOUS: &str = "/tmp/bin/previous";
 pub(crate) const PLAN: &str = "/tmp/bin/plan.json";
 /// The directory for the output of nodes and commands, which no disk fault reaches.
 pub(crate) const LOGS: &str = "/tmp/logs";
-/// The text with which Rust reports a panic.
-pub(crate) const PANIC: &str = "panicked at";
+/// The texts with which Rust and the program's log report a panic.
+const PANICS: [&str; 2] = ["panicked at", "a thread panicked because of a bug"];
 
 static ENVIRONMENT: OnceLock<Vec<String>> = OnceLock::new();
 static COMMANDS: AtomicUsize = AtomicUsize::new(0);
@@ -60,11 +60,21 @@ pub fn run(host: &str, mut command: Command) -> Result<Value> {
     let status = on_host(host, || command.spawn())??.wait()?;
     let result = fs::read_to_string(out)?;
     let errors = fs::read_to_string(err)?;
-    if errors.contains(PANIC) {
+    if find_panic(&errors).is_some() {
         fail("panic", format_args!("{command:?} on {host}: {errors}"));
     }
     if !status.success() {
         return Err(Failed { status, output: errors + &result }.into());
     }
     Ok(serde_json::from_str(&result)?)
+}
+
+/// Runs a command of the program under test on the clients' host, as [`run`] does.
+pub fn run_as_client(arguments: &str) -> Result<Value> {
+    run(FIRST_HOST, command(CURRENT, Path::new("/tmp"), arguments))
+}
+
+/// Returns a process's output from the report of a panic on, if it has one.
+pub(crate) fn find_panic(output: &str) -> Option<&str> {
+    PANICS.iter().find_map(|text| output.find(text)).map(|start| &output[start..])
 }

@@ -17,8 +17,8 @@ use std::time::Duration;
 const NODE: &str = "node --home .";
 /// The pause before a failed node is started again.
 const RESTART_MS: u64 = 1_000;
-/// The time in which a node must obey SIGTERM. It gives up by itself after 25 seconds.
-const STOP_LIMIT: Duration = Duration::from_secs(30);
+/// The time in which a node must obey SIGTERM. After 25 seconds it would give up by itself, and hide a hang.
+const STOP_LIMIT: Duration = Duration::from_secs(24);
 /// How long a crash waits for its disk operation.
 const CRASH_LIMIT: Duration = Duration::from_secs(1);
 
@@ -66,9 +66,24 @@ impl Node {
         lock(&self.service).launch = launch;
     }
 
+    /// Sets the program for the node's next starts and for its commands.
+    pub fn set_program(&self, program: &'static str) {
+        lock(&self.service).launch.program = program;
+    }
+
     /// Sets the options for the node's next starts, such as a trusted checkpoint.
     pub fn set_start_options(&self, options: &str) {
         lock(&self.service).launch.arguments = format!("{NODE} {options}");
+    }
+
+    /// Leaves `--peer` out of the node's next starts, as the manual asks once it has caught up.
+    pub(crate) fn forget_first_peers(&self) {
+        let launch = &mut lock(&self.service).launch;
+        let mut words: Vec<_> = launch.arguments.split_whitespace().collect();
+        while let Some(option) = words.iter().position(|word| *word == "--peer") {
+            words.drain(option..option + 2);
+        }
+        launch.arguments = words.join(" ");
     }
 
     /// Checks whether the node's program is the previous release.

@@ -61,8 +61,10 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// The faults that change stored data.
-    pub const DAMAGE: &[Self] = &[Self::StoreDamage, Self::VoteLogDamage, Self::FileDamage];
+    /// The faults that damage the ledger or its indexes.
+    pub const DAMAGE: &[Self] = &[Self::StoreDamage, Self::FileDamage];
+    /// The faults that end a node's process.
+    pub const RESTARTS: &[Self] = &[Self::Stop, Self::Crash, Self::Exit];
     /// The faults in which a system call fails.
     pub const FAILED_CALLS: &[Self] =
         &[Self::Threads, Self::Memory, Self::Descriptors, Self::FullDisk, Self::IoError];
@@ -109,10 +111,20 @@ impl Node {
         self.faults_since(since).iter().any(|fault| faults.contains(fault))
     }
 
+    /// Checks whether the node has ever suffered one of the faults.
+    pub fn has_ever_suffered(&self, faults: &[Fault]) -> bool {
+        self.has_suffered(faults, Duration::ZERO)
+    }
+
+    /// Checks whether the node has suffered no other faults than these at or after the given [time](now).
+    pub fn has_suffered_only(&self, faults: &[Fault], since: Duration) -> bool {
+        self.faults_since(since).iter().all(|fault| faults.contains(fault))
+    }
+
     /// Checks whether the node's files were never damaged, and its host has had no crash and no failed system call
     /// since the given [time](now).
     pub fn has_sound_host(&self, since: Duration) -> bool {
-        !self.has_suffered(Fault::DAMAGE, Duration::ZERO)
+        !self.has_ever_suffered(Fault::DAMAGE)
             && !self.has_suffered(Fault::FAILED_CALLS, since)
             && !self.has_suffered(&[Fault::Crash], since)
     }

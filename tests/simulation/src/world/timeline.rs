@@ -9,8 +9,11 @@ use std::time::{Duration, Instant};
 
 /// The number of each node's last warnings and errors that the timeline of a failure shows.
 const WARNINGS_SHOWN: usize = 12;
-/// The pause between two attempts of [`wait_until`], in milliseconds.
+/// The first and the longest pause between two attempts of [`retry`], in milliseconds.
 const POLL_MS: u64 = 100;
+const SLOW_POLL_MS: u64 = 1_000;
+/// The time after which the pauses grow.
+const EAGER: Duration = Duration::from_secs(2);
 
 static START: LazyLock<Instant> = LazyLock::new(Instant::now);
 static PLAN_START: OnceLock<Duration> = OnceLock::new();
@@ -67,11 +70,15 @@ pub fn retry<T, E>(
     limit: Duration,
     mut attempt: impl FnMut() -> std::result::Result<T, E>,
 ) -> std::result::Result<T, E> {
-    let deadline = now() + limit;
+    let started = now();
+    let mut pause_ms = POLL_MS;
     loop {
         match attempt() {
-            Err(_) if now() < deadline => sleep_ms(POLL_MS),
+            Err(_) if now() < started + limit => sleep_ms(pause_ms),
             result => return result,
+        }
+        if now() > started + EAGER {
+            pause_ms = SLOW_POLL_MS.min(pause_ms * 2);
         }
     }
 }

@@ -18,6 +18,7 @@ const IDENTITIES: &str = "/tmp/identities";
 /// The history of a validator's consensus and network keys.
 #[derive(Default)]
 pub(super) struct Keys {
+    first_network_key: String,
     is_rotation_claimed: bool,
     /// The time at which new keys made earlier damage to the vote log irrelevant.
     replaced: Duration,
@@ -44,11 +45,18 @@ impl World {
 impl Node {
     /// Creates the keys and the descriptor of a validator, and moves the identity key to offline storage.
     pub fn create_validator_keys(&self) -> Result {
-        self.run(&format!("keys new --home . --name {} --address {}", self.name, self.p2p_address()))?;
+        let mut created =
+            self.run(&format!("keys new --home . --name {} --address {}", self.name, self.p2p_address()))?;
+        lock(&self.keys).first_network_key = serde_json::from_value(created["network"].take())?;
         let in_home = self.home.join("keys/identity.json");
         fs::create_dir_all(IDENTITIES)?;
         fs::copy(&in_home, self.identity_file())?;
         Ok(fs::remove_file(in_home)?)
+    }
+
+    /// Returns the public network key with which the validator was created.
+    pub fn first_network_key(&self) -> String {
+        lock(&self.keys).first_network_key.clone()
     }
 
     /// Returns the path of the validator's identity key, for the option `--identity`.
@@ -80,11 +88,6 @@ impl Node {
             change.joined.filter(|joined| joined.identity == left.identity)
         });
         Ok(rotations.find(|validator| *validator.name == *self.name))
-    }
-
-    /// Checks whether the node has refused to start since the given time, because its first vote log is corrupt.
-    pub fn has_logged_corrupt_votes(&self, since: Duration) -> bool {
-        self.logged("journal/votes/", since).is_some_and(|line| line.contains("is corrupt"))
     }
 
     /// Records that the node gets new keys with an empty vote log.

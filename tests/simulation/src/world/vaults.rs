@@ -75,7 +75,7 @@ impl World {
 impl Vault {
     /// Returns the id of the vault's organisation.
     pub fn organisation(&self) -> OrganisationId {
-        OrganisationId(self.identity.public().0)
+        organisation(&self.node.name)
     }
 
     /// Returns the organisation's first vault descriptor.
@@ -104,7 +104,7 @@ impl Vault {
     pub fn has_kept_its_disk(&self, since: Duration) -> bool {
         self.node.is_in_service()
             && !self.node.has_suffered(&[Fault::VaultReplaced], since)
-            && !self.node.has_suffered(&[Fault::VaultDamage], Duration::ZERO)
+            && !self.node.has_ever_suffered(&[Fault::VaultDamage])
     }
 }
 

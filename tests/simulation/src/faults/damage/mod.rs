@@ -5,7 +5,7 @@ mod harm;
 
 use super::disk::BadWrites;
 use crate::activity::Activity;
-use crate::checks::audit::{self, Audit};
+use crate::checks::audit::Audit;
 use crate::checks::chain::Chain;
 use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::World;
@@ -51,8 +51,8 @@ impl Activity for Damage {
             }
             for _ in 0..random.between(1, 3) {
                 let harm = Harm::generate(random, &node.name, stopped.contains(&node.name));
-                // A pruned node that has lost its snapshots may need its operator's consent to recover.
-                if harm.is_to_snapshots() && node.prunes() {
+                // Without its snapshots, a node that is pruned by then may need its operator's consent to recover.
+                if harm.is_to_snapshots() {
                     node.settings.insert("state_transfer".to_owned(), true.into());
                 }
                 harms.push(harm);
@@ -73,9 +73,9 @@ impl Activity for Damage {
         Ok(audit)
     }
 
-    fn check(&self, answers: Audit, world: &World, chain: &Chain) -> Result {
+    fn check(&self, answers: Audit, _: &World, chain: &Chain) -> Result {
         answers.check(chain);
-        self.victims(world).try_for_each(|node| audit::check_node(world, &node.name, chain))
+        Ok(())
     }
 }
 

@@ -6,12 +6,12 @@ mod precompiles;
 use crate::Result;
 use crate::activity::Activity;
 use crate::checks::chain::Chain;
-use crate::checks::history::{Needs, ask};
+use crate::checks::history::{Needs, ask, may_fail_internally};
 use crate::checks::observations::saw_commit;
 use crate::plan::{Choose, Plan};
 use crate::world::genesis::{Genesis, key};
 use crate::world::node::{Node, REQUEST_TIMEOUT};
-use crate::world::timeline::{count, fail, note};
+use crate::world::timeline::{count, fail, note, now};
 use crate::world::{World, block_on};
 use contract::{INIT_CODE, SLOTS, Storage, Write};
 use precompiles::{Example, IDENTITY};
@@ -24,7 +24,6 @@ use quorate_types::{Amount, Height, Step, Word};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::sync::Arc;
-use std::time::Duration;
 
 const ACCOUNT: &str = "contract-user";
 const EVM_CHAIN_ID: u64 = 4711;
@@ -92,7 +91,7 @@ impl Activity for Contracts {
                     count("contract: sent from a wallet");
                 }
                 record.writes.push(write);
-                tokio::time::sleep(Duration::from_millis(random.below(self.longest_pause_ms))).await;
+                tokio::time::sleep(world.shorten(random.below(self.longest_pause_ms))).await;
                 let height =
                     if random.chance(0.5) { latest } else { Height(random.between(deployed.0, latest.0)) };
                 let (node, slot) = (random.pick(&world.nodes()), random.index(SLOTS));
@@ -181,9 +180,12 @@ fn read(random: &mut Random, node: &Node, height: Height, slot: usize) -> Result
 
 fn call_ethereum(node: &Node, method: &str, params: &Value) -> Result<Value> {
     let client = Client::with_timeout(&format!("http://{}:{ETHEREUM_PORT}", node.address), REQUEST_TIMEOUT)?;
+    let asked = now();
+    // The codes stand for a revert, an unknown method, an invalid parameter and an internal error.
+    let is_wrong =
+        |code| [3, -32601, -32602].contains(&code) || (code == -32603 && !may_fail_internally(node, asked));
     match client.call(method, params) {
-        // These codes stand for a revert, an unknown method and an invalid parameter.
-        Err(ClientError::Rpc(error)) if [3, -32601, -32602].contains(&error.code) => {
+        Err(ClientError::Rpc(error)) if is_wrong(error.code) => {
             fail("wrong-error", format_args!("{} refuses {method} {params}: {error}", node.name))
         }
         answer => Ok(answer?),

@@ -4,10 +4,12 @@ use super::model::{Read, Written};
 use super::{ACCOUNT, Change, PrivateRecords, fields};
 use crate::Result;
 use crate::activity::Activity;
+use crate::checks::history::may_fail_internally;
 use crate::checks::observations::saw_commit;
 use crate::plan::{ARCHIVE, Choose};
 use crate::world::World;
 use crate::world::genesis::key;
+use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, note, now, plan_time};
 use crate::world::vaults::Vault;
 use quorate_kernel::Random;
@@ -83,13 +85,15 @@ impl<'a> Session<'a> {
         // The final chain must contain every transaction that changes the collection.
         while self.is_unsettled && plan_time() < SETTLING_LIMIT {
             self.send("outcome settled", vec![unique_marker(0)], SendOptions::default()).await;
-            self.pause().await;
+            if self.is_unsettled {
+                tokio::time::sleep(Duration::from_millis(self.step.longest_pause_ms)).await;
+            }
         }
         Ok(self.history)
     }
 
     async fn pause(&mut self) {
-        tokio::time::sleep(Duration::from_millis(self.random.below(self.step.longest_pause_ms))).await;
+        tokio::time::sleep(self.world.shorten(self.random.below(self.step.longest_pause_ms))).await;
     }
 
     fn choose_record(&mut self) -> Option<Commitment> {
@@ -141,7 +145,8 @@ impl<'a> Session<'a> {
         let mut options = PutOptions::default();
         options.replaces = older.filter(|_| self.random.chance(0.2));
         let asked = now();
-        let Some(put) = tolerate(collection.put(fields.clone(), self.account.address(), options).await)
+        let Some(put) =
+            tolerate(vault, collection.put(fields.clone(), self.account.address(), options).await)
         else {
             return;
         };
@@ -156,8 +161,8 @@ impl<'a> Session<'a> {
 
     /// Collects consent from one vault after another, and erases the record as soon as there is enough.
     async fn erase(&mut self, commitment: Commitment) {
-        for (_, collection) in self.random.shuffled(self.vaults.clone()) {
-            let Some(view) = tolerate(collection.erase(commitment).await) else { continue };
+        for (vault, collection) in self.random.shuffled(self.vaults.clone()) {
+            let Some(view) = tolerate(vault, collection.erase(commitment).await) else { continue };
             if let Some(step) = view.step {
                 note(format_args!("the members agree to erase the record {commitment}"));
                 self.send("record erased", vec![step], SendOptions::default()).await;
@@ -181,7 +186,7 @@ impl<'a> Session<'a> {
             }
             _ => collection.get(commitment).await.map(|record| vec![record]),
         };
-        for record in tolerate(records).unwrap_or_default() {
+        for record in tolerate(vault, records).unwrap_or_default() {
             count(format_args!("private: read as {}", record.state.name()));
             self.history.reads.push(Read { vault, min_height, record });
         }
@@ -231,14 +236,19 @@ pub(super) async fn list<'a>(
     Ok(all)
 }
 
-/// Accepts any error of a vault, except a response that does not answer the request.
-fn tolerate<T>(result: std::result::Result<T, Error>) -> Option<T> {
+/// Accepts any error of a vault, except a response that does not answer the request, or an internal error without a fault.
+fn tolerate<T>(vault: &Vault, result: std::result::Result<T, Error>) -> Option<T> {
     let error = match result {
         Ok(value) => return Some(value),
         Err(error) => error,
     };
     if matches!(error.kind(), ErrorKind::Unverified | ErrorKind::InvalidInput) {
         fail("sdk-error", error);
+    }
+    let node = vault.node;
+    let is_damaged = || node.has_ever_suffered(&[Fault::VaultDamage, Fault::FileDamage, Fault::Previous]);
+    if error.reason() == Some("internal") && !may_fail_internally(node, now()) && !is_damaged() {
+        fail("wrong-error", format_args!("the vault of {}: {error}", node.name));
     }
     count(format_args!("private: {}", error.reason().unwrap_or("no response")));
     None

@@ -22,11 +22,13 @@ const DELETION_LIMIT: Duration = Duration::from_secs(60);
 /// The time that a damaged vault gets to repair itself, before its operator rebuilds it.
 const SELF_REPAIR_LIMIT: Duration = Duration::from_secs(10);
 
+/// The message after which the manual orders a rebuild.
+const BROKEN: &str = "the vault serves nothing until its storage works again";
+
 pub(super) fn check(world: &World, model: &Model<'_>) -> Result {
     let mut vaults = world.vaults();
     vaults.retain(|vault| vault.node.is_in_service());
-    for vault in vaults.iter().filter(|vault| vault.node.has_suffered(&[Fault::VaultDamage], Duration::ZERO))
-    {
+    for vault in vaults.iter().filter(|vault| vault.node.has_ever_suffered(&[Fault::VaultDamage])) {
         rebuild_if_broken(world, vault, model)?;
     }
     for vault in vaults {
@@ -50,7 +52,9 @@ pub(super) fn check(world: &World, model: &Model<'_>) -> Result {
 /// Follows "Repair a damaged database" in the manual.
 fn rebuild_if_broken(world: &World, vault: &'static Vault, model: &Model<'_>) -> Result {
     let is_sound = || require_records(world, vault, model).and_then(|()| require_no_others(vault, model));
-    if let Err(why) = retry(SELF_REPAIR_LIMIT, is_sound) {
+    if let Err(why) = retry(SELF_REPAIR_LIMIT, is_sound)
+        && vault.node.logged(BROKEN, Duration::ZERO).is_some()
+    {
         note(format_args!("the damaged vault of {} is rebuilt: {why}", vault.node.name));
         count("vault: rebuilt after damage");
         vault.node.stop();

@@ -1,7 +1,6 @@
 //! A reference model of the collection, which follows from the final chain and judges each read.
 
 use crate::checks::chain::Chain;
-use crate::world::suffering::Fault;
 use crate::world::timeline::fail;
 use crate::world::vaults::Vault;
 use quorate_rpc_types::block::Outcome;
@@ -141,10 +140,7 @@ impl<'a> Model<'a> {
                 refuse("erased-record", "with fields, although it was erased or had expired");
             }
         }
-        // SQLite has no checksums, so damage can change a record's state.
-        if !self.allows_state(read, time_ms)
-            && !vault.node.has_suffered(&[Fault::VaultDamage], Duration::ZERO)
-        {
+        if !self.allows_state(read, time_ms) {
             refuse("wrong-record", "that contradicts the chain");
         }
     }

@@ -9,21 +9,19 @@ use crate::Result;
 use crate::activity::Activity;
 use crate::checks::chain::Chain;
 use crate::checks::recovery;
+use crate::operators::procedure::persist;
 use crate::plan::{Choose, Plan};
 use crate::world::World;
 use crate::world::genesis::{GENESIS, Genesis, address, key_file};
-use crate::world::programs::{self, CURRENT};
-use crate::world::timeline::{fail, note, now, retry, sleep_ms};
+use crate::world::programs;
+use crate::world::timeline::{fail, note, now, retry};
 use history::{Effect, FILES, Operation};
 use quorate_kernel::Random;
 use quorate_kernel::control::FIRST_HOST;
 use relay::{Relay, Request};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeSet;
-use std::path::Path;
 use std::thread;
-use std::time::Duration;
 
 /// The accounts of the folder's writers.
 const WRITERS: [&str; 2] = ["folder-0", "folder-1"];
@@ -54,7 +52,7 @@ pub(super) struct Session {
 impl Activity for SharedFolder {
     const NAME: &str = "shared_folder";
     const SHARE: f64 = 0.12;
-    type Record = Option<Session>;
+    type Record = Session;
 
     fn generate(random: &mut Random, plan: &mut Plan) {
         let hosts = random.shuffled(plan.names());
@@ -71,11 +69,9 @@ impl Activity for SharedFolder {
         Ok(())
     }
 
-    fn run(&self, world: &World) -> Result<Option<Session>> {
+    fn run(&self, world: &World) -> Result<Session> {
         let init = format!("init --key {} --writer {}", key_file(WRITERS[0]), address(WRITERS[1]));
-        let Ok(mut created) = retry(Duration::from_secs(5), || run_files(world, &init)) else {
-            return Ok(None);
-        };
+        let mut created = persist(world, "creating a folder", || run_files(world, &init));
         let folder: String = serde_json::from_value(created["folder"].take())?;
         let mut relays = Vec::new();
         for (member, writer) in self.members.iter().zip(WRITERS) {
@@ -89,11 +85,11 @@ impl Activity for SharedFolder {
                 members.map(|(index, relay)| scope.spawn(move || self.work(world, index, relay))).collect();
             threads.into_iter().filter_map(|thread| thread.join().ok()).collect::<Result<_>>()
         })?;
-        Ok(Some(Session { folder, relays, history: histories.concat() }))
+        Ok(Session { folder, relays, history: histories.concat() })
     }
 
-    fn check(&self, session: Option<Session>, world: &World, _: &Chain) -> Result {
-        let Some(Session { folder, mut relays, mut history }) = session else { return Ok(()) };
+    fn check(&self, session: Session, world: &World, _: &Chain) -> Result {
+        let Session { folder, mut relays, mut history } = session;
         let mut auditor =
             Relay::new(FIRST_HOST, [127, 1, 0, 1].into(), format!("--folder {folder} --strict"));
         // A change whose outcome is unknown may still be committed, so each attempt reads everything again.
@@ -131,7 +127,7 @@ impl SharedFolder {
         let mut versions = (member as u64..).step_by(WRITERS.len());
         while !world.is_over() {
             relay.keep_running(world, random)?;
-            sleep_ms(random.below(self.longest_pause_ms));
+            world.pause(random.below(self.longest_pause_ms));
             let file = random.index(FILES);
             let request = match random.below(10) {
                 0..4 => Request::Put(file, versions.next().unwrap_or_default()),
@@ -165,14 +161,12 @@ fn read_all(world: &World, relay: &mut Relay, history: &mut Vec<Operation>) -> R
 
 /// Returns the options with which a `files` command uses all nodes, in a random order.
 fn network_options(world: &World, random: &mut Random) -> String {
-    // A cloned node can have the URL of its original.
-    let urls: BTreeSet<_> = world.nodes().iter().map(|node| node.url()).collect();
-    let urls = random.shuffled(urls.into_iter().collect());
+    let urls = random.shuffled(world.nodes().iter().map(|node| node.url()).collect());
     format!("--genesis {GENESIS} --rpc {} --patience 3s", urls.join(","))
 }
 
 fn run_files(world: &World, arguments: &str) -> Result<Value> {
     let network = network_options(world, &mut world.random(&format!("{:?}", now())));
-    let command = programs::command(CURRENT, Path::new("/tmp"), &format!("files {arguments} {network}"));
-    programs::run(FIRST_HOST, command).inspect_err(|error| note(format_args!("files {arguments}: {error}")))
+    programs::run_as_client(&format!("files {arguments} {network}"))
+        .inspect_err(|error| note(format_args!("files {arguments}: {error}")))
 }

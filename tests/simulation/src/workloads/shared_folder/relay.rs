@@ -4,7 +4,7 @@ use super::history::{Effect, Operation};
 use super::network_options;
 use crate::Result;
 use crate::world::World;
-use crate::world::programs::{self, CURRENT, LOGS, PANIC};
+use crate::world::programs::{self, CURRENT, LOGS};
 use crate::world::timeline::{count, fail, note, now, sleep_ms, wait_until};
 use quorate_kernel::Random;
 use quorate_kernel::control::on_host;
@@ -184,8 +184,8 @@ impl Relay {
     fn has_ended(&mut self) -> bool {
         if self.process.take_if(|process| !matches!(process.try_wait(), Ok(None))).is_some() {
             let log = fs::read_to_string(self.log()).unwrap_or_default();
-            if let Some(at) = log.find(PANIC) {
-                fail("panic", format_args!("{self}: {:.300}", &log[at..]));
+            if let Some(panic) = programs::find_panic(&log) {
+                fail("panic", format_args!("{self}: {panic:.300}"));
             }
         }
         self.process.is_none()

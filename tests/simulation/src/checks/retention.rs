@@ -1,19 +1,15 @@
 //! A monitor of the blocks that each node stores. Pruning must respect the settings, and must free disk space.
 
+use super::chain::Chain;
+use super::recovery;
 use crate::Result;
-use crate::activity::Activity;
-use crate::checks::chain::Chain;
-use crate::checks::recovery;
-use crate::plan::Plan;
 use crate::world::World;
 use crate::world::files::list;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, fail, now, retry, sleep_ms};
-use quorate_kernel::Random;
+use crate::world::timeline::{count, fail, now, retry};
 use quorate_rpc_types::sync::{SyncOf, SyncView};
 use quorate_types::Height;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -25,14 +21,10 @@ const OVERLAP_BLOCKS: u64 = 16;
 /// An upper bound for the age of any block, even on a wrong clock.
 const AGE_MS_MAX: u64 = 86_400_000;
 
-/// Asks every node for its range of blocks, once a second and at the end.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Retention {}
-
 /// The observations of each node, oldest first.
-pub(super) type Samples = BTreeMap<String, Vec<Sample>>;
+pub(crate) type Samples = BTreeMap<String, Vec<Sample>>;
 
-pub(super) struct Sample {
+pub(crate) struct Sample {
     asked: Duration,
     policy: Policy,
     sync: SyncView,
@@ -44,39 +36,44 @@ struct Policy {
     time_ms: Option<u64>,
 }
 
-impl Activity for Retention {
-    const NAME: &str = "retention";
-    const SHARE: f64 = 1.0;
-    type Record = Samples;
-
-    fn generate(_: &mut Random, plan: &mut Plan) {
-        plan.add(0, Self {});
-    }
-
-    fn run(&self, world: &World) -> Result<Samples> {
-        let mut samples = Samples::new();
-        while !world.is_over() {
-            add_samples(world, &mut samples);
-            sleep_ms(PAUSE_MS);
-        }
-        Ok(samples)
-    }
-
-    fn check(&self, mut samples: Samples, world: &World, chain: &Chain) -> Result {
+/// Asks every node for its range of blocks, until the workloads end.
+pub(crate) fn monitor(world: &World) -> Samples {
+    let mut samples = Samples::new();
+    while !world.is_over() {
         add_samples(world, &mut samples);
-        for (name, samples) in &samples {
-            let node = world.node(name)?;
-            samples.windows(2).for_each(|pair| check_deletion(node, &pair[0], &pair[1], chain));
-            let Some(last) = samples.last().filter(|_| node.is_in_service()) else { continue };
-            if let Err(why) = retry(recovery::limit(world), || require_pruning(node, last)) {
-                fail(
-                    "not-pruned",
-                    format_args!("{name} has {:?} and {:?}, but {why}", last.policy, last.sync),
-                );
-            }
-        }
-        Ok(())
+        world.pause(PAUSE_MS);
     }
+    samples
+}
+
+/// Checks the observations and a last one. It may commit further blocks.
+pub(crate) fn check(mut samples: Samples, world: &World, chain: &Chain) -> Result {
+    add_samples(world, &mut samples);
+    for (name, samples) in &samples {
+        let node = world.node(name)?;
+        samples.windows(2).for_each(|pair| check_deletion(node, &pair[0], &pair[1], chain));
+        let Some(last) = samples.last().filter(|_| node.is_in_service()) else { continue };
+        let has_webhook = !list(&node.home.join("data/consumers")).is_empty();
+        // A webhook that has lost blocks never acknowledges them.
+        if has_webhook
+            && (node.has_synced_state(Duration::ZERO) || node.has_ever_suffered(&[Fault::LedgerReplaced]))
+        {
+            continue;
+        }
+        let limit = if has_webhook { recovery::limit(world) } else { recovery::settling_limit(node) };
+        let pruned = retry(limit, || {
+            let pruned = require_pruning(node, last);
+            // Pruning that has waited for a webhook may need new blocks to go on.
+            if pruned.is_err() && has_webhook {
+                recovery::commit(world)?;
+            }
+            pruned
+        });
+        if let Err(why) = pruned {
+            fail("not-pruned", format_args!("{name} has {:?} and {:?}, but {why}", last.policy, last.sync));
+        }
+    }
+    Ok(())
 }
 
 fn add_samples(world: &World, samples: &mut Samples) {
@@ -123,12 +120,17 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
     let has_consent = node.setting("state_transfer") == true;
     let has_synced = node.has_synced_state(Duration::ZERO);
     if node.has_suffered(&[Fault::LedgerReplaced, Fault::Cloned], before.asked)
-        || (is_pruned && node.has_suffered(&[Fault::FileDamage], Duration::ZERO))
+        || (is_pruned
+            && node.has_ever_suffered(&[Fault::FileDamage])
+            && (has_synced || has_set_segments_aside(node)))
         || (has_consent && has_synced)
     {
         return;
     }
     let lost = after.sync.first_block.previous().min(before.sync.height);
+    if lost == Height::ZERO {
+        return;
+    }
     let time_ms = |height| chain.block(height).map(|block| block.view.block.header.timestamp_ms.0);
     // The node's own height is the measure, unless it has skipped blocks or may have lost its last ones.
     let is_exact = !has_synced && node.has_sound_host(before.asked);
@@ -141,10 +143,14 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
     }
 }
 
+fn has_set_segments_aside(node: &Node) -> bool {
+    let files = list(&node.home.join("data/journal/chain"));
+    files.iter().filter_map(|path| path.extension()).any(|end| end == "kept" || end == "aside")
+}
+
 /// Requires that the node prunes up to its older snapshot if that has expired, and deletes the segments below.
 fn require_pruning(node: &Node, Sample { policy, sync, .. }: &Sample) -> Result {
-    let has_consumers = !list(&node.home.join("data/consumers")).is_empty();
-    if !policy.prunes() || has_consumers || node.has_suffered(Fault::DAMAGE, Duration::ZERO) {
+    if !policy.prunes() || node.has_ever_suffered(Fault::DAMAGE) {
         return Ok(());
     }
     if let [older, _] = &sync.bases[..]
@@ -156,7 +162,7 @@ fn require_pruning(node: &Node, Sample { policy, sync, .. }: &Sample) -> Result 
     }
     // Otherwise the segments have other sizes or numbers.
     if node.has_synced_state(Duration::ZERO)
-        || node.has_suffered(&[Fault::LedgerReplaced, Fault::Previous], Duration::ZERO)
+        || node.has_ever_suffered(&[Fault::LedgerReplaced, Fault::Previous])
     {
         return Ok(());
     }
