@@ -181,10 +181,10 @@ impl Shared {
         self.failure.get().map(String::as_str)
     }
 
-    /// Stops the ledger because the store is damaged, and marks the store so that the next opening rebuilds
-    /// it.
+    /// Stops the ledger because the store has failed. Unless a resource shortage is the cause, marks the store
+    /// so that the next opening rebuilds it.
     pub(super) fn fail(&self, what: &str) {
-        if self.stop(what) {
+        if self.stop(what) && self.store.refused().is_none() {
             tracing::error!("the state store will be rebuilt at the next start");
             if let Err(error) = self.store.mark_damaged(what) {
                 tracing::error!(
@@ -200,7 +200,12 @@ impl Shared {
     pub(super) fn stop(&self, what: &str) -> bool {
         let first = self.failure.set(what.to_owned()).is_ok();
         if first {
-            tracing::error!(what, "the ledger is damaged");
+            match self.store.refused() {
+                Some(error) => {
+                    tracing::error!(what, %error, "the operating system has refused the state store a resource")
+                }
+                None => tracing::error!(what, "the ledger is damaged"),
+            }
         }
         self.room.notify_all();
         self.work.notify_all();

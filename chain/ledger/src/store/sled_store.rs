@@ -309,12 +309,7 @@ impl Store for SledStore {
     }
 
     fn mark_damaged(&self, what: &str) -> Result<(), StoreError> {
-        if let Some(error) = self.refused() {
-            tracing::error!(
-                %error,
-                "the state store will not be rebuilt, because the failure came from the operating system \
-                 and not from damaged data"
-            );
+        if self.refusal().is_some() {
             return Ok(());
         }
         files::write_damaged(&self.directory, what).map_err(|error| self.denied(error))
