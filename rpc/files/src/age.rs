@@ -120,10 +120,12 @@ fn run(arguments: impl IntoIterator<Item = OsString>, input: &[u8]) -> Result<Ve
         AgeProcess::start(arguments, Stdio::piped()).map_err(|error| failed(&error))?;
     let mut output = Vec::new();
     let (written, ended) = std::thread::scope(|threads| {
-        let writing = threads.spawn(move || stdin.write_all(input).is_ok());
+        let writing =
+            std::thread::Builder::new().spawn_scoped(threads, move || stdin.write_all(input).is_ok());
         let ended = age.read_to_end(&mut output).and_then(|_| age.finish());
-        (writing.join().unwrap_or(false), ended)
+        (writing.map(|thread| thread.join().unwrap_or(false)), ended)
     });
+    let written = written.map_err(|error| failed(&format!("cannot start a thread: {error}")))?;
     match ended.map_err(|error| failed(&format!("cannot read from `age`: {error}")))? {
         (status, _) if written && status.success() => Ok(output),
         (_, said) => Err(failed(&said.lines().next().unwrap_or("`age` failed without an error message"))),

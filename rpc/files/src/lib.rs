@@ -47,6 +47,7 @@ pub use folder::{Attributes, Folder, Report};
 pub use plain::Plain;
 pub use relay::{Access, Amendment, Handle, Relay, Upload};
 pub use store::{Change, Space, Step, Store};
+pub use threads::reserve_threads;
 
 use quorate_system::{now, timestamp};
 use quorate_types::TimestampMs;

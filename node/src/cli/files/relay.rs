@@ -6,7 +6,7 @@ use crate::cli::terminal;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_config::ConfigFile;
-use quorate_files::{Age, FileError, Relay, dav, nfs};
+use quorate_files::{Age, FileError, Relay, dav, nfs, reserve_threads};
 use quorate_input::FileKind;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
@@ -89,7 +89,8 @@ impl RelayArgs {
         let mut settings = ConfigFile::default();
         settings.log = Some(self.log.clone());
         let runtime = Runtime::new().map_err(CliError::system("cannot start the async runtime"))?;
-        // From here on a shortage of threads fails only the request, because exiting would lose the unsaved files.
+        reserve_threads(&runtime);
+        // From here on a shortage of threads only delays or fails a request, because exiting would lose the unsaved files.
         let _log = Log::start(&settings).map_err(CliError::other)?;
         let age = self.age.clone().map(|identity| Age { identity, recipients: self.age_to.clone() });
         age.iter().try_for_each(Age::check).map_err(|error| match error {
