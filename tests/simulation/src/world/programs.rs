@@ -19,6 +19,8 @@ pub(crate) const PLAN: &str = "/tmp/bin/plan.json";
 pub(crate) const LOGS: &str = "/tmp/logs";
 /// The texts with which Rust and the program's log report a panic.
 const PANICS: [&str; 2] = ["panicked at", "a thread panicked because of a bug"];
+/// The file in which the standard library panics and aborts if it has no memory for a new thread's signal stack.
+const SIGNAL_STACK: &str = "std/src/sys/pal/unix/stack_overflow.rs";
 
 static ENVIRONMENT: OnceLock<Vec<String>> = OnceLock::new();
 static COMMANDS: AtomicUsize = AtomicUsize::new(0);
@@ -74,7 +76,9 @@ pub fn run_as_client(arguments: &str) -> Result<Value> {
     run(FIRST_HOST, command(CURRENT, Path::new("/tmp"), arguments))
 }
 
-/// Returns a process's output from the report of a panic on, if it has one.
+/// Returns a process's output from the report of a panic on, if it has one. A failed allocation does not count.
 pub(crate) fn find_panic(output: &str) -> Option<&str> {
-    PANICS.iter().find_map(|text| output.find(text)).map(|start| &output[start..])
+    let mut reports =
+        PANICS.iter().flat_map(|text| output.match_indices(*text)).map(|(start, _)| &output[start..]);
+    reports.find(|report| report.lines().next().is_some_and(|line| !line.contains(SIGNAL_STACK)))
 }
