@@ -41,14 +41,16 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
     let ever = |fault| node.has_ever_suffered(&[fault]);
     let was_stopped = suffered(&[Fault::Stop]);
-    let is_starting = now() - started < STARTING;
+    let lacks_vault = node.logged(vaults::REFUSED, started).is_some();
+    // On a slow disk, a node takes longer to reach the start of its vault.
+    let is_starting = now() - started < STARTING || lacks_vault;
     let has_failed = status.code() == Some(1);
     let lacks_votes = node.may_have_lost_votes() && node.logged("journal/votes", started).is_some();
     if has_failed && lacks_votes {
         count("node: exited with a damaged vote log");
         return Next::Retire;
     }
-    if has_failed && node.logged(vaults::REFUSED, started).is_some() {
+    if has_failed && lacks_vault {
         if suffered(&[Fault::VaultMismatch]) {
             return Next::Continue;
         } else if ever(Fault::VaultDamage) {
