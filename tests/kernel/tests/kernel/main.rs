@@ -23,7 +23,7 @@ fn is_simulated() -> bool {
 
 fn execution(seed: &str) -> String {
     let file = format!("test={}", std::env::current_exe().unwrap().display());
-    let mut kernel = Command::new(env!("CARGO_BIN_EXE_quorate-kernel"));
+    let mut kernel = Command::new(env!("CARGO_BIN_EXE_simulated"));
     kernel.args(["--seed", seed, "--file", &file, "--", "/tmp/bin/test", "--include-ignored", "--exact"]);
     let output = kernel.args([std::thread::current().name().unwrap(), "--test-threads=2"]).output().unwrap();
     let [printed, errors] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
