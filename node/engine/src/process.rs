@@ -3,6 +3,7 @@
 //! See [`Options::dedicated_process`] for the contract between such a program and its node.
 
 use crate::error::EngineError;
+use crate::lifecycle::restart::cancel_restarts;
 use crate::lifecycle::thread::NodeThread;
 use crate::options::Options;
 use quorate_config::NodeConfig;
@@ -19,9 +20,14 @@ pub async fn run_until(
     options: Options,
     shutdown: impl Future<Output = ()>,
 ) -> Result<(), EngineError> {
+    let is_dedicated = options.dedicated_process;
     let thread = NodeThread::spawn(config, options)?;
     tokio::select! {
-        () = shutdown => {}
+        () = shutdown => {
+            if is_dedicated {
+                cancel_restarts();
+            }
+        }
         () = thread.ended() => {}
     }
     thread.stop().await

@@ -74,10 +74,11 @@ impl Run {
         let failure = tokio::select! {
             () = self.host.stop_requested() => None,
             reason = failures.recv() => reason.map(EngineError::Stopped),
-            shortage = self.fatal.shortage_over() => Some(match self.host.restart(&shortage) {
-                error @ EngineError::RestartRequired(_) => error,
-                error => EngineError::Stopped(error.to_string()),
-            }),
+            shortage = self.fatal.shortage_over() => match self.host.restart(&shortage) {
+                EngineError::NotRunning => None,
+                error @ EngineError::RestartRequired(_) => Some(error),
+                error => Some(EngineError::Stopped(error.to_string())),
+            },
             never = self.host.report_health(&view, &tasks.diagnosis) => match never {},
             never = memory.run() => match never {},
         };
@@ -95,10 +96,12 @@ impl Run {
         });
         shutdown::stop(tasks, servers, failure.is_none(), &self.config, &self.host).await?;
         match failure {
-            Some(EngineError::Stopped(reason)) if restarts => match self.host.check_running() {
-                Ok(()) => Err(self.host.restart(&reason)),
-                Err(_) => Ok(()),
-            },
+            Some(EngineError::Stopped(reason)) if restarts => {
+                match self.host.check_running().map(|()| self.host.restart(&reason)) {
+                    Ok(EngineError::NotRunning) | Err(_) => Ok(()),
+                    Ok(error) => Err(error),
+                }
+            }
             Some(error) => Err(error),
             // The owner of an embedded node takes success to mean that everything is durable.
             None => match self.fatal.storage_error().filter(|_| !self.host.dedicated) {

@@ -11,16 +11,26 @@ use std::os::unix::fs::MetadataExt;
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 /// The pause before a restart, which lets the logging thread flush its lines.
 const LOG_PAUSE: Duration = Duration::from_millis(300);
 
-/// Replaces this process with a new one of the same program and arguments. It returns only if that fails.
+/// Whether this process has been asked to stop. A new process would not know of the request.
+static IS_STOPPING: AtomicBool = AtomicBool::new(false);
+
+/// Cancels every restart that has not replaced the process yet.
+pub(crate) fn cancel_restarts() {
+    IS_STOPPING.store(true, Ordering::SeqCst);
+}
+
+/// Replaces this process with a new one of the same program and arguments. It returns only if that fails, or with
+/// [`EngineError::NotRunning`] if the process has been asked to stop.
 pub fn restart_process() -> EngineError {
     tracing::info!("restarting the node process");
     std::thread::sleep(LOG_PAUSE);
-    restart_process_with(&[])
+    if IS_STOPPING.load(Ordering::SeqCst) { EngineError::NotRunning } else { restart_process_with(&[]) }
 }
 
 /// Replaces this process like [`restart_process`], but at once and with further environment variables. If that
@@ -53,5 +63,11 @@ mod tests {
     #[test]
     fn the_program_is_the_running_one() {
         assert_eq!(program(), std::env::current_exe().unwrap());
+    }
+
+    #[test]
+    fn a_process_that_was_asked_to_stop_does_not_restart() {
+        cancel_restarts();
+        assert!(matches!(restart_process(), EngineError::NotRunning));
     }
 }
