@@ -49,10 +49,27 @@ pub(super) fn alias(file: &File) -> PathBuf {
     format!("/proc/self/fd/{}", file.as_raw_fd()).into()
 }
 
-pub(super) fn mount_file_systems(files: &[(String, PathBuf)]) -> io::Result<()> {
+/// Drops this namespace's copies of FUSE mounts, except those that hold one of the files. A copy would keep its file
+/// system in use after the owner has unmounted it.
+fn detach_fuse_mounts(files: &[(String, PathBuf)]) -> io::Result<()> {
+    let needed: Vec<_> = files.iter().filter_map(|(_, path)| path.canonicalize().ok()).collect();
+    for line in String::from_utf8_lossy(&fs::read("/proc/self/mounts")?).lines() {
+        let [_, target, kind, ..] = line.split(' ').collect::<Vec<_>>()[..] else { continue };
+        if kind.starts_with("fuse") && target != "/" && !needed.iter().any(|path| path.starts_with(target)) {
+            let target = CString::new(target)?;
+            // It fails in a user namespace, which does no harm to the simulation.
+            // SAFETY: `target` is a C string.
+            unsafe { libc::umount2(target.as_ptr(), libc::MNT_DETACH) };
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn mount_file_systems(named: &[(String, PathBuf)]) -> io::Result<()> {
     let open = |path: &Path| must(&format!("open {}", path.display()), File::open(path));
-    let files: Vec<_> = files.iter().map(|(name, path)| (Path::new(FILES).join(name), open(path))).collect();
+    let files: Vec<_> = named.iter().map(|(name, path)| (Path::new(FILES).join(name), open(path))).collect();
     mount("proc", Path::new("/proc"), 0, "")?;
+    detach_fuse_mounts(named)?;
     set_read_only(Path::new("/"), true)?;
     set_read_only(Path::new("/proc"), false)?;
     mount("tmpfs", Path::new("/sys"), 0, "")?;
