@@ -62,7 +62,7 @@ pub struct DiskFaults {
     pub count: Option<u32>,
 }
 
-/// What a host's processes lack. The default is plenty of everything.
+/// The resource shortages of a host's processes. By default there are none.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Shortage {
@@ -122,7 +122,7 @@ pub enum Request {
     Sync,
     /// Sets the host's wall clock this many milliseconds ahead of the true time.
     ClockOffset(i64),
-    /// Sets what the host's processes lack.
+    /// Sets the host's resource shortages.
     Shortage(Shortage),
     /// Returns and forgets the host's oldest incidents, at most 32.
     TakeIncidents,
@@ -133,7 +133,7 @@ pub enum Request {
 pub struct Incident {
     /// The virtual time since the start of the simulation.
     pub at: Duration,
-    /// What happened.
+    /// The kind of fault.
     pub kind: IncidentKind,
     /// The file of the system call that it happened to.
     pub path: PathBuf,

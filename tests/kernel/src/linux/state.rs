@@ -56,7 +56,7 @@ impl<K: Ord + Debug, V> IndexMut<K> for Table<K, V> {
     }
 }
 
-/// What becomes of a system call.
+/// The result of handling a system call.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Outcome {
     Return(u64),

@@ -27,7 +27,7 @@ const STOPPED: &str = "the ledger has stopped";
 /// The messages that show that a node has recovered from damage to its store before.
 const REBUILT: [&str; 2] = ["so it is being rebuilt", "restarting the node process"];
 
-/// What becomes of a node after an exit.
+/// Whether a node may restart after an exit.
 #[derive(PartialEq, Eq)]
 pub(crate) enum Next {
     /// It starts again if it is in service.
