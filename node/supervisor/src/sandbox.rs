@@ -17,7 +17,8 @@ use std::str::FromStr;
 
 /// The prefixes of the environment variables that the node inherits. Other variables are withheld, because
 /// they may hold what the signing command needs.
-const INHERITED: [&str; 7] = ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", "PATH", "TZ"];
+const INHERITED: [&str; 8] =
+    ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", "LLVM_PROFILE_FILE", "PATH", "TZ"];
 /// The program that runs a node in a sandbox with a fresh root directory.
 const SANDBOX: &str = "bwrap";
 /// The supervisor's own environment variables, which the node does not inherit although their prefix matches.

@@ -103,7 +103,16 @@ fn kernel(options: &Options, seed: u64, plan_file: &Path, cpu: Option<usize>) ->
     }
     command.args(options.keep.iter().map(|path| format!("--keep={}", path.display())));
     command.args(options.trace.iter().map(|path| format!("--trace={}", path.display())));
-    command.args(["--", &format!("{FILES}/simulate"), INSIDE]).args(&options.env);
+    let mut environment = options.env.clone();
+    if let Some(profiles) = &options.profiles {
+        // The counters are not atomic, so each job has its own.
+        let directory = profiles.join(cpu.unwrap_or_default().to_string());
+        fs::create_dir_all(&directory)?;
+        command.arg(format!("--file=profiles={}", directory.canonicalize()?.display()));
+        // All processes of one program map the same file.
+        environment.push(format!("LLVM_PROFILE_FILE={FILES}/profiles/%m%c.profraw"));
+    }
+    command.args(["--", &format!("{FILES}/simulate"), INSIDE]).args(environment);
     Ok(command)
 }
 

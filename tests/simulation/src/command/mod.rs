@@ -68,6 +68,9 @@ struct Options {
     /// Write every system call to this file
     #[arg(long, value_name = "FILE", conflicts_with_all = ["seeds", "shrink"])]
     trace: Option<PathBuf>,
+    /// Collect the profiles of a program that counts its executed lines in this directory
+    #[arg(long, value_name = "DIR")]
+    profiles: Option<PathBuf>,
     /// Set an environment variable in every quorate process
     #[arg(long, value_name = "NAME=VALUE", value_parser = variable)]
     env: Vec<String>,
