@@ -20,6 +20,12 @@ pub type Settings = BTreeMap<String, Value>;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Plan {
+    /// The behaviour that a saved plan protects, in one or two sentences.
+    #[serde(default)]
+    pub about: Option<String>,
+    /// The [counts](crate::world::timeline::count) that must occur, so that a saved plan cannot pass without effect.
+    #[serde(default)]
+    pub expects: Vec<String>,
     /// The seed of the kernel and of the steps' own choices.
     pub seed: u64,
     /// Whether the steps may use the previous release.
@@ -68,6 +74,8 @@ impl Plan {
         let mut names = vec![ARCHIVE, "v1", "v2", "v3"];
         names.extend(random.chance(0.2).then_some("observer"));
         let mut plan = Self {
+            about: None,
+            expects: Vec::new(),
             seed,
             has_previous,
             victim: Random::new(seed, "victim").pick(&["v1", "v2", "v3"]).to_owned(),
@@ -126,7 +134,9 @@ impl Plan {
             let lines: Vec<_> = items.iter().map(|item| format!("\n    {}", json!(item))).collect();
             format!("[{}\n  ]", lines.join(","))
         }
-        let fields = [
+        let about = self.about.as_ref().map(|about| format!("\"about\": {}", json!(about)));
+        let expects = (!self.expects.is_empty()).then(|| format!("\"expects\": {}", json!(self.expects)));
+        let required = [
             format!("\"seed\": {}", self.seed),
             format!("\"has_previous\": {}", self.has_previous),
             format!("\"victim\": {}", json!(self.victim)),
@@ -135,6 +145,7 @@ impl Plan {
             format!("\"nodes\": {}", lines(&self.nodes)),
             format!("\"steps\": {}", lines(&self.steps)),
         ];
+        let fields: Vec<_> = about.into_iter().chain(expects).chain(required).collect();
         format!("{{\n  {}\n}}\n", fields.join(",\n  "))
     }
 }
@@ -224,7 +235,10 @@ mod tests {
 
     #[test]
     fn a_saved_plan_reads_back_unchanged() {
-        for plan in (0..50).map(|seed| Plan::generate(seed, true, &[])) {
+        let mut plans: Vec<_> = (0..50).map(|seed| Plan::generate(seed, true, &[])).collect();
+        plans[0].about = Some("A payment is made.".to_owned());
+        plans[0].expects = vec!["payment: made".to_owned()];
+        for plan in plans {
             let read: Plan = serde_json::from_str(&plan.to_json()).unwrap();
             assert_eq!(json!(read), json!(plan));
         }

@@ -53,7 +53,9 @@ fn run() -> Result {
     }
     observations::check(&chain);
     retention::check(samples, world, &chain)?;
-    ledgers::check(world)
+    ledgers::check(world)?;
+    timeline::require_counts(&world.plan.expects);
+    Ok(())
 }
 
 /// Runs all steps, and watches the nodes' health reports meanwhile.

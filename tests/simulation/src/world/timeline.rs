@@ -102,6 +102,15 @@ pub fn count(name: impl Display) {
     *lock(&TIMELINE).counts.entry(name.to_string()).or_default() += 1;
 }
 
+/// Fails unless each of these counts has occurred.
+pub(crate) fn require_counts(names: &[String]) {
+    let counts = lock(&TIMELINE).counts.clone();
+    let missing: Vec<_> = names.iter().filter(|name| !counts.contains_key(*name)).collect();
+    if !missing.is_empty() {
+        fail("no-effect", format_args!("the plan expects {missing:?}, but has reached only {counts:?}"));
+    }
+}
+
 /// Ends the run, because the named check has failed. Shrinking keeps the name, so it must not vary.
 pub fn fail(check: &str, text: impl Display) -> ! {
     finish(Some(Failure { check: check.to_owned(), text: text.to_string() }))
