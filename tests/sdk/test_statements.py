@@ -5,6 +5,7 @@ import json
 from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta, timezone
 from types import SimpleNamespace
+from typing import Any
 
 import pytest
 from quorate import AsyncClient, Client, Proof, errors, steps
@@ -138,6 +139,18 @@ def test_an_incomplete_or_endless_list_ends_with_an_error(books, change, error):
 
     with Proxy(books.url, alter) as proxy, Client([proxy.url]) as client, pytest.raises(error, match=r"incomplete|same cursor"):
         list(client.api.iter_blocks())
+
+
+def test_an_iterator_discards_the_page_of_a_node_that_is_behind(books: SimpleNamespace) -> None:
+    pages = iter([(50, "45", [45]), (40, None, [40]), (50, None, [44])])
+
+    def alter(_request: object, _forward: object) -> dict[str, Any]:
+        height, cursor, blocks = next(pages)
+        page = {"items": [{"height": block} for block in blocks], "next": cursor, "height": height, "trust": "node"}
+        return {"jsonrpc": "2.0", "id": 1, "result": page}
+
+    with Proxy(books.url, alter) as proxy, Client([proxy.url]) as client:
+        assert [row["height"] for row in client.api.iter_blocks()] == [45, 44]
 
 
 def test_the_rust_example_prints_a_statement_and_a_list(devnet, books):

@@ -119,14 +119,14 @@ class AsyncMethods:
     def __init__(self, driver: AsyncDriver) -> None:
         self._driver = driver
 
-    async def _call(self, method: str, params: dict[str, Any]) -> Any:
+    async def _call(self, method: str, params: dict[str, Any], page_height: int | None = None) -> Any:
         given = {{name: value for name, value in params.items() if value is not None}}
-        return await self._driver.run("call", {{"method": method, "params": given}})
+        return await self._driver.run("call", {{"method": method, "params": given, "page_height": page_height}})
 
     async def _items(self, method: str, field: str, params: dict[str, Any]) -> AsyncIterator[Any]:
         position = Position(params["cursor"])
         while True:
-            page = await self._call(method, {{**params, "cursor": position.cursor}})
+            page = await self._call(method, {{**params, "cursor": position.cursor}}, position.height)
             for item in page[field]:
                 yield item
             if not position.advance(page):

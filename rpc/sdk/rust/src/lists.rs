@@ -14,7 +14,8 @@ use quorate_rpc_types::state::{AssetView, OrganisationView};
 use quorate_rpc_types::statement::{Line, StatementAnswer, StatementOf};
 use quorate_rpc_types::{At, Call, RpcError, Time};
 use quorate_types::Height;
-use serde_json::json;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 
 /// The code of the API's error `pruned`.
 const PRUNED: i32 = 1011;
@@ -78,6 +79,8 @@ pub struct Items<C: ListCall> {
     page: std::vec::IntoIter<C::Item>,
     has_more: bool,
     first_block: Option<Height>,
+    /// The height of the previous page.
+    height: Height,
 }
 
 impl<C: ListCall> Items<C> {
@@ -94,8 +97,10 @@ impl<C: ListCall> Items<C> {
             if !self.has_more {
                 return self.first_block.map_or(Ok(None), |first| Err(incomplete(first)));
             }
-            let page = C::page(self.client.ask(&self.call).await?);
+            let params = json!(self.call);
+            let page = C::page(self.client.ask_page(C::METHOD, &params, self.height).await?);
             self.has_more = advance(self.call.cursor(), page.next)?;
+            self.height = page.height;
             self.first_block = self.first_block.max(page.first_block);
             self.page = page.items.into_iter();
         }
@@ -124,7 +129,46 @@ impl Client {
     /// verified.
     #[must_use]
     pub fn list<C: ListCall>(&self, call: C) -> Items<C> {
-        Items { client: self.clone(), call, page: Vec::new().into_iter(), has_more: true, first_block: None }
+        Items {
+            client: self.clone(),
+            call,
+            page: Vec::new().into_iter(),
+            has_more: true,
+            first_block: None,
+            height: Height::ZERO,
+        }
+    }
+
+    /// Requests a page of a list, as [`Self::ask_json`] does, from a node that has reached `min_height`. Pass the
+    /// `height` of the previous page, because a node that is behind it would skip items or end the list early.
+    ///
+    /// # Errors
+    /// Fails like [`Self::ask`], or with [`ErrorKind::Unavailable`] if the nodes that respond stay behind.
+    pub async fn ask_page<T: DeserializeOwned>(
+        &self,
+        method: &str,
+        params: &Value,
+        min_height: Height,
+    ) -> Result<T, Error> {
+        self.on_any_node(|node| self.page_at_node(node, method, params, min_height)).await
+    }
+
+    async fn page_at_node<T: DeserializeOwned>(
+        &self,
+        node: usize,
+        method: &str,
+        params: &Value,
+        min_height: Height,
+    ) -> Result<T, Error> {
+        let page: Value = self.call_node(node, method, params).await?;
+        // A statement has no `height`. Its cursor names the closing block, which the node checks itself.
+        if let Some(height) = page["height"].as_u64().filter(|height| *height < min_height.0) {
+            let cause = format!(
+                "it is at height {height}, but the previous page of the list is from height {min_height}"
+            );
+            return Err(self.unavailable(node, cause));
+        }
+        serde_json::from_value(page).map_err(|error| self.unavailable(node, error))
     }
 
     /// Returns the height of the last block at or before a time. A year, month or day stands for its end in UTC.

@@ -1,6 +1,7 @@
 //! Tests the client against a node whose responses the test chooses.
 
 use crate::{BoxFuture, Client, Consent, ErrorKind, Host, Request, Response, Settings};
+use quorate_rpc_types::lists::ListBlocks;
 use quorate_types::codec::List;
 use quorate_types::{AccountId, ChainId, Height, Nonce, TransactionBody};
 use serde_json::{Value, json};
@@ -90,4 +91,23 @@ async fn a_split_that_does_not_shorten_the_period_ends_the_proof() {
     for period in [json!({ "from": "2026-03" }), json!({ "to": "2026-02" })] {
         assert_eq!(client.statement_part(period).await.unwrap_err().reason(), Some("bad_parameters"));
     }
+}
+
+#[tokio::test]
+async fn a_list_discards_the_pages_of_nodes_that_are_behind() {
+    /// The heights of the responses, last first.
+    static HEIGHTS: Mutex<Vec<u64>> = Mutex::new(Vec::new());
+    let node = Node(|params, _| {
+        let height = HEIGHTS.lock().unwrap().pop().unwrap();
+        let next = params["cursor"].is_null().then_some("45");
+        json!({ "result": { "items": [], "next": next, "height": height, "trust": "node" } })
+    });
+    let urls = vec!["http://127.0.0.1:1".into(), "http://127.0.0.1:2".into()];
+    let client = Client::with_host(Settings::new(urls), node).unwrap();
+    let mut blocks = client.list(serde_json::from_value::<ListBlocks>(json!({})).unwrap());
+    *HEIGHTS.lock().unwrap() = vec![50, 49, 40, 40, 40, 40, 40, 40, 40, 50];
+    // Both nodes stay behind for all rounds of the first call. One catches up during the second.
+    assert_eq!(blocks.next().await.unwrap_err().kind(), ErrorKind::Unavailable);
+    assert!(blocks.next().await.unwrap().is_none());
+    assert!(HEIGHTS.lock().unwrap().is_empty());
 }

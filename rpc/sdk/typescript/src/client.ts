@@ -65,6 +65,7 @@ interface AnyPage<Item> {
   items?: Item[];
   movements?: Item[];
   next?: string | null;
+  height?: number;
   first_block?: number;
 }
 
@@ -108,13 +109,16 @@ export class Client {
   async *list<M extends keyof api.Lists>(method: M, params?: api.Methods[M]["params"]): AsyncGenerator<api.Lists[M], void> {
     let cursor = params?.cursor ?? undefined;
     let first = 0;
+    let height: number | undefined;
     do {
-      const page = (await this.#driver.run("call", { method, params: { ...params, cursor } })) as AnyPage<api.Lists[M]>;
+      const request = { method, params: { ...params, cursor }, page_height: height };
+      const page = (await this.#driver.run("call", request)) as AnyPage<api.Lists[M]>;
       const items = page.items ?? page.movements;
       if (items === undefined) throw new InvalidInput(`the method ${method} has no pages. Use client.call()`);
       yield* items;
       if (page.next && page.next === cursor) throw new Unavailable("the node returned the same cursor again");
       cursor = page.next ?? undefined;
+      height = page.height;
       first = Math.max(first, page.first_block ?? 0);
     } while (cursor !== undefined);
     if (first > 0) {

@@ -14,7 +14,7 @@ use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecord
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
 use quorate_sdk::api::{At, Call};
-use quorate_sdk::types::{PublicKey, Transaction};
+use quorate_sdk::types::{Height, PublicKey, Transaction};
 use quorate_sdk::{Account, Asset, Client, Error, ErrorKind, Host, SendOptions, Settings, Signer, sign_file};
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -182,7 +182,11 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         "broadcast_tx_async" | "broadcast_tx_sync" | "broadcast_tx_commit" => {
             Err(Error::invalid("use send or submit to submit a transaction"))
         }
-        _ => client.ask_json(method, params).await,
+        // The iterators over lists set `page_height` to the height of the previous page.
+        _ => match argument::<Option<Height>>(arguments, "page_height")? {
+            Some(height) => client.ask_page(method, params, height).await,
+            None => client.ask_json(method, params).await,
+        },
     }
 }
 

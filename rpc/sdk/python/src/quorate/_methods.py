@@ -18,14 +18,14 @@ class Methods:
     def __init__(self, driver: Driver) -> None:
         self._driver = driver
 
-    def _call(self, method: str, params: dict[str, Any]) -> Any:
+    def _call(self, method: str, params: dict[str, Any], page_height: int | None = None) -> Any:
         given = {name: value for name, value in params.items() if value is not None}
-        return self._driver.run("call", {"method": method, "params": given})
+        return self._driver.run("call", {"method": method, "params": given, "page_height": page_height})
 
     def _items(self, method: str, field: str, params: dict[str, Any]) -> Iterator[Any]:
         position = Position(params["cursor"])
         while True:
-            page = self._call(method, {**params, "cursor": position.cursor})
+            page = self._call(method, {**params, "cursor": position.cursor}, position.height)
             yield from page[field]
             if not position.advance(page):
                 return

@@ -10,14 +10,16 @@ from .errors import Rejected, Unavailable
 
 @dataclass
 class Position:
-    """The cursor of the next page, and the first block that the pages so far have covered."""
+    """The cursor of the next page, the height of the previous one, and the first block that the pages so far have covered."""
 
     cursor: str | None
     first_block: int = 0
+    height: int | None = None
 
     def advance(self, page: dict[str, Any]) -> bool:
         """Moves past a page, and returns whether another follows. Raises `Rejected` at the end of an incomplete list."""
         previous, self.cursor = self.cursor, page.get("next")
+        self.height = page.get("height")
         self.first_block = max(self.first_block, page.get("first_block") or 0)
         if self.cursor is None and self.first_block:
             cause = f"the list is incomplete, because the node has no blocks before height {self.first_block}"
