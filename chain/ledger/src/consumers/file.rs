@@ -58,7 +58,12 @@ impl PositionFiles {
             file.sync_all()?;
             self.disk.sync_dir(&self.directory)
         };
-        write().map_err(failed(&path))?;
+        if let Err(error) = write() {
+            // After a failed sync, the file can be read but may never reach the disk. The next opening would rely on it
+            // and overwrite the only durable copy.
+            let _ = self.disk.remove(&path);
+            return Err(failed(&path)(error));
+        }
         self.next_generation += 1;
         Ok(())
     }
@@ -118,6 +123,7 @@ fn decode_file(chain: ChainId, bytes: &[u8]) -> Option<(u64, Positions)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_journal::MemDisk;
 
     const CHAIN: ChainId = ChainId([7; 32]);
 
@@ -134,6 +140,18 @@ mod tests {
         let bytes = [content.as_slice(), blake3::hash(&content).as_bytes()].concat();
         assert_eq!(encode_file(CHAIN, 5, &stored), bytes);
         assert_eq!(decode_file(CHAIN, &bytes), Some((5, stored)));
+    }
+
+    #[test]
+    fn a_copy_whose_sync_failed_is_not_used_after_a_restart() {
+        let disk = MemDisk::new(1);
+        let open = || PositionFiles::open(Arc::new(disk.clone()), "/consumers".into(), CHAIN).unwrap();
+        let (mut files, _) = open();
+        files.write(&positions(&[("a", 1)])).unwrap();
+        disk.fail_syncs_after(Some(0));
+        files.write(&positions(&[("a", 2)])).unwrap_err();
+        disk.fail_syncs_after(None);
+        assert_eq!(open().1, positions(&[("a", 1)]));
     }
 
     #[test]
