@@ -259,8 +259,8 @@ fn another_record(journal: &journal::Reader, position: Position, what: &str) -> 
     segment_damage(journal, position).unwrap_or_else(|| missing(position, what))
 }
 
-/// Checks the segment in which a read has found an unexpected record, and returns its damage. A misplaced write leaves
-/// such records, and the check has the segment repaired.
+/// Checks the segment of a record, and returns its damage. A misplaced write leaves records that look intact on their
+/// own, and the check has the segment repaired.
 pub(super) fn segment_damage(journal: &journal::Reader, position: Position) -> Option<LedgerError> {
     journal.check_segment(position.segment).err().filter(journal::Error::is_damage).map(LedgerError::from)
 }

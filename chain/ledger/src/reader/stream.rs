@@ -3,7 +3,7 @@
 use super::{CommittedBlock, Reader, another_block};
 use crate::consumers::StreamError;
 use crate::error::LedgerError;
-use crate::journal_records::{CommitRecord, read_body, read_long_commit};
+use crate::journal_records::{CommitRecord, read_body, read_long_commit, segment_damage};
 use crate::state_and_index_updates::BlockPlace;
 use quorate_types::Height;
 use quorate_types::state::Changes;
@@ -66,6 +66,12 @@ impl Reader {
         let journal = &self.shared.journal;
         let record = read_long_commit(journal, place.commit)?;
         let more_changes: Vec<Changes> = record.others(journal).collect::<Result<_, _>>()?;
+        // A record of changes names no block, and the stream checks no state root. Only its sequence number shows that a
+        // misplaced write has put another one here. Few commits are large enough to have such records.
+        let mut segments = record.others.chunk_by(|one, other| one.segment == other.segment);
+        if let Some(damage) = segments.find_map(|positions| segment_damage(journal, positions[0])) {
+            return Err(damage);
+        }
         let CommitRecord { block: hash, result, certificate, path, receipts, mut changes, .. } =
             record.commit;
         if !more_changes.is_empty() {

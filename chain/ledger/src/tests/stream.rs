@@ -51,6 +51,30 @@ fn changes_that_span_several_journal_records_are_joined() {
 }
 
 #[test]
+fn a_misplaced_record_of_changes_is_not_delivered() {
+    let segments = Options { segment_bytes: 128 * 1024, record_bytes_max: 4 * 1024 };
+    let (disk, store) = (MemDisk::new(1), Box::new(MemoryStore::default()));
+    let options = LedgerOptions { segments, ..manual() };
+    let opened = options.open_with(Arc::new(disk.clone()), Path::new("/journal"), store, &genesis());
+    let mut ledger = opened.unwrap().ledger;
+    let [hit, moved] = [(0, 100), (1, 120)].map(|(nonce, new)| {
+        let transactions = (1..=15).map(|from| transfer(from, nonce, new + from)).collect();
+        let block = fixture::next_block(&ledger, transactions);
+        fixture::commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
+        let place = ledger.shared.block_place(block.header.height).unwrap().unwrap();
+        journal_records::read_long_commit(&ledger.shared.journal, place.commit).unwrap().others[0]
+    });
+    let path = Path::new("/journal/0000000001.journal");
+    let (_, payload) = ledger.shared.journal.read(moved).unwrap();
+    let bytes = disk.contents(path).unwrap();
+    let record =
+        &bytes[moved.offset as usize..][..crate::journal::RECORD_HEADER_BYTES as usize + payload.len()];
+    disk.damage(path, hit.offset, record).unwrap();
+    let read = ledger.reader().block_with_changes(Height(1));
+    assert!(matches!(read, Err(StreamError::Ledger(error)) if error.is_under_repair()));
+}
+
+#[test]
 fn a_block_is_neither_delivered_nor_acknowledged_before_it_is_durable() {
     let Opened { mut ledger, reader, .. } = memory(&MemDisk::new(1), &MemoryStore::default()).unwrap();
     let consumers = reader.consumers();
