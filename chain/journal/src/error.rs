@@ -127,10 +127,35 @@ pub enum Corruption {
     Sequence,
 }
 
+/// The cause of a failure to create a segment on a full disk, with the segment's size.
+#[derive(Debug, thiserror::Error)]
+#[error("{cause}")]
+struct NoRoomForSegment {
+    cause: io::Error,
+    bytes: u64,
+}
+
 impl Error {
     pub(super) fn io(operation: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Self {
         let path = path.to_path_buf();
         move |source| Self::Io { operation, path, source }
+    }
+
+    /// Returns the error for a segment of `bytes` bytes that cannot be created.
+    pub(super) fn not_created(path: &Path, bytes: u64, cause: io::Error) -> Self {
+        let source = if Lack::of(&cause) == Some(Lack::Space) {
+            io::Error::new(cause.kind(), NoRoomForSegment { cause, bytes })
+        } else {
+            cause
+        };
+        Self::io("create", path)(source)
+    }
+
+    /// Returns the size of the segment that did not fit on the disk, in bytes, if that is the error.
+    #[must_use]
+    pub fn needed_free_bytes(&self) -> Option<u64> {
+        let Self::Io { source, .. } = self else { return None };
+        source.get_ref()?.downcast_ref::<NoRoomForSegment>().map(|error| error.bytes)
     }
 
     pub(super) fn corrupt(path: &Path, offset: u64, what: Corruption) -> Self {

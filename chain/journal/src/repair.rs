@@ -343,7 +343,9 @@ impl SegmentRepair {
             return Ok(Arc::clone(copy));
         }
         let (disk, path) = (&self.repairer.reader.shared.disk, self.temporary());
-        let copy = disk.create(&path, self.header.bytes).map_err(Error::io("create", &path))?;
+        let copy = disk
+            .create(&path, self.header.bytes)
+            .map_err(|cause| Error::not_created(&path, self.header.bytes, cause))?;
         Ok(Arc::clone(self.copy.insert(copy)))
     }
 

@@ -41,7 +41,7 @@ pub(super) fn make_segment(
             // The file may reserve scarce space. If this removal fails, the next attempt or opening removes
             // it.
             let _ = disk.remove(&path);
-            return Err(MakeSegment::NotMade(Error::io("create", &path)(source)));
+            return Err(MakeSegment::NotMade(Error::not_created(&path, header.bytes, source)));
         }
     };
     file.sync_all().map_err(|source| MakeSegment::NotSynced(Error::io("sync", &path)(source)))?;

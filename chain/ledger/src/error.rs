@@ -170,8 +170,13 @@ impl LedgerError {
     /// Returns the free disk space that the failed operation needs, in bytes, if it has estimated that amount.
     #[must_use]
     pub fn needed_free_bytes(&self) -> Option<u64> {
-        let Self::Io { source, .. } = self else { return None };
-        source.get_ref()?.downcast_ref::<NoRoomToMigrate>().map(|error| error.needed)
+        match self {
+            Self::Io { source, .. } => {
+                source.get_ref()?.downcast_ref::<NoRoomToMigrate>().map(|error| error.needed)
+            }
+            Self::Journal(error) => error.needed_free_bytes(),
+            _ => None,
+        }
     }
 
     /// Returns whether a lookup failed because it needs a damaged index file, which the ledger is rebuilding.

@@ -16,11 +16,10 @@ const EVERY: Duration = Duration::from_secs(1);
 
 /// Starts the task that monitors free disk space and publishes it as a metric. A reserve of 0 disables the
 /// monitoring. The task also pauses the node during a resource shortage that requires a restart, and signals
-/// when that shortage is over. `segment_bytes` is the size of the ledger's new journal segments.
+/// when that shortage is over.
 pub(crate) fn watch_disk(
     source: impl FreeSpace,
     reserve_bytes: u64,
-    segment_bytes: u64,
     metrics: &Metrics,
     fatal: &Fatal,
 ) -> watch::Receiver<DiskLow> {
@@ -43,7 +42,7 @@ pub(crate) fn watch_disk(
         let Some(found) = found else { return };
         low.send_replace(Some(found.why.clone()));
         tokio::select! {
-            () = found.pass(&source, reserve_bytes, segment_bytes) => told.shortage_passed(),
+            () = found.pass(&source, reserve_bytes) => told.shortage_passed(),
             () = low.closed() => return,
         }
         low.closed().await;
@@ -123,8 +122,8 @@ mod tests {
     #[tokio::test]
     async fn the_disk_is_watched_unless_nothing_is_reserved() {
         let (free, (fatal, _failed)) = (Arc::new(AtomicU64::new(0)), Fatal::new());
-        assert!(watch_disk(Fake(Arc::clone(&free)), 0, 4096, &Metrics::new(), &fatal).borrow().is_none());
-        let low = watch_disk(Fake(Arc::clone(&free)), 800, 4096, &Metrics::new(), &fatal);
+        assert!(watch_disk(Fake(Arc::clone(&free)), 0, &Metrics::new(), &fatal).borrow().is_none());
+        let low = watch_disk(Fake(Arc::clone(&free)), 800, &Metrics::new(), &fatal);
         assert!(low.borrow().as_ref().is_some_and(|why| why.contains("disk_reserve_bytes")));
         free.store(5_000, Ordering::SeqCst);
         until("it is seen that there is space", || low.borrow().is_none()).await;
@@ -133,7 +132,7 @@ mod tests {
     #[tokio::test]
     async fn a_node_that_ran_out_of_space_stands_still_until_there_is_some() {
         let (free, (fatal, mut failed)) = (Arc::new(AtomicU64::new(0)), Fatal::new());
-        let mut low = watch_disk(Fake(Arc::clone(&free)), 0, 4096, &Metrics::new(), &fatal);
+        let mut low = watch_disk(Fake(Arc::clone(&free)), 0, &Metrics::new(), &fatal);
         let source = io::ErrorKind::StorageFull.into();
         fatal.failed("the ledger", &LedgerError::Io { path: "data".into(), source });
         let why = low.wait_for(Option::is_some).await.unwrap().clone().unwrap();

@@ -108,10 +108,9 @@ pub(crate) fn open_when_possible(
     host.notify(NotifyState::Status(&shortage.why));
     let disk = FolderDisk(config.home.join("data"));
     let (runtime, reserve) = (Handle::current(), config.disk_reserve_bytes);
-    let segment_bytes = config.ledger.segments.segment_bytes;
     // A stop of the node cancels the task. A timer on this thread would panic instead.
     let waiting = runtime.spawn(async move {
-        shortage.pass(&disk, reserve, segment_bytes).await;
+        shortage.pass(&disk, reserve).await;
         shortage.why
     });
     Err(runtime.block_on(waiting).map_or_else(|_| error.into(), |why| host.restart(&why)))

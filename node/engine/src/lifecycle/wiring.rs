@@ -148,8 +148,7 @@ impl Tasks {
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
         let votes = Votes::start(votes, chain, voter, fatal)?;
         let disk = FolderDisk(config.home.join("data"));
-        let segment_bytes = config.ledger.segments.segment_bytes;
-        let disk_low = watch_disk(disk, config.disk_reserve_bytes, segment_bytes, &metrics, fatal);
+        let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
         let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
         let (tempo, judge) =
             (CommitLatency::at(height), Judge { context: context.clone(), metrics: metrics.clone() });

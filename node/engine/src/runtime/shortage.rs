@@ -4,7 +4,7 @@
 //! work again after they are reopened. The node therefore pauses, reports the cause and keeps serving reads. It restarts when the
 //! resource is available again.
 
-use quorate_journal::{Disk, FsDisk, VOTES_SEGMENT_BYTES};
+use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::{Lack, LedgerError};
 use quorate_signer::SignerError;
 use std::io;
@@ -40,14 +40,6 @@ impl FreeSpace for FolderDisk {
     }
 }
 
-/// The free disk space that a failed write needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Need {
-    Bytes(u64),
-    /// One segment of the ledger's journal, whose size is a setting.
-    LedgerSegment,
-}
-
 /// A missing resource that keeps the node from continuing, although it may restart once the resource is back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Shortage {
@@ -55,8 +47,8 @@ pub(crate) struct Shortage {
     lack: Option<Lack>,
     /// A human-readable description of the shortage.
     pub(crate) why: String,
-    /// The free disk space that the failed write needs.
-    need: Need,
+    /// The free disk space that the failed write needs, or 0 if that is unknown.
+    needed_bytes: u64,
     /// Whether the missing resource is available again.
     pub(crate) over: bool,
 }
@@ -70,7 +62,12 @@ impl Shortage {
             "{part} failed: {error}. This node has paused voting and rejects transactions. Once the cause \
              is fixed, it restarts and goes on by itself"
         );
-        Some(Self { lack: Some(lack), why, need: need_of(error), over: false })
+        Some(Self {
+            lack: Some(lack),
+            why,
+            needed_bytes: error.needed_free_bytes().unwrap_or(0),
+            over: false,
+        })
     }
 
     /// Describes the loss of the remote signer. The node restarts and then waits for the signer.
@@ -78,25 +75,24 @@ impl Shortage {
         Self {
             lack: None,
             why: format!("{error}. This node restarts and waits until the signer is available"),
-            need: Need::Bytes(0),
+            needed_bytes: 0,
             over: false,
         }
     }
 
     /// Checks whether the resource may be available again, so that a restart is worth trying.
-    fn is_over(&self, source: &impl FreeSpace, reserve_bytes: u64, segment_bytes: u64) -> bool {
-        let bytes = match self.need {
-            Need::Bytes(bytes) => bytes,
-            Need::LedgerSegment => segment_bytes,
-        };
-        let enough = bytes.saturating_add(OPENING_BYTES).max(reserve_bytes.saturating_add(reserve_bytes / 8));
+    fn is_over(&self, source: &impl FreeSpace, reserve_bytes: u64) -> bool {
+        let enough = self
+            .needed_bytes
+            .saturating_add(OPENING_BYTES)
+            .max(reserve_bytes.saturating_add(reserve_bytes / 8));
         self.lack != Some(Lack::Space) || source.free_bytes().is_ok_and(|free| free >= enough)
     }
 
-    /// Waits until the resource may be available again. `segment_bytes` is the size of the ledger's new journal segments.
-    pub(crate) async fn pass(&self, source: &impl FreeSpace, reserve_bytes: u64, segment_bytes: u64) {
+    /// Waits until the resource may be available again.
+    pub(crate) async fn pass(&self, source: &impl FreeSpace, reserve_bytes: u64) {
         tokio::time::sleep(REST).await;
-        while !self.is_over(source, reserve_bytes, segment_bytes) {
+        while !self.is_over(source, reserve_bytes) {
             tokio::time::sleep(LOOK_EVERY).await;
         }
     }
@@ -107,23 +103,13 @@ impl Shortage {
     }
 }
 
-/// Returns the space that the failed operation needs, or 0 bytes if that is unknown. A journal preallocates a whole
-/// segment.
-fn need_of(error: &LedgerError) -> Need {
-    match error {
-        LedgerError::Journal(quorate_journal::Error::Io { operation: "create", path, .. }) => {
-            let folder = path.parent().and_then(|folder| folder.file_name()?.to_str());
-            let of_votes = folder.is_some_and(|name| name.starts_with("votes"));
-            if of_votes { Need::Bytes(VOTES_SEGMENT_BYTES) } else { Need::LedgerSegment }
-        }
-        _ => Need::Bytes(error.needed_free_bytes().unwrap_or(0)),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_journal::{Journal, MemDisk, Options, Owner, VOTES_SEGMENT_BYTES};
     use std::io::ErrorKind;
+    use std::path::Path;
+    use std::sync::Arc;
 
     struct Free(Option<u64>);
 
@@ -135,24 +121,18 @@ mod tests {
 
     #[test]
     fn a_node_waits_for_as_much_space_as_it_needs() {
-        const SEGMENT_BYTES: u64 = 16 * 1024;
-        let full = |operation, folder: &str| {
-            let path = PathBuf::from(folder).join("0000000002.journal");
-            LedgerError::Journal(quorate_journal::Error::Io {
-                operation,
-                path,
-                source: ErrorKind::StorageFull.into(),
-            })
-        };
+        let disk = MemDisk::new(1);
+        disk.set_capacity(4096);
+        let journal =
+            Journal::open(Arc::new(disk), Path::new("/votes"), Owner::Votes([7; 16]), Options::votes());
         let needs = [
-            (full("write", "journal/chain"), OPENING_BYTES),
-            (full("create", "journal/chain"), OPENING_BYTES + SEGMENT_BYTES),
-            (full("create", "journal/votes"), OPENING_BYTES + VOTES_SEGMENT_BYTES),
+            (LedgerError::Io { path: "data".into(), source: ErrorKind::StorageFull.into() }, OPENING_BYTES),
+            (LedgerError::from(journal.map(drop).unwrap_err()), OPENING_BYTES + VOTES_SEGMENT_BYTES),
         ];
         for (error, bytes) in needs {
             let shortage = Shortage::of("the ledger", &error).unwrap();
             assert!(shortage.why.contains("make space"), "{}", shortage.why);
-            let is_over = |free, reserve| shortage.is_over(&Free(free), reserve, SEGMENT_BYTES);
+            let is_over = |free, reserve| shortage.is_over(&Free(free), reserve);
             assert!(is_over(Some(bytes), 0) && !is_over(Some(bytes - 1), 0) && !is_over(None, 0));
             assert!(is_over(Some(9 * bytes), 8 * bytes) && !is_over(Some(9 * bytes - 1), 8 * bytes));
         }
@@ -164,7 +144,7 @@ mod tests {
         assert!(Shortage::of("the ledger", &refused(ErrorKind::PermissionDenied)).is_none());
         assert!(Shortage::of("the ledger", &LedgerError::Failed("damaged".into())).is_none());
         let memory = Shortage::of("the ledger", &refused(ErrorKind::OutOfMemory)).unwrap();
-        assert!(memory.is_over(&Free(Some(0)), 1, 1), "a new process has all of it");
+        assert!(memory.is_over(&Free(Some(0)), 1), "a new process has all of it");
     }
 
     #[test]
