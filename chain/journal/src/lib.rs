@@ -10,7 +10,7 @@
 //!
 //! The modules, each of which uses only those above it:
 //!
-//! - `resource_shortage`: [`Lack`], a missing resource such as disk space, which is not damage, and [`check_threads`]
+//! - `resource_shortage`: [`Lack`], a missing resource such as disk space, which is not damage
 //! - `owner`: [`Owner`], the chain or vote log that a journal belongs to
 //! - `layout`: sizes in the files, and [`Position`]
 //! - `error`: [`Error`]
@@ -102,6 +102,6 @@ pub use pruner::Pruner;
 pub use reader::{Entry, Reader, SCAN_WINDOW_BYTES, Scan};
 pub use recovery::{Recovered, TornTail};
 pub use repair::{Repairer, SegmentRepair};
-pub use resource_shortage::{Lack, check_threads};
+pub use resource_shortage::Lack;
 pub use set_aside::AsideSegment;
 pub use writer::{BODIES_SEGMENT_BYTES, Journal, Options, RECORD_BYTES_MAX, VOTES_SEGMENT_BYTES};

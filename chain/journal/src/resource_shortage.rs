@@ -1,10 +1,8 @@
-//! Tells I/O errors that a missing resource causes from damaged data, and checks for a shortage of threads.
+//! Tells I/O errors that a missing resource causes from damaged data.
 
 use rustix::io::Errno;
 use std::fmt;
 use std::io::{self, ErrorKind};
-use std::sync::RwLock;
-use std::thread;
 
 /// A resource whose shortage made an I/O operation fail. Stored data is not damaged by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,23 +68,6 @@ impl fmt::Display for Lack {
             Self::Disk => "the disk reported a failure, so check the kernel log (dmesg)",
         })
     }
-}
-
-/// Checks that the process can start `count` more threads at the moment. Call it before a library that hangs or panics
-/// if it cannot start its own.
-///
-/// # Errors
-/// Returns the operating system's refusal.
-pub fn check_threads(count: usize) -> io::Result<()> {
-    let gate = RwLock::new(());
-    thread::scope(|scope| {
-        let closed = gate.write();
-        let start = |_| thread::Builder::new().spawn_scoped(scope, || drop(gate.read()));
-        let started: io::Result<Vec<_>> = (0..count).map(start).collect();
-        drop(closed);
-        // Unlike the end of the scope, joining waits until the threads have exited.
-        started.map(|threads| threads.into_iter().for_each(|thread| drop(thread.join())))
-    })
 }
 
 #[cfg(test)]

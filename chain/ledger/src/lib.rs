@@ -73,6 +73,7 @@ mod store;
 mod tail;
 #[cfg(test)]
 mod tests;
+mod thread_limit;
 mod tip;
 pub mod tools;
 mod workers;
@@ -103,6 +104,7 @@ pub use store::StoreBug;
 pub use store::{
     Applied, Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, Table, TreeFile,
 };
+pub use thread_limit::check_threads;
 pub use tip::Tip;
 pub use workers::Workers;
 /// The former name of [`ExecutedBlock`].

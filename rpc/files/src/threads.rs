@@ -1,11 +1,8 @@
 //! A pool of reusable threads. Starting a new thread would cost a tenth of the commit of a small file.
 
+use quorate_system::blocking_pool::keep_a_blocking_thread;
 use std::sync::LazyLock;
-use std::time::Duration;
 use tokio::runtime::{Builder, Runtime};
-
-/// The interval at which the pools are used. Tokio ends a thread that has been idle for 10 s.
-const USE_POOLS_EVERY: Duration = Duration::from_secs(4);
 
 /// A Tokio runtime that is used only for its pool of blocking threads, which grows to 512 and shrinks when
 /// idle.
@@ -23,24 +20,16 @@ pub(crate) fn apart(work: impl FnOnce() + Send + 'static) {
     }
 }
 
-/// Keeps a thread for blocking work in the runtime that serves a relay, and one in this crate's own pool. If no further
-/// thread can be started, work then waits for these, whereas Tokio panics if a pool is empty.
+/// Keeps a thread for blocking work in the runtime that serves a relay, and one in this crate's own pool, so that the
+/// relay survives a shortage of threads.
 ///
 /// # Panics
 /// Panics if the two threads cannot be started.
 pub fn reserve_threads(runtime: &Runtime) {
-    let handle = runtime.handle().clone();
-    let use_pools = move || {
-        drop(handle.spawn_blocking(|| ()));
-        apart(|| ());
-    };
-    use_pools();
-    runtime.spawn(async move {
-        loop {
-            tokio::time::sleep(USE_POOLS_EVERY).await;
-            use_pools();
-        }
-    });
+    keep_a_blocking_thread(runtime.handle(), runtime.handle());
+    if let Ok(pool) = &*POOL {
+        keep_a_blocking_thread(pool.handle(), runtime.handle());
+    }
 }
 
 #[cfg(test)]

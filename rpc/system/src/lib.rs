@@ -1,5 +1,7 @@
-//! The wall clock, TCP listeners and name lookups that Quorate's servers and clients share.
+//! The wall clock, TCP listeners, name lookups and reserved threads that Quorate's servers and clients share.
 
+#[cfg(feature = "blocking-pool")]
+pub mod blocking_pool;
 #[cfg(feature = "listener")]
 pub mod listener;
 #[cfg(feature = "resolver")]

@@ -9,9 +9,10 @@ use crate::error::EngineError;
 use crate::options::Options;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
-use quorate_journal::check_threads;
+use quorate_ledger::check_threads;
 use quorate_platform::ErrorContext;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, STOP_TIMEOUT};
+use quorate_system::blocking_pool::keep_a_blocking_thread;
 use std::num::NonZero;
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -27,8 +28,6 @@ const API_THREADS_MIN: usize = 4;
 const STACK_BYTES: usize = 8 * 1024 * 1024;
 /// The interval at which a stopped node checks whether its threads have ended.
 const POLL_EVERY: Duration = Duration::from_millis(2);
-/// The interval at which a runtime uses its pool for blocking work. Tokio ends a thread that has been idle for 10 s.
-const USE_POOL_EVERY: Duration = Duration::from_secs(4);
 
 /// A node that is starting, running or stopped. Dropping this value asks the node to stop.
 pub(crate) struct NodeThread {
@@ -77,16 +76,8 @@ fn runtime(name: &str, threads: usize) -> Result<Runtime, EngineError> {
         |()| Builder::new_multi_thread().worker_threads(threads).thread_name(name).enable_all().build();
     let runtime = check_threads(threads + 1).and_then(build);
     let runtime = runtime.map_err(EngineError::system("cannot start the async runtime's threads"))?;
-    runtime.spawn(keep_a_blocking_thread());
+    keep_a_blocking_thread(runtime.handle(), runtime.handle());
     Ok(runtime)
-}
-
-/// Keeps a thread in the runtime's pool for blocking work. If no further thread can be started, such work then waits for
-/// this one, whereas Tokio panics if the pool is empty.
-async fn keep_a_blocking_thread() {
-    while tokio::task::spawn_blocking(|| ()).await.is_ok() {
-        tokio::time::sleep(USE_POOL_EVERY).await;
-    }
 }
 
 fn run(

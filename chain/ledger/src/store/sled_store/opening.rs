@@ -9,7 +9,8 @@ use super::{DAMAGED, OPEN, PAGES, SLED, SledStore, Tables, Unopened, failed, rew
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
 use crate::store::{Applied, RunDirectory, StoreError, Table, guarded};
-use quorate_journal::{FsDisk, check_threads};
+use crate::thread_limit::check_threads;
+use quorate_journal::FsDisk;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
