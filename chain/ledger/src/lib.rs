@@ -17,6 +17,7 @@
 //! | `options.rs` | [`LedgerOptions`], the operator's settings |
 //! | `error.rs` | [`LedgerError`], [`StoreError`] |
 //! | `workers.rs` | [`Workers`], the threads that hash large blocks |
+//! | `thread_limit.rs` | [`check_threads`], which detects a shortage of threads |
 //! | `data_directory.rs` | the chain id and format version of a data directory |
 //! | `consumers/` | the durable positions of the block stream's consumers |
 //! | `sorted_runs/` | writing, searching and merging sorted files, for `index_runs/` and `quorate-history` |
