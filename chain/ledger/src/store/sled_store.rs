@@ -97,6 +97,19 @@ pub(crate) enum Unopened {
     Damaged(StoreError),
 }
 
+impl Unopened {
+    /// Returns the ledger's error for the store in `directory`. A held lock becomes `Locked`.
+    pub(crate) fn into_error(self, directory: &Path) -> LedgerError {
+        match self {
+            Self::Refused(error) if error.kind() == io::ErrorKind::WouldBlock => {
+                LedgerError::Locked(directory.into())
+            }
+            Self::Refused(source) => LedgerError::Io { path: directory.into(), source },
+            Self::Damaged(error) => error.into(),
+        }
+    }
+}
+
 impl From<io::Error> for Unopened {
     fn from(error: io::Error) -> Self {
         let error = original(error);

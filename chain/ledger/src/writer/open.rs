@@ -28,7 +28,6 @@ use quorate_types::ids::Height;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{StateKey, StateReader, StateValue, Version};
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -212,7 +211,7 @@ pub(super) fn open_directory(
     let store = probed(&directory, options).and_then(|()| SledStore::try_open(&directory, cache_bytes));
     let store = match store.and_then(|store| store.migrated(cache_bytes, legacy::copy_to_files)) {
         Ok(store) => store,
-        Err(Unopened::Refused(error)) => return Err(refused(&directory, error)),
+        Err(refused @ Unopened::Refused(_)) => return Err(refused.into_error(&directory)),
         Err(Unopened::Damaged(error)) => {
             tracing::warn!(%error, "cannot open the state store, so it is being rebuilt");
             rebuilt = Some(error.to_string());
@@ -451,19 +450,7 @@ fn new_store(directory: &Path, cache_bytes: u64, make_room: impl Fn()) -> Result
         "moved the damaged state store aside. You can delete it after the rebuild"
     );
     make_room();
-    SledStore::try_open(directory, cache_bytes).map_err(|why| match why {
-        Unopened::Refused(error) => refused(directory, error),
-        Unopened::Damaged(error) => error.into(),
-    })
-}
-
-/// Converts an error that prevented opening a possibly intact store. A held lock becomes `Locked`.
-fn refused(directory: &Path, error: std::io::Error) -> LedgerError {
-    if error.kind() == ErrorKind::WouldBlock {
-        LedgerError::Locked(directory.into())
-    } else {
-        io(directory, error)
-    }
+    SledStore::try_open(directory, cache_bytes).map_err(|why| why.into_error(directory))
 }
 
 pub(super) fn io(path: &Path, source: std::io::Error) -> LedgerError {

@@ -79,7 +79,8 @@ impl SledStore {
         // Make the directory name of a new store durable.
         File::open(directory.join(".."))?.sync_all()?;
         let (floor, watch) = (Floor::new(directory, &database)?, Arc::new(Watch::new()));
-        let waker = Waker::start(&database, lookout(Arc::clone(&watch), directory.to_path_buf()))?;
+        let waker = Waker::start(&database, lookout(Arc::clone(&watch), directory.to_path_buf()))
+            .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));
         // The other half of the cache is for pages, indexes, and the older versions that sled keeps of its
         // nodes.
@@ -170,11 +171,13 @@ impl SledStore {
     }
 }
 
+/// Reports a refused thread as a resource shortage. Its own error has the kind `WouldBlock`, which stands for a held lock.
+fn no_threads(error: io::Error) -> Unopened {
+    let text = format!("cannot start a thread for the state store: {error}. Raise the limit on threads");
+    Unopened::Refused(io::Error::new(io::ErrorKind::OutOfMemory, text))
+}
+
 fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopened> {
-    let no_threads = |error: io::Error| {
-        let text = format!("cannot start a thread for the state store: {error}. Raise the limit on threads");
-        Unopened::Refused(io::Error::other(text))
-    };
     check_threads(SLED_THREADS).map_err(no_threads)?;
     let config = sled::Config::new()
         .path(path)
@@ -196,4 +199,16 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopen
     Ok(opened.map_err(|_| {
         Unopened::Damaged(failed("the database engine (sled) panicked while opening its files"))
     })??)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_journal::Lack;
+
+    #[test]
+    fn a_refused_thread_is_a_shortage_and_neither_damage_nor_a_lock() {
+        let error = no_threads(io::ErrorKind::WouldBlock.into()).into_error(Path::new("state"));
+        assert_eq!(error.lack(), Some(Lack::Memory), "{error}");
+    }
 }
