@@ -24,6 +24,7 @@ mod import;
 mod pages;
 mod repair;
 mod stats;
+mod store_opening;
 mod verify;
 
 pub use archive::{

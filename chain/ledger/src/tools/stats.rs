@@ -2,6 +2,7 @@
 
 use super::error::ToolError;
 use super::pages::Pages;
+use super::store_opening::open_store;
 use super::{Progress, Stage, store_directory, survey, tell};
 use crate::data_directory::directory_bytes;
 use crate::index_runs::walk;
@@ -126,7 +127,7 @@ pub fn stats_with_journal(
     let details = journal(&mut stats, &mut survey, progress)?;
     let directory = store_directory(data);
     stats.store_bytes = directory_bytes(&directory)?;
-    match SledStore::exists_in(&directory).then(|| SledStore::open(&directory, super::CACHE_BYTES)) {
+    match SledStore::exists_in(&directory).then(|| open_store(&directory, super::CACHE_BYTES)).transpose()? {
         Some(Ok(store)) => tables(&mut stats, &store, progress)?,
         Some(Err(_)) => stats.damaged += 1,
         None => {}

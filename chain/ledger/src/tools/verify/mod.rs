@@ -24,6 +24,7 @@ pub use findings::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy};
 pub use store::StateVerdict;
 
 use super::error::ToolError;
+use super::store_opening::open_store;
 use super::{Progress, Stage, pages, store_directory, survey, survey_on, tell};
 use crate::error::StoreError;
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
@@ -132,7 +133,7 @@ impl WithExecutor<VerifyOptions> {
         let survey = survey(data, genesis)?;
         let directory = store_directory(data);
         let store = if SledStore::exists_in(&directory) {
-            SledStore::open(&directory, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
+            open_store(&directory, super::CACHE_BYTES)?.map(|store| Box::new(store) as Box<dyn Store>)
         } else {
             Err(StoreError::Failed(format!("there is no state store in {}", directory.display())))
         };

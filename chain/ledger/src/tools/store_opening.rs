@@ -1,0 +1,36 @@
+//! Opens the state store for the tools that inspect it.
+
+use crate::error::{LedgerError, StoreError};
+use crate::store::{SledStore, Unopened};
+use quorate_journal::Lack;
+use std::path::Path;
+
+/// Opens the store in `directory`. The inner error is damage, which includes an unreadable sector.
+///
+/// # Errors
+/// Fails if a lock or a resource shortage prevents the opening, which says nothing about the store.
+pub(super) fn open_store(
+    directory: &Path,
+    cache_bytes: u64,
+) -> Result<Result<SledStore, StoreError>, LedgerError> {
+    match SledStore::try_open(directory, cache_bytes) {
+        Ok(store) => Ok(Ok(store)),
+        Err(Unopened::Damaged(error)) => Ok(Err(error)),
+        Err(Unopened::Refused(error)) if Lack::of(&error) == Some(Lack::Disk) => {
+            Ok(Err(StoreError::Failed(error.to_string())))
+        }
+        Err(refused) => Err(refused.into_error(directory)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_is_an_error_of_the_tool_and_not_damage() {
+        let directory = tempfile::tempdir().unwrap();
+        let _in_use = SledStore::open(directory.path(), 1 << 20).unwrap();
+        assert!(matches!(open_store(directory.path(), 1 << 20), Err(LedgerError::Locked(_))));
+    }
+}
