@@ -101,13 +101,13 @@ impl SnapshotDirectory {
         self.disk.create_dir_all(&self.path).map_err(failed(&self.path))?;
         let path = self.path(kind, number);
         let file = self.disk.create(&path, bytes).map_err(failed(&path))?;
-        Ok(File::new(file, path))
+        Ok(File { file, path, unsynced: 0 })
     }
 
     pub(crate) fn open(&self, kind: Kind, number: u64) -> Result<Option<File>, LedgerError> {
         let path = self.path(kind, number);
         let file = found(self.disk.open(&path)).map_err(failed(&path))?;
-        Ok(file.map(|file| File::new(file, path)))
+        Ok(file.map(|file| File { file, path, unsynced: 0 }))
     }
 
     pub(crate) fn remove(&self, kind: Kind, number: u64) -> Result<(), LedgerError> {
@@ -148,8 +148,12 @@ impl SnapshotDirectory {
     where
         T: BorshSerialize + BorshDeserialize,
     {
-        if self.read::<T>(kind, number)?.is_some() {
-            return self.open(kind, number)?.map_or(Ok(()), |mut file| file.sync());
+        if self.read::<T>(kind, number)?.is_some()
+            && let Some(mut file) = self.open(kind, number)?
+        {
+            let length = file.len()?.min(SMALL_BYTES) as usize;
+            file.rewrite(0, length)?;
+            return file.sync();
         }
         let mut bytes = encode(value);
         bytes.extend(self.checksum(kind, number, &bytes));
@@ -164,16 +168,10 @@ impl SnapshotDirectory {
 pub(crate) struct File {
     file: Arc<dyn DiskFile>,
     pub(super) path: PathBuf,
-    /// The offset and length of each write since the last sync.
-    unsynced: Vec<(u64, usize)>,
-    unsynced_bytes: usize,
+    unsynced: usize,
 }
 
 impl File {
-    const fn new(file: Arc<dyn DiskFile>, path: PathBuf) -> Self {
-        Self { file, path, unsynced: Vec::new(), unsynced_bytes: 0 }
-    }
-
     pub(crate) fn len(&self) -> Result<u64, LedgerError> {
         self.file.len().map_err(failed(&self.path))
     }
@@ -186,26 +184,23 @@ impl File {
 
     /// Writes at an offset, and syncs first if the unsynced data would exceed `SLICE_BYTES`.
     pub(crate) fn write(&mut self, offset: u64, bytes: &[u8]) -> Result<(), LedgerError> {
-        if self.unsynced_bytes + bytes.len() > SLICE_BYTES {
+        if self.unsynced + bytes.len() > SLICE_BYTES {
             self.sync()?;
         }
-        self.unsynced.push((offset, bytes.len()));
-        self.unsynced_bytes += bytes.len();
+        self.unsynced += bytes.len();
         write_all_at(self.file.as_ref(), offset, bytes).map_err(|(_, error)| failed(&self.path)(error))
     }
 
-    /// Syncs the file. A failed sync marks pages as clean that never reached the disk, and the next attempt keeps what
-    /// it can read. The unsynced bytes are therefore written again before the error is returned.
+    /// Writes bytes again that an earlier attempt has left. A failed sync marks pages as clean that never reached the
+    /// disk, so they can be read, but no later sync writes them.
+    pub(crate) fn rewrite(&mut self, offset: u64, length: usize) -> Result<(), LedgerError> {
+        let bytes = self.read(offset, length)?;
+        self.write(offset, &bytes)
+    }
+
     pub(super) fn sync(&mut self) -> Result<(), LedgerError> {
-        let unsynced = std::mem::take(&mut self.unsynced);
-        self.unsynced_bytes = 0;
-        let Err(error) = self.file.sync_data() else { return Ok(()) };
-        for (offset, length) in unsynced {
-            let bytes = self.read(offset, length)?;
-            write_all_at(self.file.as_ref(), offset, &bytes)
-                .map_err(|(_, error)| failed(&self.path)(error))?;
-        }
-        Err(failed(&self.path)(error))
+        self.unsynced = 0;
+        self.file.sync_data().map_err(failed(&self.path))
     }
 }
 
@@ -215,12 +210,14 @@ mod tests {
     use quorate_journal::{MemDisk, PowerLoss};
 
     #[test]
-    fn a_file_that_is_kept_after_a_failed_sync_survives_a_power_loss() {
+    fn a_file_that_is_kept_after_failed_syncs_survives_a_power_loss() {
         let disk = MemDisk::new(1);
         let directory =
             SnapshotDirectory::new(Arc::new(disk.clone()), Path::new("journal"), ChainId([7; 32]));
-        disk.fail_syncs_after(Some(0));
-        directory.keep(Kind::End, 0, &5_u64).unwrap_err();
+        for _ in 0..2 {
+            disk.fail_syncs_after(Some(0));
+            directory.keep(Kind::End, 0, &5_u64).unwrap_err();
+        }
         disk.fail_syncs_after(None);
         directory.keep(Kind::End, 0, &5_u64).unwrap();
         directory.sync().unwrap();

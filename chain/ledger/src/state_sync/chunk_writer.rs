@@ -48,12 +48,15 @@ impl<'a> ChunkWriter<'a> {
         let there = there.filter(|_| had <= bytes);
         let is_new = there.is_none();
         let file = there.map_or_else(|| shelf.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
-        let file = SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+        let mut file =
+            SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
         let (mut missing, mut lacking) = (BTreeSet::new(), 0);
         for (index, row) in (0..).zip(&rows) {
             if is_new || file.items(row).is_err() {
                 missing.insert(index);
                 lacking += u64::from(row.length);
+            } else {
+                file.file.rewrite(row.offset, row.length as usize)?;
             }
             rest(pace)?;
         }
