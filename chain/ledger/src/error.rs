@@ -244,6 +244,10 @@ fn journal_failure(error: &journal::Error) -> String {
             "cannot use the vote log: {error}. Its key must not vote again. Give the validator new keys with \
              `quorate validator renew`"
         ),
+        journal::Error::Io { path, .. } if is_of_votes(path) && error.is_damage() => format!(
+            "cannot use the vote log: {error}. If it stays unreadable, give the validator new keys with \
+             `quorate validator renew`"
+        ),
         _ => format!("cannot use the journal: {error}"),
     }
 }

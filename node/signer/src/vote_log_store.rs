@@ -127,13 +127,12 @@ impl VoteJournal {
         keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))
     }
 
-    /// Returns whether the vote log of these keys exists, but its contents keep it from being opened. A log that is in use
-    /// does not count, and neither does a resource shortage or a failure of the disk.
+    /// Returns whether the vote log of these keys exists, but is corrupt or unreadable. A log that is in use does not
+    /// count, and neither does a resource shortage.
     pub fn is_damaged(keys: &HotKeys) -> bool {
-        let is_damage =
-            |error: LedgerError| error.lack().is_none() && !matches!(error, LedgerError::Locked(_));
         // Opening one that is missing would make it.
-        keys.check_record().is_ok() && Self::open(&keys.record(), keys.owner()).is_err_and(is_damage)
+        keys.check_record().is_ok()
+            && Self::open(&keys.record(), keys.owner()).is_err_and(|error| is_damage(&error))
     }
 
     /// Returns the validator's voting state, which results from applying all records of the vote log.
@@ -177,6 +176,15 @@ impl VoteJournal {
         }
         self.journal.sync()?;
         if self.records >= SNAPSHOT_RECORDS { self.snapshot() } else { Ok(()) }
+    }
+}
+
+/// Returns whether an error from opening a vote log shows that it has lost data.
+fn is_damage(error: &LedgerError) -> bool {
+    match error {
+        LedgerError::Journal(error) if error.is_damage() => true,
+        LedgerError::Locked(_) => false,
+        _ => error.lack().is_none(),
     }
 }
 
@@ -230,6 +238,18 @@ mod tests {
         assert!(VoteJournal::is_damaged(&keys));
         let error = open().err().unwrap().to_string();
         assert!(error.contains("the vote log") && error.contains("quorate validator renew"), "{error}");
+    }
+
+    #[test]
+    fn an_unreadable_vote_log_counts_as_damaged_but_a_failed_sync_does_not() {
+        const EIO: i32 = 5;
+        for (operation, expected) in [("read", true), ("sync", false)] {
+            let path = "journal/votes/0000000001.journal".into();
+            let source = std::io::Error::from_raw_os_error(EIO);
+            let error = LedgerError::Journal(quorate_journal::Error::Io { operation, path, source });
+            assert_eq!(is_damage(&error), expected);
+            assert_eq!(error.to_string().contains("quorate validator renew"), expected, "{error}");
+        }
     }
 
     #[test]
