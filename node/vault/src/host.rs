@@ -22,7 +22,7 @@ pub trait Host: StateReader + Send + Sync {
     fn now(&self) -> TimestampMs;
 
     /// Returns a committed block's changes that concern vaults, or `None` if the node no longer has the
-    /// block. A damaged block counts as gone if [`Self::scan`] can start at or after it.
+    /// block. A damaged block counts as gone if its repair has failed and [`Self::scan`] can start at or after it.
     ///
     /// # Errors
     /// Fails if the ledger cannot be read.

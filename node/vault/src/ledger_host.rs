@@ -67,9 +67,10 @@ impl Host for LedgerHost {
 
     fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError> {
         let has_later_state = || self.reader.snapshot_headers().iter().any(|last| last.height >= height);
+        let has_repair_failed = || self.reader.journal_damage().failed_attempts > 0;
         let committed = match self.reader.block(height) {
-            // The repair may take arbitrarily long, so the vault skips a damaged block like a pruned one.
-            Err(error) if error.is_under_repair() && has_later_state() => None,
+            // Skipping a block can miss an erasure, so the vault waits for the repair unless that has failed.
+            Err(error) if error.is_under_repair() && has_repair_failed() && has_later_state() => None,
             read => read.map_err(unreadable)?,
         };
         Ok(committed.map(|committed| Change::of_block(&committed.block, &committed.receipts)))
@@ -94,7 +95,7 @@ impl Host for LedgerHost {
 mod tests {
     use super::*;
     use quorate_ledger::fixture::{commit, next_block};
-    use quorate_ledger::{LedgerOptions, Upkeep, UpkeepOptions};
+    use quorate_ledger::{JournalRepair, LedgerOptions, Upkeep, UpkeepOptions};
     use quorate_types::Epoch;
     use quorate_types::parameters::Parameters;
     use quorate_types::validator::fixture::validator_set;
@@ -118,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_block_is_skipped_if_a_state_snapshot_covers_it() {
+    fn a_damaged_block_is_skipped_if_its_repair_has_failed_and_a_state_snapshot_covers_it() {
         for has_snapshot in [false, true] {
             let directory = tempfile::tempdir().unwrap();
             let options = LedgerOptions { background: false, ..LedgerOptions::default() };
@@ -138,6 +139,11 @@ mod tests {
             let segment = directory.path().join("journal/chain/0000000001.journal");
             File::options().write(true).open(segment).unwrap().write_all_at(&[0xaa; 512], 512).unwrap();
             let host = LedgerHost::new(opened.reader.clone(), || Ok(genesis()), || true);
+            assert_eq!(host.changes(Height(1)).ok(), None);
+            let segments = opened.ledger.release_damaged_segments().unwrap();
+            let repair =
+                JournalRepair::new(&opened.ledger, Arc::new(genesis()), directory.path().join("scratch"), 0);
+            repair.repair(&segments, 1, &mut |_, _| Vec::new(), &mut || ControlFlow::Continue(()));
             assert_eq!(host.changes(Height(1)).ok(), has_snapshot.then_some(None));
         }
     }
