@@ -47,7 +47,7 @@ use state::{Layer, Layers, StateWriter};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use stuck_calls::Watch;
 use waker::Waker;

@@ -11,6 +11,7 @@
 //! | `final_blocks.rs` `history/` | the final state and the block history for a successor chain |
 //! | `chain_checks.rs` | verifies a block against its parent and its certificate |
 //! | `pages.rs` | iterates over a table, continuing past damaged entries |
+//! | `store_opening.rs` | opens the state store, and tells its damage from a resource shortage |
 //! | `error.rs` | the errors of the tools |
 
 mod archive;
