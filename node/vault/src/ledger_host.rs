@@ -7,6 +7,10 @@ use quorate_types::genesis::GenesisState;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::{ChainId, CollectionId, Height, OrganisationId, TimestampMs};
 
+/// The number of failed repairs after which a vault skips a damaged block. The first attempts after a start may run
+/// before any peer is connected.
+const FAILED_REPAIRS: u64 = 3;
+
 /// A node's ledger and system clock.
 pub struct LedgerHost {
     reader: Reader,
@@ -67,7 +71,11 @@ impl Host for LedgerHost {
 
     fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError> {
         let has_later_state = || self.reader.snapshot_headers().iter().any(|last| last.height >= height);
-        let has_repair_failed = || self.reader.journal_damage().failed_attempts > 0;
+        let has_repair_failed = || {
+            let damage = self.reader.journal_damage();
+            // The count includes the failures for earlier damage, but the obstacle does not.
+            damage.failed_attempts >= FAILED_REPAIRS && damage.obstacle.is_some()
+        };
         let committed = match self.reader.block(height) {
             // Skipping a block can miss an erasure, so the vault waits for the repair unless that has failed.
             Err(error) if error.is_under_repair() && has_repair_failed() && has_later_state() => None,
@@ -137,14 +145,27 @@ mod tests {
                 assert!(upkeep.step(&mut || ControlFlow::Continue(())).unwrap());
             }
             let segment = directory.path().join("journal/chain/0000000001.journal");
-            File::options().write(true).open(segment).unwrap().write_all_at(&[0xaa; 512], 512).unwrap();
+            let segment = File::options().read(true).write(true).open(segment).unwrap();
+            let mut intact = [0; 512];
+            segment.read_exact_at(&mut intact, 512).unwrap();
+            segment.write_all_at(&[0xaa; 512], 512).unwrap();
             let host = LedgerHost::new(opened.reader.clone(), || Ok(genesis()), || true);
             assert_eq!(host.changes(Height(1)).ok(), None);
             let segments = opened.ledger.release_damaged_segments().unwrap();
             let repair =
                 JournalRepair::new(&opened.ledger, Arc::new(genesis()), directory.path().join("scratch"), 0);
-            repair.repair(&segments, 1, &mut |_, _| Vec::new(), &mut || ControlFlow::Continue(()));
+            let attempt =
+                || repair.repair(&segments, 1, &mut |_, _| Vec::new(), &mut || ControlFlow::Continue(()));
+            for _ in 0..FAILED_REPAIRS {
+                assert_eq!(host.changes(Height(1)).ok(), None);
+                attempt();
+            }
             assert_eq!(host.changes(Height(1)).ok(), has_snapshot.then_some(None));
+
+            segment.write_all_at(&intact, 512).unwrap();
+            attempt();
+            segment.write_all_at(&[0xaa; 512], 512).unwrap();
+            assert_eq!(host.changes(Height(1)).ok(), None, "new damage waits for its own repair");
         }
     }
 }
