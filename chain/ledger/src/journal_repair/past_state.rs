@@ -98,7 +98,8 @@ impl<'a> PastStates<'a> {
 
     fn empty(&self, height: Height) -> Result<State, Obstacle> {
         remove_directory(self.directory)?;
-        let store = SledStore::open(self.directory, CACHE_BYTES)?;
+        let store =
+            SledStore::try_open(self.directory, CACHE_BYTES).map_err(|why| why.into_error(self.directory))?;
         Ok(State {
             chain: self.shared.chain,
             store,
