@@ -15,7 +15,6 @@ from rust_tests import RustTest
 #: Tests that only the full tier runs, because they are slow or repeat a quicker test at a larger scale.
 FULL_ONLY = [
     # Networks of nodes: repeated faults, sustained load and variants of procedures that the quick tier covers once.
-    "node/engine:lib:cluster::operations::any_mix_of_operations_*",
     "tests:network:again::*",
     "tests:network:bases::a_store_in_which_sled_computes_for_ever_*",
     "tests:network:bases::damage_that_the_scrub_finds_*",

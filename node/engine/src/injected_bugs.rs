@@ -32,15 +32,9 @@ pub(crate) enum Mistake {
     ForgedPayments,
     /// `startup.rs`: a node that starts has forgotten how it voted.
     VotesForgotten,
-    /// `block_selection.rs`: a primary selects transactions as of a second ago and does not validate its own block.
-    StaleSelection,
     /// `startup.rs`: the block bodies of failed views are never evicted, and fill the consensus core's table
     /// of stored bodies.
     BodiesNeverEvicted,
-    /// `participation.rs`: every validator that responds counts as voting.
-    ConnectedCountsAsVoting,
-    /// `retention_guard.rs`: state transfer ignores the retention settings.
-    TransferIgnoresRetention,
     /// `memory/governor.rs`: the caches keep their size when the node is above its memory budget.
     CachesNeverShrink,
     /// `journal_syncer.rs`: a body is reported as stored before it is synced (R61).

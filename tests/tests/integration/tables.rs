@@ -14,6 +14,8 @@ use std::path::{Path, PathBuf};
 
 /// The crates whose limits (`…_MAX` constants and `…_max` fields) `docs/BOUNDS.tsv` must list.
 const CRATES: [&str; 6] = ["chain", "consensus", "p2p", "node", "rpc", "genesis"];
+/// The directory of the whole-program simulator's plans, which a row may name in place of a test.
+const PLANS: &str = "tests/simulation/plans/";
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_owned()
@@ -73,11 +75,16 @@ impl Table {
         if missing.is_empty() { Ok(()) } else { Err(format!("{}: {missing:?} is missing", self.name)) }
     }
 
-    /// Checks that every `file::function` that these columns name exists in the source code.
+    /// Checks that every `file::function` and every simulation plan that these columns name exists.
     fn names_what_is_there(&self, columns: &[usize]) -> Result<(), String> {
         let mut files = BTreeMap::new();
         let cells = self.rows.iter().flat_map(|row| columns.iter().map(move |column| (row, &row[*column])));
         for (row, cell) in cells {
+            if let Some(plan) =
+                cell.split("; ").find(|part| part.starts_with(PLANS) && !root().join(part).is_file())
+            {
+                return Err(format!("{}: {}: {plan} is not there", self.name, row[0]));
+            }
             for named in cell.split("; ").filter(|part| part.contains(".rs")) {
                 let (path, name) = named.split_once("::").ok_or_else(|| format!("{named}: no name"))?;
                 let text = files
@@ -140,7 +147,8 @@ fn every_fault_has_its_test() {
     table.has_each_once(table.rows.iter().map(|row| row[0].clone())).unwrap();
     table.names_what_is_there(&[3]).unwrap();
     for row in &table.rows {
-        assert!(row[3].contains("::") || row[3].starts_with("comes with: "), "{}: {}", row[0], row[3]);
+        let has_test = row[3].contains("::") || row[3].starts_with(PLANS);
+        assert!(has_test || row[3].starts_with("comes with: "), "{}: {}", row[0], row[3]);
         assert!(row[2].split(' ').all(|place| ["D", "P", "N", "F", "Z"].contains(&place)), "{row:?}");
     }
 }
@@ -282,6 +290,7 @@ fn the_tables_can_be_wrong() {
         "tests/tests/integration/tables.rs::pars",
         "tests/tests/integration/table.rs::parse",
         "tests/tests/integration/tables.rs",
+        "tests/simulation/plans/missing.json",
     ] {
         let table = parse(&format!("a\tb\nx\t{named}\n")).unwrap();
         assert!(table.names_what_is_there(&[1]).is_err(), "{named}");

@@ -51,8 +51,6 @@ pub(super) struct Machine {
     running: Option<Running>,
     pub(super) clock: SimulatedClock,
     pub(super) settings: ConfigFile,
-    /// Whether the test has damaged the node's files, so that a start may rebuild the store.
-    pub(super) is_damaged: bool,
 }
 
 /// The handles of a test node while it is running.
@@ -67,15 +65,12 @@ struct Started {
     view: NodeView,
     fatal: Fatal,
     reasons: mpsc::Receiver<String>,
-    /// Whether the node restarts if it finds its store damaged. It does not if its start has just rebuilt the store.
-    may_rebuild: bool,
 }
 
 impl Started {
-    /// Asserts that the node has not ended by itself, except in order to restart.
+    /// Asserts that the node has not ended by itself.
     fn assert_no_failure(&mut self) {
-        let restarts = self.fatal.begins_anew() || (self.may_rebuild && self.view.reader.is_store_damaged());
-        assert_eq!(self.reasons.try_recv().ok().filter(|_| !restarts), None, "a node ended by itself");
+        assert_eq!(self.reasons.try_recv().ok(), None, "a node ended by itself");
     }
 }
 
@@ -92,7 +87,6 @@ impl Machine {
             running: None,
             clock: SimulatedClock::default(),
             settings: settings(),
-            is_damaged: false,
         }
     }
 
@@ -104,7 +98,7 @@ impl Machine {
         let runtime = threads.enable_all().build().unwrap();
         let config = NodeConfig::load(self.home.path(), None, &self.settings).unwrap();
         let place = (self.seat, self.wires.clone());
-        let started = runtime.spawn(open(Arc::new(config), self.disks.clone(), place, self.is_damaged));
+        let started = runtime.spawn(open(Arc::new(config), self.disks.clone(), place));
         let started = started.await.unwrap().unwrap_or_else(|error| panic!("a node does not start: {error}"));
         let view = started.view.clone();
         self.running = Some(Running { runtime, started });
@@ -118,16 +112,6 @@ impl Machine {
         Some(started.view.health_with(&diagnosis))
     }
 
-    /// Checks whether the node has asked to be restarted, as it does after a state transfer.
-    pub(super) fn wants_restart(&self) -> bool {
-        self.running.as_ref().is_some_and(|running| running.started.fatal.begins_anew())
-    }
-
-    /// Checks whether the node has ended by itself, for whatever reason.
-    pub(super) fn has_ended(&self) -> bool {
-        self.running.as_ref().is_some_and(|running| !running.started.reasons.is_empty())
-    }
-
     /// Stops the node gracefully, as an operator does, and waits until all its threads have ended.
     pub(super) async fn stop(&mut self) {
         let Some(mut running) = self.running.take() else { return };
@@ -139,17 +123,6 @@ impl Machine {
         stopped.expect("a node does not stop").unwrap();
         running.runtime.shutdown_background();
         ended(fatal, reasons).await;
-    }
-
-    /// Blocks the node's tasks, such as the consensus core, until the result is dropped. Its threads keep running.
-    pub(super) async fn freeze(&self) -> Option<std::sync::mpsc::Sender<()>> {
-        let ((release, released), (frozen, is_frozen)) =
-            (std::sync::mpsc::channel(), tokio::sync::oneshot::channel());
-        self.running.as_ref()?.runtime.spawn(async move {
-            let _ = frozen.send(());
-            let _ = released.recv();
-        });
-        is_frozen.await.ok().map(|()| release)
     }
 
     /// Blocks the node's async tasks for the given time.
@@ -240,7 +213,6 @@ async fn open(
     config: Arc<NodeConfig>,
     disks: Option<Disks>,
     (seat, wires): (usize, Wires),
-    is_damaged: bool,
 ) -> Result<Started, EngineError> {
     let for_opening = Arc::clone(&config);
     let stored = tokio::task::spawn_blocking(move || match disks {
@@ -249,8 +221,7 @@ async fn open(
     });
     let stored = stored.await.unwrap()?;
     let rebuilt = &stored.opened.report.rebuilt;
-    assert!(is_damaged || rebuilt.is_none(), "the store was not left whole: {rebuilt:?}");
-    let may_rebuild = is_damaged && rebuilt.is_none();
+    assert!(rebuilt.is_none(), "the store was not left whole: {rebuilt:?}");
     let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
     let key = held.network_in(&stored.context.set).or(held.network.last()).unwrap();
     let (network, events) =
@@ -259,7 +230,7 @@ async fn open(
     let node = Tasks::wire(&config, stored, network, events, &fatal)?;
     node.follow_seats(&config, admission, held, &fatal);
     let view = node.view(&config, &Options::default(), &fatal);
-    Ok(Started { node, view, fatal, reasons, may_rebuild })
+    Ok(Started { node, view, fatal, reasons })
 }
 
 fn settings() -> ConfigFile {

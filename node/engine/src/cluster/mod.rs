@@ -3,9 +3,8 @@
 //! It covers everything around the consensus core except the API server. Threads and clocks are real, so a seed determines the
 //! faults but not their exact timing.
 //!
-//! There are three campaigns. `plan.rs` injects short faults at random moments while clients pay. `operations/` mixes the events
-//! of a network's life, such as governance, key rotation and restored disks. `damage/` damages the ledger files of all
-//! validators.
+//! `plan.rs` chooses a Byzantine validator, greedy clients and short faults, while honest clients pay. `outages/` has two
+//! scripted tests on the same machines.
 //!
 //! ```console
 //! $ QUORATE_SEEDS=1000 cargo test --release -p quorate-engine cluster::real_nodes -- --nocapture
@@ -13,7 +12,6 @@
 //! ```
 
 mod byzantine;
-mod damage;
 mod endpoints;
 mod greedy_client;
 mod honest_client;
@@ -21,16 +19,13 @@ mod invariants;
 mod links;
 mod machine;
 mod members;
-mod operations;
+mod outages;
 mod plan;
 mod runner;
 mod settings;
 
 use plan::Plan;
 use settings::number;
-use std::fmt::Debug;
-use std::ops::Range;
-use std::panic::RefUnwindSafe;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
@@ -60,19 +55,16 @@ fn found_mistake(failed: &Mutex<Vec<u64>>) -> bool {
     std::env::var_os("QUORATE_MISTAKE").is_some() && !failed.lock().unwrap().is_empty()
 }
 
-/// Runs the cluster test once for each of the `default` random seeds, or for those that the environment
-/// selects. `play` returns the height that the chain has reached.
-fn campaign<P: Debug + RefUnwindSafe>(default: Range<u64>, plan_of: fn(u64) -> P, play: fn(&P) -> u64) {
+/// Runs the cluster test once for each of the first [`SEEDS`] seeds, or for those that the environment selects.
+#[test]
+fn real_nodes_agree_whatever_a_third_does() {
     let (first, count) = match number("QUORATE_SEED") {
         Some(seed) => (seed, 1),
-        None => (
-            number("QUORATE_FROM").unwrap_or(default.start),
-            number("QUORATE_SEEDS").unwrap_or(default.end - default.start),
-        ),
+        None => (number("QUORATE_FROM").unwrap_or(0), number("QUORATE_SEEDS").unwrap_or(SEEDS)),
     };
     show_log();
     if count == 1 {
-        println!("{:#?}", plan_of(first));
+        println!("{:#?}", Plan::of(first));
     }
     let (next, failed, slowest) = (AtomicU64::new(first), Mutex::new(Vec::new()), Mutex::new((0, 0)));
     let work = || loop {
@@ -80,8 +72,8 @@ fn campaign<P: Debug + RefUnwindSafe>(default: Range<u64>, plan_of: fn(u64) -> P
         if seed >= first + count || found_mistake(&failed) {
             return;
         }
-        let (plan, begun) = (plan_of(seed), Instant::now());
-        let played = std::panic::catch_unwind(|| play(&plan));
+        let (plan, begun) = (Plan::of(seed), Instant::now());
+        let played = std::panic::catch_unwind(|| runner::play_alone(&plan));
         let ms = begun.elapsed().as_millis();
         match played {
             Ok(height) => println!("seed {seed}: height {height} after {ms} ms; {} MiB", memory_mib()),
@@ -101,9 +93,4 @@ fn campaign<P: Debug + RefUnwindSafe>(default: Range<u64>, plan_of: fn(u64) -> P
     println!("slowest: {:?}", slowest.lock().unwrap());
     let failed = failed.into_inner().unwrap();
     assert!(failed.is_empty(), "of {count} seeds these failed: {failed:?}; QUORATE_SEED=… repeats one");
-}
-
-#[test]
-fn real_nodes_agree_whatever_a_third_does() {
-    campaign(0..SEEDS, Plan::of, runner::play_alone);
 }

@@ -4,8 +4,6 @@
 //! that this node receives cover older programs and validators that misreport. An observer receives no votes, and relies on
 //! the reports of the validators that it is connected to.
 
-#[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
 use crate::network::wire_format::{Report, Role};
 use quorate_rpc::NotVoting;
 use quorate_types::ValidatorIndex;
@@ -80,10 +78,6 @@ fn judge_each(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participatio
             let confirmed = reports.iter().filter(|report| report.voting.contains(&index)).count();
             let is_voting = own.is_none() && confirmed >= reports.len().clamp(1, enough);
             return if is_voting { Participation::VotingIndirectly } else { Participation::Unreachable };
-        }
-        #[cfg(test)]
-        if makes(Mistake::ConnectedCountsAsVoting) && own != Some(index) {
-            return Participation::Voting;
         }
         let denied = reports.iter().filter(|report| report.not_voting.contains(&index)).count();
         let why = match one.role {

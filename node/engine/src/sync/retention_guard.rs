@@ -5,8 +5,6 @@
 //! its operator has agreed and the node either cannot obtain its next block or has not caught up since it
 //! started with an empty ledger.
 
-#[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
 use quorate_config::Retention;
 use quorate_types::{Height, TimestampMs};
 
@@ -41,10 +39,6 @@ impl Situation {
 
 /// Checks whether state transfer may delete the node's blocks.
 pub(crate) fn permits(retention: &Retention, situation: Situation) -> bool {
-    #[cfg(test)]
-    if makes(Mistake::TransferIgnoresRetention) {
-        return retention.state_transfer;
-    }
     let Situation { tip, chain, is_stranded, is_joining } = situation;
     let (by_count, by_time) = (retention.upkeep.retain_blocks, retention.upkeep.retain_time);
     let (blocks, age_ms) =

@@ -5,8 +5,6 @@
 
 use super::block_space::is_limited_by_gas;
 use super::{MempoolService, next_nonce};
-#[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
 use crate::messages::{BatchParent, BatchRequest};
 use crate::telemetry::transaction_trace;
 use quorate_consensus::Input;
@@ -28,11 +26,6 @@ impl MempoolService {
             return self.answer(respond(Vec::new()));
         };
         let at = clock.max(parent.state.block().timestamp_ms.next());
-        #[cfg(test)]
-        if makes(Mistake::StaleSelection) {
-            let transactions = self.select(request, parent, super::quota_time(&parent.state));
-            return self.answer(respond(transactions));
-        }
         let mut transactions = self.select(request, parent, at);
         let selected = transactions.len();
         self.cut_invalid(&mut transactions, request, &parent.state, at);

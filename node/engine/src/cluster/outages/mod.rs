@@ -1,0 +1,5 @@
+//! Scripted outages that no plan of the whole-program simulator contains.
+
+mod all_restored;
+mod consortium;
+mod failed_views;
