@@ -59,10 +59,6 @@ class Member:
         self.process.send_signal(how)
         self.process.wait()
 
-    def secret(self):
-        [key] = self.home.glob("keys/consensus*.json")
-        return json.loads(key.read_text())["secret"]
-
 
 def found(program):
     """Four members, with the folders that this program's devnet makes."""

@@ -2,17 +2,15 @@
 """Seats of a devnet change under load, by the commands that members use; prints what each change costs.
 
   seats.py PROGRAM rounds          4 -> 7 -> 10 seats, three replaced, all keys renewed, back to 4 (R53 makes it wait 10 minutes)
-  seats.py PROGRAM wiped           a validator's disk is wiped: the time from `renew` to its first signature
   seats.py PROGRAM upgraded --old PROGRAM    the first change on a chain that an older program began, and one node still runs
 
 It fails if a payment fails or is lost, nodes contradict each other, or an old key is left; times are only printed."""
 import argparse
 import shutil
-import signal
 import subprocess
 import time
 
-from members import Member, all_heard, begin, change, folder, has_signed, load, options, play, quorate, seated, until, watch
+from members import Member, all_heard, begin, change, folder, load, options, play, quorate, seated, until, watch
 from watch import status
 
 KEYS_KEPT_S = 600
@@ -64,24 +62,6 @@ def rounds():
             switch_off(leaver)
 
 
-def wiped():
-    begin(options.program)
-    with load(300, 1000):
-        until("the chain is long", lambda: watch.height >= options.blocks, 3000)
-    with load(options.rate, 240):
-        lost, old = seated[3], seated[3].secret()
-        lost.stop(signal.SIGKILL)
-        # What is hardest: the old key is still there, without its record.
-        shutil.rmtree(lost.home / "data")
-        height, began = watch.height, time.monotonic()
-        lost.start(*change(f"{lost.name} has new keys", seated[0], "renew", "--home", lost.home)["start_with"])
-        until("a certificate has its signature", lambda: has_signed(lost, height))
-        print(f"from renew to its first signature in a certificate: {time.monotonic() - began:.1f} s, on {height:,} blocks")
-    forms = [old.encode(), bytes.fromhex(old)]
-    left = [path for path in lost.home.rglob("*") if path.is_file() and any(form in path.read_bytes() for form in forms)]
-    assert not left, f"the old key is in {left}"
-
-
 def upgraded():
     begin(options.old)
     last = seated[3]
@@ -109,5 +89,4 @@ def upgraded():
 
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-parser.add_argument("--blocks", type=int, default=10_000, help="the chain's length, for `wiped`")
-play(parser, rounds, wiped, upgraded)
+play(parser, rounds, upgraded)

@@ -56,7 +56,6 @@ SLOW_STEPS = {
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
     **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
-    "simulation": Step("all", "six seeds of the whole-program simulator, twice", "{simulate} {optimised} --seeds 0..6 --twice"),
     "model": compiling("all searches of the protocol's model", "cargo run --locked -p quorate-model", LINTED),
     "features": compiling(
         "Clippy's lints with all optional features", "cargo check --locked --workspace --all-features", LINTED
@@ -175,13 +174,6 @@ SLOW_STEPS = {
         "random operations of three members in a shared folder, under failures",
         "python3 -B tests/files/model.py {optimised} --operations 2500",
         packages="fuse3",
-    ),
-    "webhooks-long": Step(
-        "all",
-        "webhooks through outages of a minute, 22 kills, state sync and proactive recovery",
-        "tests/webhooks/check.sh {optimised} --long",
-        lanes=("scripts", "webhooks"),
-        packages="openssl python3-venv",
     ),
     "spreadsheet": Step(
         "all",

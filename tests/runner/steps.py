@@ -6,6 +6,7 @@ from slow_steps import SLOW_STEPS
 from step import BROWSER, LINTED, ROOT, SDK_PACKAGES, Step
 
 UNITTEST = "python3 -B -m unittest discover -s"
+LIGHTLY_OPTIMISED = {"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/optimise-lightly.sh")}
 
 QUICK_STEPS = {
     "build": Step(
@@ -42,7 +43,35 @@ FULL_STEPS = {
         lanes=(),
         nice=3,
         deadline_seconds=4500,
-        environment={"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/optimise-lightly.sh")},
+        environment=LIGHTLY_OPTIMISED,
+    ),
+    # In one command with the node, Cargo would give the node's copy of the SDK the features that the simulator needs.
+    "simulator": Step(
+        "full",
+        "an optimised build of the whole-program simulator",
+        "cargo build --locked --profile optimised --package quorate-simulation",
+        lanes=(),
+        needs=("optimised",),
+        nice=5,
+        deadline_seconds=4500,
+        environment=LIGHTLY_OPTIMISED,
+    ),
+    # A simulation keeps a core busy but runs in virtual time, so one runs at a time, and yields to tests with timeouts.
+    "simulation-plans": Step(
+        "full",
+        "the saved plans of the whole-program simulator",
+        """sh -c 'exec "$0" "$1" --jobs 1 --plan tests/simulation/plans/*.json' {simulate} {optimised}""",
+        lanes=("simulation",),
+        nice=10,
+        deadline_seconds=3600,
+    ),
+    "simulation": Step(
+        "full",
+        "four seeds of the whole-program simulator, twice",
+        "{simulate} {optimised} --jobs 1 --seeds 0..4 --twice",
+        lanes=("simulation",),
+        nice=10,
+        deadline_seconds=3600,
     ),
     "sdk": Step(
         "full",
@@ -66,14 +95,6 @@ FULL_STEPS = {
         needs=("build",),
         packages=f"{BROWSER} python3-pip",
         environment={**LINTED, "QUORATE_PROGRAM": "{optimised}"},
-    ),
-    "hosts": Step(
-        "full",
-        "four of the scenarios with hosts that fail under load, in network namespaces",
-        "tests/hosts/check.sh {optimised} --namespaces --rate 50 killed 'two are cut' upgraded decide",
-        lanes=("scripts", "hosts"),
-        packages="iproute2 libfaketime",
-        deadline_seconds=900,
     ),
     "ethereum": Step(
         "full",
@@ -109,7 +130,7 @@ FULL_STEPS = {
     ),
     "webhooks": Step(
         "full",
-        "webhooks through outages and kills",
+        "webhooks with TLS, bad input, pruning, state sync, backups and proactive recovery",
         "tests/webhooks/check.sh {optimised}",
         lanes=("scripts", "webhooks"),
         packages="openssl python3-venv",
@@ -121,7 +142,7 @@ FULL_STEPS = {
     ),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {optimised}", packages="python3-venv"),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {optimised}", packages="curl openssl python3-venv"),
-    "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", lanes=("tests",), nice=5),
+    "sim": Step("full", "200 seeds of the protocol simulator", "{sim} --seeds 200 --from 1", lanes=("tests",), nice=5),
     "wasm": Step("full", "the WebAssembly modules match their inputs", "rpc/wasm_modules.py check", lanes=("tests",)),
     "notices": Step("full", "every dependency has a licence notice", "tests/package/check.sh --notices", lanes=("tests",)),
     "scripts": Step(

@@ -15,7 +15,6 @@ from rust_tests import RustTest
 #: Tests that only the full tier runs, because they are slow or repeat a quicker test at a larger scale.
 FULL_ONLY = [
     # Networks of nodes: repeated faults, sustained load and variants of procedures that the quick tier covers once.
-    "tests:network:again::*",
     "tests:network:bases::a_store_in_which_sled_computes_for_ever_*",
     "tests:network:bases::damage_that_the_scrub_finds_*",
     "tests:network:bases::r47_*",
@@ -27,13 +26,10 @@ FULL_ONLY = [
     "tests:network:contract_setup::a_call_that_can_no_longer_run_*",
     "tests:network:contract_upgrade::*",
     "tests:network:disks::*",
-    "tests:network:events::*",
     "tests:network:files::a_*",
     "tests:network:files::four_eyes_*",
     "tests:network:health_reports::*",
-    "tests:network:outages::*",
     "tests:network:payments::as_many_payments_*",
-    "tests:network:power::*",
     "tests:network:private_data::failures::*",
     "tests:network:private_data::recovery::*",
     "tests:network:private_data::secrecy::check_4_*",

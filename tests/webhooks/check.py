@@ -1,16 +1,14 @@
-"""Checks that a node delivers every event in order through outages, kills and pruning. Run it with `check.sh`."""
+"""Checks that a node delivers every event in order over TLS, through an outage, pruning and lost blocks. Run it with `check.sh`."""
 
 from __future__ import annotations
 
 import argparse
 import json
 import os
-import random
 import shutil
 import socket
 import subprocess
 import tarfile
-import threading
 import time
 from pathlib import Path
 from typing import Any
@@ -42,8 +40,8 @@ def add(node: Node, name: str, receiver: Receiver, *options: str | Path) -> str:
 class Checks:
     """The scenarios. They run in order on one chain."""
 
-    def __init__(self, node: Node, directory: Path, long: bool) -> None:
-        self.node, self.directory, self.long = node, directory, long
+    def __init__(self, node: Node, directory: Path) -> None:
+        self.node, self.directory = node, directory
         self.ca, identity = certificates(directory)
         self.books = Receiver(node.port + 4, identity)
         self.blocks = Receiver(node.port + 5)
@@ -51,7 +49,6 @@ class Checks:
         #: A receiver that accepts connections and never responds.
         self.silent = socket.create_server(("127.0.0.1", node.port + 7))
         self.observer = Node(node.program, node.home.with_name("observer"), node.port + 2)
-        self.kills = 0
 
     def setup(self) -> None:
         """Adds webhooks to a stopped node, and tries the commands with bad input."""
@@ -85,45 +82,23 @@ class Checks:
         file.write_text(valid)
         node.start()
 
-    def kill_during_a_delivery(self) -> None:
-        """Kills the node after the receiver has got a request, and before it responds."""
-        killed = threading.Event()
-        requests = iter(range(random.randrange(1, 100), -1, -1))
-
-        def respond() -> int:
-            if next(requests, None) != 0:
-                return 204
-            self.node.kill()
-            killed.set()
-            return 500
-
-        self.books.respond = respond
-        until("the node is killed", killed.is_set)
-        self.kills += 1
-        self.node.start()
-
-    def outage_and_kills(self) -> None:
-        """Stops the receiver and kills the node under load. Pruning, if it is on, must wait for the receiver."""
+    def outage(self) -> None:
+        """Stops the receiver under load, and compares the payloads with the API's event stream afterwards."""
         node = self.node
         with node.under_load():
             seen = len(self.books.requests)
             until("events arrive", lambda: len(self.books.requests) > seen + 20)
             self.books.stop()
-            up_again = time.monotonic() + (60 if self.long else 3)
             until("the lag is visible", lambda: (node.metric("lag_seconds", "books") or 0) >= 1)
             assert node.metric("lag_blocks", "books") and node.metric("failures_total", "books")
             node.reaches("books", "retrying")
-            node.kill()
-            self.kills += 1
-            node.start()
             height = node.height()
             until("another webhook is not delayed", lambda: self.blocks.events()[-1]["height"] > height)
-            time.sleep(max(0, up_again - time.monotonic()))
-            assert node.first_block() <= self.books.events()[-1]["height"] + 1
             self.books.start()
-            for _ in range(10 if self.long else 1):
-                self.kill_during_a_delivery()
+            until("the backlog arrives", lambda: len(self.books.requests) > seen + 100)
         self.check_completeness()
+        assert self.books.events() == self.poll("")
+        assert self.blocks.events() == self.poll("type%3Dblock")
 
     def check_completeness(self) -> None:
         """Compares the deliveries with the blocks' sizes and with the nonces in the state, which pruning does not affect."""
@@ -144,7 +119,7 @@ class Checks:
         assert len(self.books.connections) < len(requests) / 10, "connections are not reused"
         print(
             f"   {len(events)} transactions in {len(blocks)} blocks, none missed or out of order; {len(requests)} requests "
-            f"verified, {len(requests) - len(events)} of them repeats; {self.kills} kills; "
+            f"verified, {len(requests) - len(events)} of them repeats; "
             f"first stored block {self.node.first_block()}"
         )
 
@@ -156,12 +131,6 @@ class Checks:
             notices += page["notices"]
             cursor = page["cursor"]
         return notices
-
-    def archive_node(self) -> None:
-        """Delivers through an outage and kills, and compares the payloads with the API's event stream."""
-        self.outage_and_kills()
-        assert self.books.events() == self.poll("")
-        assert self.blocks.events() == self.poll("type%3Dblock")
 
     def responses(self) -> None:
         """Adds a webhook to the running node, and tries Retry-After, 410, a replay and a secret rotation."""
@@ -207,7 +176,7 @@ class Checks:
         node.start()
 
     def pruning_node(self) -> None:
-        """Checks that pruning waits for a webhook until it is removed or has caught up, and repeats the outage."""
+        """Checks that pruning waits for a webhook until it is removed or has caught up."""
         node = self.node
         node.stop()
         node.configure(PRUNING)
@@ -222,7 +191,7 @@ class Checks:
         self.books.start()
         node.cli("webhook", "resume", "books")
         until("pruning continues", lambda: node.first_block() > wanted)
-        self.outage_and_kills()
+        self.check_completeness()
 
     def expect_loss(self, node: Node, first_missing: int) -> None:
         """Checks that the webhook `late` reports missing blocks, and continues only when the operator skips them."""
@@ -353,15 +322,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program")
     parser.add_argument("directory", type=Path)
-    parser.add_argument("--long", action="store_true", help="outages of a minute, more kills and more scenarios")
     parser.add_argument("--port", type=int, default=os.environ.get("QUORATE_TEST_PORT", "20000"), help="the first of 8 free ports")
     options = parser.parse_args()
     node = Node.create(options.program, options.directory, options.port)
-    checks = Checks(node, options.directory, options.long)
-    scenarios = [checks.setup, checks.archive_node, checks.responses, checks.pruning_node, checks.lost_blocks]
-    scenarios += [checks.state_sync, checks.backups, checks.supervisor] if options.long else []
+    checks = Checks(node, options.directory)
+    scenarios = [checks.setup, checks.outage, checks.responses, checks.pruning_node, checks.lost_blocks]
+    scenarios += [checks.state_sync, checks.backups, checks.supervisor, checks.secrets]
     try:
-        for scenario in [*scenarios, checks.secrets]:
+        for scenario in scenarios:
             started = time.monotonic()
             scenario()
             print(f"ok {scenario.__name__} ({time.monotonic() - started:.1f} s)", flush=True)

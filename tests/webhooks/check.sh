@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Checks a node's webhooks against a receiver that uses the Standard Webhooks library from PyPI.
 #
-#   tests/webhooks/check.sh PROGRAM [--long] [--port PORT]     PROGRAM: the binary `quorate`
+#   tests/webhooks/check.sh PROGRAM [--port PORT]     PROGRAM: the binary `quorate`
 #
-# With --long, the receiver is down for a minute, the node is killed more often, and state sync, backups and proactive
-# recovery are tested too. Exits with 77 if Python, its packages or OpenSSL are not available.
+# Exits with 77 if Python, its packages or OpenSSL are not available.
 set -uo pipefail
 program=$(realpath "$1")
 shift

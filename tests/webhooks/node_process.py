@@ -1,4 +1,4 @@
-"""A node that the webhook tests start, load, kill and configure as an operator would."""
+"""A node that the webhook tests start, load and configure as an operator would."""
 
 from __future__ import annotations
 
@@ -59,12 +59,6 @@ class Node:
             process = self.process = subprocess.Popen(command, stdout=log, stderr=log, env=ENVIRONMENT)
         until("the node responds", lambda: process.poll() is not None or self.get("/v1/status"))
         assert process.poll() is None, "the node has exited"
-
-    def kill(self) -> None:
-        """Ends the node with SIGKILL."""
-        assert self.process
-        self.process.kill()
-        self.process.wait()
 
     def stop(self) -> int:
         """Ends the node with SIGTERM if it runs, and returns its exit status."""
@@ -138,7 +132,7 @@ class Node:
 
     @contextlib.contextmanager
     def under_load(self) -> Iterator[None]:
-        """Submits transactions in the background, also across restarts of the node."""
+        """Submits transactions in the background."""
         done = threading.Event()
 
         def submit() -> None:

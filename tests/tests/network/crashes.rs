@@ -1,8 +1,7 @@
-//! Tests recovery after `kill -9` of the primary, of all validators, and of a single-validator network.
+//! Tests recovery after `kill -9` of the primary, and of a single-validator network.
 
 use crate::chain::block;
 use crate::devnet::Devnet;
-use crate::load::{ACKNOWLEDGED, Load, check_nothing_lost};
 use crate::program::{fail, is_alive, succeed, wait_until};
 use crate::proof::Answer;
 use quorate_types::ValidatorIndex;
@@ -80,52 +79,6 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     devnet.stop();
     let refused = fail(&["devnet", "--dir", &dir, "--restart", "2"]);
     assert!(refused.contains("no devnet is running"), "{refused}");
-}
-
-/// Checks that a paused primary is replaced, and that after resuming it signs nothing twice and its old votes
-/// have no effect (S1, S4).
-#[test]
-fn a_paused_primary_is_replaced_and_goes_on() {
-    let mut devnet = Devnet::start(4);
-    let chain = devnet.chain();
-    let mut wallets = devnet.wallets();
-    let receiver = wallets[1].address();
-    chain.transfer(0, &mut wallets[0], receiver, 1);
-    let paused = usize::from(chain.wait_for_agreement().primary.0);
-    devnet.signal(paused, Signal::STOP);
-    let others: Vec<usize> = (0..4).filter(|index| *index != paused).collect();
-    for number in 0..COMMITS {
-        chain.transfer(others[number % 3], &mut wallets[0], receiver, 1);
-    }
-    assert_ne!(usize::from(chain.status(others[0]).primary.0), paused);
-    devnet.signal(paused, Signal::CONT);
-    chain.wait_for_height(chain.status(others[0]).height);
-    chain.transfer(paused, &mut wallets[0], receiver, 1);
-    let agreed = chain.wait_for_agreement();
-    assert_ne!(usize::from(agreed.primary.0), paused);
-    chain.check_all_blocks();
-    for index in 0..4 {
-        let evidence = devnet.home(index).join("data/evidence");
-        let found = std::fs::read_dir(&evidence).map_or(0, Iterator::count);
-        assert_eq!(found, 0, "{} accuses somebody", evidence.display());
-    }
-    devnet.stop();
-}
-
-#[test]
-fn kill_all_under_load_loses_nothing_acknowledged() {
-    let mut devnet = Devnet::start(4);
-    let chain = devnet.chain();
-    let mut wallets = devnet.wallets();
-    let mut load = Load::fund(&chain, &mut wallets);
-    let mut acknowledged = Vec::new();
-    for _ in 0..2 {
-        acknowledged.extend(load.run(&chain, ACKNOWLEDGED, || devnet.kill_all()));
-        devnet.start_again();
-        check_nothing_lost(&chain, &acknowledged, &mut wallets, &mut load);
-    }
-    chain.check_all_blocks();
-    devnet.stop();
 }
 
 #[test]

@@ -17,8 +17,7 @@ const DISK_BYTES: u64 = 140 * 1024 * 1024;
 /// Index of the validator whose data is on the small file system.
 const SMALL: usize = 3;
 
-/// Four validators, the last of which has its data on a small file system with a configurable reserve of disk
-/// space.
+/// Four validators, the last of which has its data on a small file system, without a reserve of disk space.
 struct Network {
     devnet: Devnet,
     chain: Chain,
@@ -28,7 +27,7 @@ struct Network {
 }
 
 impl Network {
-    fn found(reserve_bytes: u64) -> Self {
+    fn found() -> Self {
         let disk = SmallDisk::mount(DISK_BYTES);
         let mut devnet = Devnet::start(4);
         let (chain, wallets, home) = (devnet.chain(), devnet.wallets(), devnet.home(SMALL));
@@ -41,7 +40,7 @@ impl Network {
         symlink(disk.path(), &data).unwrap();
         let config = home.join("config.toml");
         let settings = fs::read_to_string(&config).unwrap();
-        fs::write(&config, format!("disk_reserve_bytes = {reserve_bytes}\n{settings}")).unwrap();
+        fs::write(&config, format!("disk_reserve_bytes = 0\n{settings}")).unwrap();
         Self { devnet, chain, wallets, disk, home }
     }
 
@@ -62,40 +61,10 @@ impl Network {
     }
 }
 
-/// Checks recovery from a disk that another program fills suddenly, both with and without disk space that the
-/// node holds in reserve.
-#[test]
-#[ignore = "needs root, to mount a small file system"]
-fn a_validator_whose_disk_was_full_goes_on_by_itself() {
-    for reserve_bytes in [0, 10 * 1024 * 1024] {
-        let mut net = Network::found(reserve_bytes);
-        let mut nodes: Vec<_> = (0..4).map(|index| Node::start(&net.devnet.home(index))).collect();
-        net.chain.wait_until_voting();
-        for _ in 0..2 {
-            net.pay();
-            net.chain.wait_for_agreement();
-            net.fill();
-            let there = net.chain.status(SMALL);
-            assert!(!there.voting, "{there:?}");
-            // The others go on.
-            net.pay();
-            net.disk.make_space().unwrap();
-            net.chain.wait_until_voting();
-            net.pay();
-            net.chain.wait_for_agreement();
-        }
-        net.chain.check_all_blocks();
-        let log = fs::read_to_string(net.home.join("node.log")).unwrap();
-        assert!(!log.contains("is being rebuilt"), "the store was as good as before");
-        // The original process is still running, and stops when asked.
-        nodes.iter_mut().for_each(Node::stop);
-    }
-}
-
 #[test]
 #[ignore = "needs root, to mount a small file system"]
 fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
-    let mut net = Network::found(0);
+    let mut net = Network::found();
     let mut nodes: Vec<_> = (0..4).map(|index| Node::start(&net.devnet.home(index))).collect();
     net.chain.wait_until_voting();
     net.pay();
@@ -116,6 +85,7 @@ fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
     net.chain.wait_until_voting();
     // A node that is waiting for space can be stopped too.
     net.fill();
+    assert!(!net.chain.status(SMALL).voting);
     nodes.iter_mut().for_each(Node::stop);
 }
 

@@ -1,11 +1,11 @@
-//! Clients that send transfers until the nodes are killed, and the checks that none was lost.
+//! Clients that send transfers until the nodes are killed.
 
 use crate::chain::Chain;
 use crate::wallet::Wallet;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
+use quorate_types::AccountId;
 use quorate_types::crypto::SecretKey;
-use quorate_types::{AccountId, Height};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,8 +17,6 @@ use crate::program::wait_until;
 const SENDERS: usize = 4;
 /// Initial balance of each sending account.
 const FUNDS: u128 = 100_000;
-/// Number of transfers that are acknowledged before the nodes are killed.
-pub(crate) const ACKNOWLEDGED: usize = 60;
 
 /// The accounts that generate the load.
 pub(crate) struct Load {
@@ -123,37 +121,5 @@ fn send(
             }
             Err(error) => panic!("a transfer was not committed: {error}"),
         }
-    }
-}
-
-/// Checks that every node has each acknowledged transfer at its original position, that the total balance is
-/// unchanged, and that the chain continues.
-pub(crate) fn check_nothing_lost(
-    chain: &Chain,
-    acknowledged: &[CommittedView],
-    demo: &mut [Wallet],
-    load: &mut Load,
-) {
-    let last = acknowledged.iter().map(|committed| committed.height).max().unwrap_or(Height::ZERO);
-    chain.wait_for_height(last);
-    for committed in acknowledged {
-        for (index, node) in chain.nodes.iter().enumerate() {
-            let found = node.tx(committed.id);
-            let found = found.unwrap_or_else(|error| panic!("node {index} lost {committed:?}: {error}"));
-            assert_eq!(found.committed, *committed, "node {index}");
-        }
-    }
-    let wallets: Vec<&Wallet> = load.senders.iter().chain(demo.iter()).collect();
-    let accounts: Vec<AccountId> = wallets.iter().map(|wallet| wallet.address()).collect();
-    let supply = chain.demo_supply();
-    for node in 0..chain.nodes.len() {
-        assert_eq!(chain.sum_of_balances(node, &accounts), supply, "node {node}");
-    }
-    for node in 0..chain.nodes.len() {
-        let to = load.senders[node % SENDERS].address();
-        demo[0].ask_nonce(&chain.nodes[node]);
-        let committed = chain.transfer(node, &mut demo[0], to, 1);
-        assert!(committed.height > last);
-        chain.wait_for_height(committed.height);
     }
 }

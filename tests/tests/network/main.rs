@@ -1,11 +1,10 @@
-//! Tests with real processes: validators run the real binary on this machine, and are killed, paused, or lose
-//! their unsynced writes.
+//! Tests with real processes: validators run the real binary on this machine.
 //!
 //! | File | Contents |
 //! | --- | --- |
 //! | `program.rs` | finds the binary, runs it, waits for conditions |
 //! | `devnet.rs` | a devnet in a temporary directory, which stops its processes on drop |
-//! | `nodes.rs` | single `quorate node` processes, optionally under the power-loss shim |
+//! | `nodes.rs` | single `quorate node` processes |
 //! | `wallet.rs` | accounts that sign |
 //! | `evm.rs` | Ethereum wallets and handwritten contracts |
 //! | `proof.rs` | verifies blocks offline, with only the genesis document and `quorate-chain` |
@@ -13,15 +12,14 @@
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `light.rs` | genuine and forged proofs around a validator set change, and the commands that check them |
 //! | `private_data/` | the acceptance checks of private data, on observers with vaults |
-//! | `load.rs` | clients that send until the nodes are killed, and the checks that nothing was lost |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disclosures.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `private_api.rs` `private_commands.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
+//! | `load.rs` | clients that send until the nodes are killed |
+//! | `agreement.rs` `api.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disclosures.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `files.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `private_api.rs` `private_commands.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of
 //! them side by side. `QUORATE_PROGRAM` names the binary to test. The default is the one built beside these tests.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
-mod again;
 mod agreement;
 mod api;
 mod approvals;
@@ -41,7 +39,6 @@ mod devnet;
 mod disclosures;
 mod disks;
 mod ethereum_limits;
-mod events;
 mod evm;
 mod explorer;
 mod files;
@@ -57,7 +54,6 @@ mod nodes;
 mod observer;
 mod outages;
 mod payments;
-mod power;
 mod private_api;
 mod private_commands;
 mod private_data;

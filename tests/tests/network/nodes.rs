@@ -1,7 +1,6 @@
 //! Single `quorate node` processes.
 
 use crate::program::{command_of, program};
-use quorate_tests::power_loss::{Loss, preload, restore};
 use std::fs::{self, OpenOptions};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
@@ -10,8 +9,6 @@ use std::process::{Child, Stdio};
 pub(crate) struct Node {
     home: PathBuf,
     program: PathBuf,
-    /// The power-loss shim's shadow directory, which records the durable contents of the data directory.
-    shadow: Option<PathBuf>,
     running: Option<Child>,
 }
 
@@ -23,21 +20,7 @@ impl Node {
 
     /// Starts a node with the given binary.
     pub(crate) fn start_release(program: &Path, home: &Path) -> Self {
-        let mut node =
-            Self { home: home.to_owned(), program: program.to_owned(), shadow: None, running: None };
-        node.start_again();
-        node
-    }
-
-    /// Starts a node under the power-loss shim, which records the node's durable writes in the directory
-    /// `shadow`.
-    pub(crate) fn start_with_shadow(home: &Path, shadow: &Path) -> Self {
-        let mut node = Self {
-            home: home.to_owned(),
-            program: program().to_owned(),
-            shadow: Some(shadow.to_owned()),
-            running: None,
-        };
+        let mut node = Self { home: home.to_owned(), program: program.to_owned(), running: None };
         node.start_again();
         node
     }
@@ -47,10 +30,6 @@ impl Node {
         self.running.as_ref().unwrap().id()
     }
 
-    fn data(&self) -> PathBuf {
-        self.home.join("data")
-    }
-
     /// Restarts the node after it was stopped or killed.
     pub(crate) fn start_again(&mut self) {
         assert!(self.running.is_none());
@@ -58,9 +37,6 @@ impl Node {
         let mut command = command_of(&self.program);
         command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof");
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log);
-        if let Some(shadow) = &self.shadow {
-            preload(&mut command, &self.data(), shadow).unwrap();
-        }
         self.running = Some(command.spawn().unwrap());
     }
 
@@ -84,13 +60,6 @@ impl Node {
         if let Some(mut child) = self.running.take() {
             child.wait().unwrap();
         }
-    }
-
-    /// Simulates a power loss on the stopped node's data directory. The node must have run under the
-    /// power-loss shim, which records its syncs, or nothing since its first start would count as durable.
-    pub(crate) fn lose_power(&mut self, loss: Loss) {
-        assert!(self.running.is_none());
-        restore(&self.data(), self.shadow.as_ref().unwrap(), loss).unwrap();
     }
 }
 

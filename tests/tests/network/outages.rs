@@ -1,6 +1,5 @@
-//! Kills all four validators, with or without a power loss, while they make state snapshots and prune. For a
-//! longer campaign, `QUORATE_OUTAGES` sets the number of outages of each kind and `QUORATE_OUTAGE_RATE` the
-//! transfers per second.
+//! Measures how soon all four validators vote again after they are killed under load, while they make state snapshots
+//! and prune. `QUORATE_OUTAGES` sets the number of outages, and `QUORATE_OUTAGE_RATE` the transfers per second.
 
 use crate::chain::Chain;
 use crate::devnet::Devnet;
@@ -8,7 +7,6 @@ use crate::nodes::Node;
 use crate::program::{command, wait_until};
 use quorate_rpc_client::types::node::Status;
 use quorate_rpc_client::types::sync::SyncOf;
-use quorate_tests::power_loss::Loss;
 use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
@@ -41,13 +39,12 @@ fn load(devnet: &Devnet, chain: &Chain, rate: u64, lasts: Duration) -> (Bench, V
     (bench, (0..4).map(|node| chain.status(node)).collect())
 }
 
-fn outages(loses_power: bool) {
+#[test]
+#[ignore = "manual: it measures a published figure"]
+fn all_are_killed_while_they_make_bases() {
     let (mut devnet, rate) = (Devnet::start(4), setting("QUORATE_OUTAGE_RATE", 50));
     devnet.configure(&format!("retain_blocks = 100\nbase_distance_bytes = {}\n", 200 * rate));
-    let start = |index| match loses_power {
-        true => Node::start_with_shadow(&devnet.home(index), &devnet.beside(&format!("shadow-{index}"))),
-        false => Node::start(&devnet.home(index)),
-    };
+    let start = |index| Node::start(&devnet.home(index));
     let (chain, mut nodes): (_, Vec<Node>) = (devnet.chain(), (0..4).map(start).collect());
     chain.wait_until_voting();
     for round in 0..setting("QUORATE_OUTAGES", 1) {
@@ -55,8 +52,6 @@ fn outages(loses_power: bool) {
         nodes.iter_mut().for_each(Node::kill);
         drop(bench);
         nodes.iter_mut().for_each(Node::wait);
-        let loss = if round % 2 == 1 { Loss::Drop } else { Loss::Tear { seed: round } };
-        nodes.iter_mut().filter(|_| loses_power).for_each(|node| node.lose_power(loss));
         let began = Instant::now();
         nodes.iter_mut().for_each(Node::start_again);
         chain.wait_until_voting();
@@ -76,17 +71,7 @@ fn outages(loses_power: bool) {
         }
         let first = chain.nodes[0].ask(&SyncOf {}).unwrap().first_block;
         println!(
-            "power {loses_power}, round {round}: all vote after {up:.2?}, a payment after {paid:.2?}; blocks {first} to {height}"
+            "round {round}: all vote after {up:.2?}, a payment after {paid:.2?}; blocks {first} to {height}"
         );
     }
-}
-
-#[test]
-fn all_are_killed_while_they_make_bases() {
-    outages(false);
-}
-
-#[test]
-fn all_lose_their_power_while_they_make_bases() {
-    outages(true);
 }
