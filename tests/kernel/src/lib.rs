@@ -13,6 +13,7 @@ pub mod control;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod linux;
 mod random;
+pub mod testing;
 
 pub use random::Random;
 
