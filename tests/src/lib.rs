@@ -1,5 +1,5 @@
 //! Shared test infrastructure of the workspace: a simulated network of consensus cores, scripted schedules,
-//! and simulated power loss.
+//! and storage faults.
 
 pub mod artifacts;
 pub mod bases;
@@ -7,7 +7,6 @@ mod conformance;
 pub mod damage;
 mod forge;
 pub mod fuzz;
-pub mod power_loss;
 pub mod schedule;
 pub mod sim;
 mod slot;
