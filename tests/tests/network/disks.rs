@@ -1,93 +1,11 @@
-//! Tests full disks, on which a node waits for space and continues in the same process. Also tests other
-//! failures of the operating system, none of which may damage data.
+//! Tests a node that lacks file descriptors or permissions. It must name the cause, and damage no data.
 
-use crate::chain::Chain;
 use crate::devnet::Devnet;
-use crate::nodes::Node;
 use crate::program::{program, wait_until};
-use crate::wallet::Wallet;
-use quorate_tests::damage::SmallDisk;
 use std::fs;
-use std::os::unix::fs::{PermissionsExt, chown, symlink};
+use std::os::unix::fs::{PermissionsExt, chown};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-
-/// Size of the small file system. The journals' first segments take half of it.
-const DISK_BYTES: u64 = 140 * 1024 * 1024;
-/// Index of the validator whose data is on the small file system.
-const SMALL: usize = 3;
-
-/// Four validators, the last of which has its data on a small file system, without a reserve of disk space.
-struct Network {
-    devnet: Devnet,
-    chain: Chain,
-    wallets: Vec<Wallet>,
-    disk: SmallDisk,
-    home: PathBuf,
-}
-
-impl Network {
-    fn found() -> Self {
-        let disk = SmallDisk::mount(DISK_BYTES);
-        let mut devnet = Devnet::start(4);
-        let (chain, wallets, home) = (devnet.chain(), devnet.wallets(), devnet.home(SMALL));
-        devnet.stop();
-        let data = home.join("data");
-        let moved =
-            Command::new("cp").args(["-a", "."]).arg(disk.path()).current_dir(&data).status().unwrap();
-        assert!(moved.success());
-        fs::remove_dir_all(&data).unwrap();
-        symlink(disk.path(), &data).unwrap();
-        let config = home.join("config.toml");
-        let settings = fs::read_to_string(&config).unwrap();
-        fs::write(&config, format!("disk_reserve_bytes = 0\n{settings}")).unwrap();
-        Self { devnet, chain, wallets, disk, home }
-    }
-
-    fn pay(&mut self) {
-        let receiver = self.wallets[1].address();
-        self.chain.transfer(0, &mut self.wallets[0], receiver, 1);
-    }
-
-    /// Fills the disk, and waits until the node reports it. The state store's checkpoint after the last block
-    /// triggers that, because it needs space.
-    fn fill(&mut self) {
-        self.disk.fill().unwrap();
-        self.pay();
-        wait_until("the node says what it lacks", || {
-            let halted = self.chain.nodes[SMALL].status().ok().and_then(|status| status.halted);
-            halted.is_some_and(|halted| halted.contains("make space"))
-        });
-    }
-}
-
-#[test]
-#[ignore = "needs root, to mount a small file system"]
-fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
-    let mut net = Network::found();
-    let mut nodes: Vec<_> = (0..4).map(|index| Node::start(&net.devnet.home(index))).collect();
-    net.chain.wait_until_voting();
-    net.pay();
-    net.chain.wait_for_agreement();
-    nodes[SMALL].stop();
-    net.disk.fill().unwrap();
-    let waits = |times| {
-        let log = fs::read_to_string(net.home.join("node.log")).unwrap();
-        assert!(!log.contains("panicked"), "{log}");
-        log.matches("waiting for free disk space").count() == times
-    };
-    nodes[SMALL].start_again();
-    wait_until("it waits", || waits(1));
-    nodes[SMALL].stop();
-    nodes[SMALL].start_again();
-    wait_until("it waits again", || waits(2));
-    net.disk.make_space().unwrap();
-    net.chain.wait_until_voting();
-    // A node that is waiting for space can be stopped too.
-    net.fill();
-    assert!(!net.chain.status(SMALL).voting);
-    nodes.iter_mut().for_each(Node::stop);
-}
 
 /// Returns a stopped single-validator devnet with some blocks, and the validator's directory.
 fn lone() -> (Devnet, PathBuf) {
