@@ -45,9 +45,7 @@ features() {
 # Cargo merges the features of the crates that it builds together, so crates that enable `v0_5` are left out of this list.
 without_v0_5=()
 tree() { (cd "$work/release" && cargo tree --locked --prefix none --edges normal "$@"); }
-# These crates serve only the tests. Only releases up to 0.5.0 have the second one.
-product=(--workspace --exclude quorate-tests --exclude quorate-shim)
-packages=$(tree "${product[@]}" --depth 0 | cut -d ' ' -f 1)
+packages=$(tree --workspace --exclude quorate-shim --depth 0 | cut -d ' ' -f 1)
 for package in $packages; do
     enabled=$(tree --package "$package" --format '{f}')
     [[ $enabled == *v0_5* ]] || without_v0_5+=(--package "$package")
@@ -59,6 +57,6 @@ failed=0
 features >"$work/new-features"
 gone=$(comm -23 "$work/old-features" "$work/new-features")
 [ -z "$gone" ] || { echo "FAILED: these features are gone: $gone"; failed=1; }
-compare all-features "${product[@]}" --all-features || failed=1
+compare all-features --workspace --exclude quorate-shim --all-features || failed=1
 compare default-features "${without_v0_5[@]:?}" || failed=1
 exit $failed

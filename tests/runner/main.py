@@ -81,8 +81,9 @@ class Run:
                 self.report.add(name, Verdict(name, "skipped", self.obstacles["build"]))
             return
         build = read_build(finished.output(), ROOT)
-        # With this variable, the tests do not call cargo, whose lock another step may hold.
+        # With these variables, the tests do not call cargo, whose lock another step may hold.
         os.environ["QUORATE_PROGRAM"] = build.artifacts["quorate"]
+        os.environ["QUORATE_TEST_SHIM"] = build.artifacts["quorate_shim"]
         jobs = [self._test_job(name, test) for name in steps for test in self._select_tests(name, build)]
         if steps and not jobs:
             reason = "no Rust test of this run matches. An id has the form DIRECTORY:PROGRAM:TEST, and #[ignore] can change the tier."

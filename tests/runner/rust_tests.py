@@ -37,7 +37,7 @@ class Build:
     """The artifacts of the test build."""
 
     tests: list[RustTest]
-    #: The paths of binaries, by the name of their target.
+    #: The paths of binaries and shared libraries, by the name of their target.
     artifacts: dict[str, str]
 
 
@@ -56,8 +56,8 @@ def read_build(cargo_output: str, root: Path) -> Build:
             crate = Path(message["manifest_path"]).parent.resolve()
             name = target["name"] if target["kind"][0] in ("test", "bin", "example") else "lib"
             build.tests += _list_tests(Path(message["executable"]), crate, f"{crate.relative_to(root)}:{name}")
-        elif target["kind"] == ["bin"]:
-            build.artifacts[target["name"]] = message["executable"]
+        elif target["kind"] in (["bin"], ["cdylib"]):
+            build.artifacts[target["name"]] = message["executable"] or message["filenames"][0]
     build.tests.sort(key=lambda test: test.id)
     return build
 

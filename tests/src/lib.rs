@@ -1,5 +1,5 @@
 //! Shared test infrastructure of the workspace: a simulated network of consensus cores, scripted schedules,
-//! and storage faults.
+//! and simulated power loss.
 
 pub mod artifacts;
 pub mod bases;
@@ -7,6 +7,7 @@ mod conformance;
 pub mod damage;
 mod forge;
 pub mod fuzz;
+pub mod power_loss;
 pub mod schedule;
 pub mod sim;
 mod slot;

@@ -112,8 +112,6 @@ pub enum Request {
     /// Ends all processes of the host, just before they change or sync the disk for the given number of
     /// times, or at once for 0. It replaces an earlier crash that is still waiting.
     Crash(Crash, u32),
-    /// Works like [`Request::Crash`], but counts only syncs.
-    CrashAtSync(Crash, u32),
     /// Suspends or resumes all processes of the host. Its connections stay open and its clocks go on.
     Freeze(bool),
     /// Sets the faults of the host's disk.

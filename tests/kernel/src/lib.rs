@@ -13,7 +13,6 @@ pub mod control;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod linux;
 mod random;
-pub mod testing;
 
 pub use random::Random;
 

@@ -3,8 +3,7 @@
 //! - Consensus in the simulator: `sim`, `byzantine`, `enumerate`, `known`, `mutations`, `schedules` and `fire`.
 //! - The tie between the protocol's model and the code: `model`.
 //! - The consensus library over sockets: `service`.
-//! - Storage faults: `bases` (state snapshots), `damage`, `full_disk`, `power_loss` and `store_migration`. The last two run
-//!   under the simulated kernel, through `machine`.
+//! - Storage faults: `bases` (state snapshots), `damage`, `full_disk`, `power_loss` and `store_migration`.
 //! - The fuzz targets on their corpora: `fuzz`.
 //! - The manual and its tables, compared with the code: `architecture`, `docs` and `tables`.
 
@@ -20,7 +19,6 @@ mod fire;
 mod full_disk;
 mod fuzz;
 mod known;
-mod machine;
 mod model;
 mod mutations;
 mod power_loss;

@@ -1,15 +1,14 @@
 //! Tests the migration of a state store from before release 0.5, in a real process that loses power before
 //! each of its syncs.
 
-use crate::machine::{self, Loss, change, lose_power, root, simulated};
-use quorate_kernel::control::{Crash, Request};
 use quorate_ledger::tools::{self, VerifyOptions};
 use quorate_ledger::{SledStore, Store, Table, move_runs_to_table};
 use quorate_tests::damage::{Folder, Story, small_ledger};
+use quorate_tests::power_loss::{Loss, preload, restore};
 use std::fs;
-use std::hash::{BuildHasher, RandomState};
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::process::Command;
 
 /// Returns a data directory whose sorted index segments (runs) are rows in the sled database instead of
 /// files, as release 0.4.0 wrote them.
@@ -51,47 +50,41 @@ fn check(story: &Story, data: &Path) -> Result<(), String> {
 
 /// Migrates the data directory `old` of an earlier release in a process that is killed before one of its
 /// syncs, and then simulates a power loss. Returns whether the process finished first.
-fn migrate_until(story: &Story, old: &Folder, sync: u32, loss: Loss, bug: &str) -> Result<bool, String> {
-    let data = root().join("data");
-    if data.exists() {
-        fs::remove_dir_all(&data).unwrap();
-    }
+fn migrate_until(story: &Story, old: &Folder, sync: u64, loss: Loss, bug: &str) -> Result<bool, String> {
+    let machine = tempfile::tempdir().unwrap();
+    let (data, shadow) = (machine.path().join("data"), machine.path().join("shadow"));
     old.write(&data).unwrap();
-    machine::sync();
-    change(Request::CrashAtSync(Crash::Kill, sync));
-    let mut writer = machine::command("store_writer");
-    let status = machine::start(writer.arg(&data).env("QUORATE_STORE_BUG", bug)).wait().unwrap();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_store_writer"));
+    command.arg(&data).env("QUORATE_SHIM_KILL_AT_SYNC", sync.to_string()).env("QUORATE_STORE_BUG", bug);
+    preload(&mut command, &data, &shadow).unwrap();
+    let status = command.status().unwrap();
     assert!(status.success() || status.code().is_none(), "sync {sync}: {status}");
-    lose_power(loss);
+    restore(&data, &shadow, loss).unwrap();
     check(story, &data).map(|()| status.success())
 }
 
 #[test]
-#[ignore = "needs root or user namespaces"]
 fn r66_a_power_loss_at_any_point_of_the_migration_needs_no_rebuild() {
-    simulated(|| {
-        let (story, old) = old_directory();
-        // The seed of the simulation decides which kind of loss meets which sync.
-        let shift = RandomState::new().hash_one(0_u8) % 3;
-        let is_finished = |sync: &u32| {
-            let loss = [Loss::Drop, Loss::Tear, Loss::Names][(shift + u64::from(*sync)) as usize % 3];
+    let (story, old) = old_directory();
+    let rounds = std::env::var("QUORATE_MIGRATION_ROUNDS").map_or(1, |rounds| rounds.parse().unwrap());
+    for round in 0..rounds {
+        let is_finished = |sync: &u64| {
+            let seed = round * 1_000 + sync;
+            let loss = [Loss::Drop, Loss::Tear { seed }, Loss::Names][(round + sync) as usize % 3];
             migrate_until(&story, &old, *sync, loss, "")
                 .unwrap_or_else(|why| panic!("sync {sync}, {loss:?}: {why}"))
         };
         let syncs = (1..).find(is_finished).unwrap();
         assert!(syncs > 20, "{syncs}");
-    });
+        println!("round {round}: {syncs} power losses");
+    }
 }
 
 #[test]
-#[ignore = "needs root or user namespaces"]
 fn r66_dropping_the_old_runs_before_their_files_are_durable_is_found() {
-    simulated(|| {
-        let (story, old) = old_directory();
-        let found =
-            migrate_until(&story, &old, u32::MAX, Loss::Drop, "OldRunsDroppedBeforeSync").unwrap_err();
-        assert!(found.contains("index for heights"), "{found}");
-    });
+    let (story, old) = old_directory();
+    let found = migrate_until(&story, &old, u64::MAX, Loss::Drop, "OldRunsDroppedBeforeSync").unwrap_err();
+    assert!(found.contains("index for heights"), "{found}");
 }
 
 #[test]

@@ -117,10 +117,6 @@ impl Kernel {
     /// Counts a disk operation of the current process, and crashes its host if it has waited for this one.
     fn crashes_at(&mut self, path: impl FnOnce() -> PathBuf) -> bool {
         let Some((crash, remaining)) = self.host().crash else { return false };
-        let number = self.thread().call.map(|call| call.number);
-        if self.host().counts_only_syncs && !matches!(number, Some(libc::SYS_fsync | libc::SYS_fdatasync)) {
-            return false;
-        }
         self.host().crash = Some((crash, remaining - 1));
         if remaining == 1 {
             self.report(IncidentKind::Crash, &path());

@@ -47,7 +47,6 @@ impl Kernel {
             is_frozen: false,
             has_power: true,
             crash: None,
-            counts_only_syncs: false,
             incidents: VecDeque::new(),
             entropy: Random::new(self.seed, name),
         });
@@ -59,11 +58,8 @@ impl Kernel {
             Request::Enter => self.thread().host = host,
             Request::Link(other, link) => self.set_link((host, self.host_named(&other)?), link),
             Request::Reset(other) => self.reset_connections(host, self.host_named(&other)?),
-            Request::Crash(crash, 0) | Request::CrashAtSync(crash, 0) => self.crash(host, crash),
-            Request::Crash(crash, operations) | Request::CrashAtSync(crash, operations) => {
-                self.hosts[host].crash = Some((crash, operations));
-                self.hosts[host].counts_only_syncs = matches!(request, Request::CrashAtSync(..));
-            }
+            Request::Crash(crash, 0) => self.crash(host, crash),
+            Request::Crash(crash, operations) => self.hosts[host].crash = Some((crash, operations)),
             Request::Freeze(is_frozen) => {
                 self.hosts[host].is_frozen = is_frozen;
                 let threads = self.processes_on(host).into_iter().flat_map(|pid| self.threads_of(pid));

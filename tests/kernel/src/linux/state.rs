@@ -134,8 +134,6 @@ pub(super) struct Host {
     pub(super) has_power: bool,
     /// A crash, and the number of disk operations until it happens.
     pub(super) crash: Option<(Crash, u32)>,
-    /// Whether only syncs count as disk operations for that crash.
-    pub(super) counts_only_syncs: bool,
     pub(super) incidents: VecDeque<Incident>,
     /// The source of the seeds of the host's processes.
     pub(super) entropy: Random,

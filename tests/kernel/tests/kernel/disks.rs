@@ -78,10 +78,6 @@ fn a_crash_waits_for_its_disk_operation() {
         output(start("a", "for number in 1 2 3 4; do echo $number; done > file"));
         assert_eq!(read("file"), b"1\n2\n");
         assert_eq!(incidents(), [IncidentKind::Crash]);
-
-        change("a", Request::CrashAtSync(Crash::Kill, 3));
-        output(start("a", "for number in 1 2 3 4; do echo $number >> synced; sync synced; done"));
-        assert_eq!(read("synced"), b"1\n2\n3\n");
     });
 }
 

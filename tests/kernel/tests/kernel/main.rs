@@ -7,19 +7,29 @@ mod disks;
 mod network;
 mod threads;
 
-use quorate_kernel::control::{Request, on_host, request};
-use quorate_kernel::testing::{is_simulated, run_test};
+use quorate_kernel::control::{FIRST_HOST, Request, on_host, request};
+use quorate_kernel::{DIGEST_LINE, UNAVAILABLE};
 use std::net::Ipv4Addr;
-use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 /// Runs the calling test under the kernel twice with one seed, which must give one execution.
 fn simulated(test: impl FnOnce()) {
-    if is_simulated() { test() } else { assert_eq!(execution(1), execution(1)) }
+    if is_simulated() { test() } else { assert_eq!(execution("1"), execution("1")) }
 }
 
-fn execution(seed: u64) -> String {
-    run_test(Path::new(env!("CARGO_BIN_EXE_simulated")), seed, &[])
+fn is_simulated() -> bool {
+    request(FIRST_HOST, &Request::Enter).is_ok()
+}
+
+fn execution(seed: &str) -> String {
+    let file = format!("test={}", std::env::current_exe().unwrap().display());
+    let mut kernel = Command::new(env!("CARGO_BIN_EXE_simulated"));
+    kernel.args(["--seed", seed, "--file", &file, "--", "/tmp/bin/test", "--include-ignored", "--exact"]);
+    let output = kernel.args([std::thread::current().name().unwrap(), "--test-threads=2"]).output().unwrap();
+    let [printed, errors] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+    assert!(output.status.code() != Some(UNAVAILABLE.into()), "{errors}");
+    assert!(output.status.success() && printed.contains(" 1 passed"), "{printed}{errors}");
+    errors.lines().find(|line| line.starts_with(DIGEST_LINE)).unwrap().to_owned()
 }
 
 /// Creates a host with the address 127.1.0.`number`.

@@ -31,7 +31,7 @@ fn every_source_of_chance_repeats_with_the_seed() {
         let seen = format!("{race:?} {cycles} {order:?} {:p} {:?} {machine}", &order, SystemTime::now());
         fs::write("seen", seen).unwrap();
     });
-    assert!(is_simulated() || execution(1) != execution(2));
+    assert!(is_simulated() || execution("1") != execution("2"));
 }
 
 #[test]
