@@ -15,8 +15,10 @@ use serde::de::DeserializeOwned;
 pub trait Activity: Serialize + DeserializeOwned + 'static {
     /// The name of the activity in plans.
     const NAME: &'static str;
-    /// The share of all seeds that enable the activity.
+    /// The share of the seeds with four validators that enable the activity.
     const SHARE: f64;
+    /// The share of the much cheaper seeds with one validator that enable the activity. It is 0 if that needs more nodes.
+    const LONE_SHARE: f64 = 1.5 * Self::SHARE;
     /// The data that [`Self::run`] passes to [`Self::check`].
     type Record: Send;
 
@@ -45,6 +47,7 @@ pub(crate) type FinalCheck = Box<dyn FnOnce(&World, &Chain) -> Result + Send>;
 pub(crate) struct Kind {
     pub(crate) name: &'static str,
     pub(crate) share: f64,
+    pub(crate) lone_share: f64,
     pub(crate) generate: fn(&mut Random, &mut Plan),
     pub(crate) prepare: fn(&Step, &World, &mut Genesis) -> Result,
     pub(crate) run: fn(&Step, &World) -> Result<FinalCheck>,
@@ -55,6 +58,7 @@ impl Kind {
         Self {
             name: A::NAME,
             share: A::SHARE,
+            lone_share: A::LONE_SHARE,
             generate: A::generate,
             prepare: |step, world, genesis| A::deserialize(&step.with)?.prepare(world, genesis),
             run: |step, world| {

@@ -10,6 +10,8 @@ use std::collections::BTreeMap;
 pub const LENGTH_MS: u64 = 10_000;
 /// The validator that keeps every block. No step may prune or wipe its ledger, and only `damage` may damage it.
 pub const ARCHIVE: &str = "v0";
+/// The share of the seeds whose only validator is the archive node, so that no peer can hide a loss.
+const LONE_SEEDS: f64 = 0.15;
 /// The settings that enable pruning.
 pub const RETENTION: [&str; 2] = ["retain_blocks", "retain_time"];
 
@@ -71,14 +73,18 @@ impl Plan {
     /// Generates the plan of a seed. It enables a random subset of the activities, and those that `with` names.
     pub fn generate(seed: u64, has_previous: bool, with: &[String]) -> Self {
         let random = &mut Random::new(seed, "setup");
-        let mut names = vec![ARCHIVE, "v1", "v2", "v3"];
+        let is_named = |kind: &Kind| with.iter().any(|name| name == kind.name);
+        let is_lone = Random::new(seed, "size").chance(LONE_SEEDS)
+            && Kind::all().all(|kind| kind.lone_share > 0.0 || !is_named(kind));
+        let mut names = if is_lone { vec![ARCHIVE] } else { vec![ARCHIVE, "v1", "v2", "v3"] };
+        let victim = if is_lone { ARCHIVE } else { Random::new(seed, "victim").pick(&names[1..]) };
         names.extend(random.chance(0.2).then_some("observer"));
         let mut plan = Self {
             about: None,
             expects: Vec::new(),
             seed,
             has_previous,
-            victim: Random::new(seed, "victim").pick(&["v1", "v2", "v3"]).to_owned(),
+            victim: victim.to_owned(),
             parameters: parameters(random),
             settings: settings([("base_distance_bytes", json!(random.pick(&[8_192, 16_384, 32_768])))]),
             nodes: names.into_iter().map(|name| NodePlan::generate(random, name)).collect(),
@@ -86,7 +92,7 @@ impl Plan {
         };
         for kind in Kind::all() {
             let random = &mut Random::new(seed, kind.name);
-            if random.chance(kind.share) || with.iter().any(|name| name == kind.name) {
+            if random.chance(if is_lone { kind.lone_share } else { kind.share }) || is_named(kind) {
                 (kind.generate)(random, &mut plan);
             }
         }
@@ -101,7 +107,7 @@ impl Plan {
         let victim = self.victim();
         let is_candidate = |node: &NodePlan| node.is_validator && node.name != ARCHIVE && node.name != victim;
         let mut others: Vec<_> = self.nodes.iter_mut().filter(|node| is_candidate(node)).collect();
-        if others.iter().all(|node| node.prunes()) {
+        if !others.is_empty() && others.iter().all(|node| node.prunes()) {
             let index = Random::new(self.seed, "archive").index(others.len());
             others[index].keep_all_blocks();
         }
@@ -122,8 +128,13 @@ impl Plan {
         self.nodes.iter().map(|node| node.name.clone()).collect()
     }
 
+    /// Checks whether the archive node is the only validator.
+    pub fn has_one_validator(&self) -> bool {
+        self.nodes.iter().all(|node| node.name == ARCHIVE || !node.is_validator)
+    }
+
     /// Returns the only validator that may become faulty or leave. Steps may damage its vote log, clone it, or keep it
-    /// stopped until the others have committed a block.
+    /// stopped until the others have committed a block. Such steps need more than one validator.
     pub fn victim(&self) -> String {
         self.victim.clone()
     }
@@ -241,6 +252,14 @@ mod tests {
         for plan in plans {
             let read: Plan = serde_json::from_str(&plan.to_json()).unwrap();
             assert_eq!(json!(read), json!(plan));
+        }
+    }
+
+    #[test]
+    fn only_activities_that_need_no_peers_run_with_one_validator() {
+        for kind in Kind::all() {
+            let mut plans = (0..200).map(|seed| Plan::generate(seed, true, &[kind.name.to_owned()]));
+            assert_eq!(plans.any(|plan| plan.has_one_validator()), kind.lone_share > 0.0, "{}", kind.name);
         }
     }
 }

@@ -3,7 +3,7 @@
 use crate::Result;
 use crate::activity::{FinalCheck, Kind};
 use crate::checks::chain::Chain;
-use crate::checks::{audit, health, history, ledgers, observations, recovery, retention};
+use crate::checks::{audit, health, history, ledgers, observations, proposals, recovery, retention};
 use crate::plan::{Plan, Step};
 use crate::world::genesis::Genesis;
 use crate::world::timeline::{self, fail, note, now, or_fail, sleep_ms};
@@ -48,6 +48,7 @@ fn run() -> Result {
     recovery::check_blocks_are_served(world, &chain);
     history::check(world, &chain);
     audit::check(world, &chain);
+    proposals::check(world);
     for check in final_checks {
         check(world, &chain)?;
     }

@@ -51,6 +51,10 @@ impl Chain {
                     format_args!("the receipts of block {height} are for other transactions"),
                 );
             }
+            let proposer = |block: &Block| block.view.block.header.proposer;
+            if chain.blocks.last().is_some_and(|last| proposer(last) != proposer(&block)) {
+                count("chain: new primary");
+            }
             chain.model.apply(&block);
             chain.blocks.push(block);
             count("chain: block");

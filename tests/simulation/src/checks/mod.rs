@@ -10,6 +10,7 @@ pub mod history;
 pub(crate) mod ledgers;
 pub mod model;
 pub mod observations;
+pub(crate) mod proposals;
 pub(crate) mod questions;
 pub mod recovery;
 mod repair;

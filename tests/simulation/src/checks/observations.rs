@@ -64,7 +64,7 @@ pub(crate) fn check(chain: &Chain) {
 }
 
 /// Returns the greatest height that anyone has reported.
-pub(super) fn highest() -> Height {
+pub(crate) fn highest() -> Height {
     let seen = lock(&SEEN);
     let commits = seen.commits.iter().map(|(_, committed)| committed.height);
     let accounts = seen.accounts.iter().map(|(_, _, height, _)| *height);

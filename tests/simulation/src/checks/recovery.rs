@@ -15,7 +15,7 @@ use quorate_rpc_client::ClientError;
 use quorate_rpc_types::idempotency::unique_marker;
 use quorate_rpc_types::node::{Health, HealthStatus};
 use quorate_rpc_types::sync::SyncOf;
-use quorate_sdk::SendOptions;
+use quorate_sdk::{ClientBuilder, SendOptions};
 use quorate_types::Height;
 use std::sync::Arc;
 use std::time::Duration;
@@ -85,8 +85,13 @@ fn replace_lost_keys(world: &World) -> Result<bool> {
 
 /// Commits a transaction without effect, and returns its height.
 pub fn commit(world: &World) -> Result<Height> {
+    commit_through(world.sdk(&mut world.random(&format!("{:?}", now()))))
+}
+
+/// Commits a transaction as [`commit`] does, with the nodes and the time limit of the given client.
+pub fn commit_through(client: ClientBuilder) -> Result<Height> {
     block_on(async {
-        let client = world.sdk(&mut world.random(&format!("{:?}", now()))).build()?;
+        let client = client.build()?;
         let receipt =
             client.account(Arc::new(key(PROBE))).send(vec![unique_marker(0)], SendOptions::default()).await?;
         observations::saw_commit(PROBE, &receipt.committed);

@@ -112,6 +112,7 @@ pub(super) struct BadWrites(Faulty);
 impl Activity for BadWrites {
     const NAME: &str = "bad_writes";
     const SHARE: f64 = 0.2;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
@@ -149,6 +150,7 @@ pub(super) struct VaultDisk(Faulty);
 impl Activity for VaultDisk {
     const NAME: &str = "vault_disk";
     const SHARE: f64 = 0.45;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -26,6 +26,7 @@ pub(super) struct BadLinks {
 impl Activity for BadLinks {
     const NAME: &str = "bad_links";
     const SHARE: f64 = 0.55;
+    const LONE_SHARE: f64 = 0.2;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
@@ -103,9 +104,9 @@ impl Activity for Reset {
 /// Chooses two groups of hosts. The clients' host is sometimes among them, and some hosts may be in neither.
 fn sides(random: &mut Random, plan: &Plan) -> (Vec<String>, Vec<String>) {
     let mut hosts = plan.names();
-    hosts.extend(random.chance(0.4).then(|| FIRST_HOST.to_owned()));
+    hosts.extend((random.chance(0.4) || plan.has_one_validator()).then(|| FIRST_HOST.to_owned()));
     let mut small = random.shuffled(hosts);
-    let mut large = small.split_off(1 + random.index(2));
+    let mut large = small.split_off(1 + random.index(2.min(small.len() - 1)));
     if random.chance(0.3) {
         large.truncate(1);
     }

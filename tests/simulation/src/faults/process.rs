@@ -3,7 +3,7 @@
 use super::{any_crash, durations};
 use crate::Result;
 use crate::activity::Activity;
-use crate::plan::{Choose, Plan};
+use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::World;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, sleep_ms};
@@ -27,16 +27,18 @@ impl Activity for Outage {
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
+        if plan.has_one_validator() && random.chance(0.7) {
+            return Self::generate_series(random, plan);
+        }
         for mut for_ms in durations(random, 3) {
             let mut nodes = random.shuffled(plan.names());
             nodes.truncate(random.pick(&[1, 1, 1, 1, 2, usize::MAX]));
             // A long outage leaves the nodes far behind, and the others must report them.
-            if nodes.len() <= 2 && random.chance(0.15) {
+            if nodes.len() <= 2 && random.chance(0.15) && !plan.has_one_validator() {
                 for_ms = 12_000;
             }
-            let crash = any_crash(random);
-            let at_operation = if random.chance(0.6) { 1 + random.below(40) as u32 } else { 0 };
-            plan.add_sometime(random, for_ms.min(9_000), Self { nodes, crash, at_operation, for_ms });
+            let step = Self::choose(random, nodes, for_ms);
+            plan.add_sometime(random, for_ms.min(9_000), step);
         }
     }
 
@@ -55,6 +57,22 @@ impl Activity for Outage {
         sleep_ms(self.for_ms);
         crashed.iter().for_each(|(node, _)| node.start());
         Ok(())
+    }
+}
+
+impl Outage {
+    fn choose(random: &mut Random, nodes: Vec<String>, for_ms: u64) -> Self {
+        let crash = any_crash(random);
+        let at_operation = if random.chance(0.6) { 1 + random.below(40) as u32 } else { 0 };
+        Self { nodes, crash, at_operation, for_ms }
+    }
+
+    /// Crashes the archive node about ten times, so that each start finds what several crashes have left on its disk.
+    fn generate_series(random: &mut Random, plan: &mut Plan) {
+        for _ in 0..random.between(8, 16) {
+            let step = Self::choose(random, vec![ARCHIVE.to_owned()], 0);
+            plan.add_sometime(random, 0, step);
+        }
     }
 }
 

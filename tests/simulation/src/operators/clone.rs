@@ -37,6 +37,7 @@ pub(super) struct ClonedValidator {
 impl Activity for ClonedValidator {
     const NAME: &str = "clone";
     const SHARE: f64 = 0.15;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -77,6 +77,7 @@ enum Source {
 impl Activity for ReplaceLedger {
     const NAME: &str = "replace_ledger";
     const SHARE: f64 = 0.25;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

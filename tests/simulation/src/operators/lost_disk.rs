@@ -28,6 +28,7 @@ pub(super) struct LostDisk {
 impl Activity for LostDisk {
     const NAME: &str = "lost_disk";
     const SHARE: f64 = 0.15;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -31,6 +31,7 @@ pub(super) enum Membership {
 impl Activity for Membership {
     const NAME: &str = "membership";
     const SHARE: f64 = 0.18;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

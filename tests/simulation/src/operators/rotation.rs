@@ -37,6 +37,7 @@ pub(super) struct Rotation {
 impl Activity for Rotation {
     const NAME: &str = "rotation";
     const SHARE: f64 = 0.25;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

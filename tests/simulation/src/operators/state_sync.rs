@@ -46,6 +46,7 @@ enum Situation {
 impl Activity for StateSync {
     const NAME: &str = "state_sync";
     const SHARE: f64 = 0.25;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -36,6 +36,7 @@ pub(super) struct ProactiveRecovery {
 impl Activity for ProactiveRecovery {
     const NAME: &str = "proactive_recovery";
     const SHARE: f64 = 0.2;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

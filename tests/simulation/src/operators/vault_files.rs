@@ -43,6 +43,7 @@ pub(super) struct LostVault {
 impl Activity for LostVault {
     const NAME: &str = "lost_vault";
     const SHARE: f64 = 0.05;
+    const LONE_SHARE: f64 = 0.0;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
@@ -101,6 +102,7 @@ pub(super) struct Pending {
 impl Activity for MismatchedVault {
     const NAME: &str = "mismatched_vault";
     const SHARE: f64 = 0.09;
+    const LONE_SHARE: f64 = 0.0;
     type Record = Vec<Pending>;
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -5,6 +5,7 @@ mod contracts;
 mod multisig;
 pub mod payments;
 pub mod private_records;
+mod progress;
 mod reader;
 mod saved_mempool;
 mod shared_folder;
@@ -15,6 +16,7 @@ use crate::activity::Kind;
 
 pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<payments::Payments>(),
+    Kind::of::<progress::Progress>(),
     Kind::of::<private_records::PrivateRecords>(),
     Kind::of::<shared_folder::SharedFolder>(),
     Kind::of::<reader::Reader>(),

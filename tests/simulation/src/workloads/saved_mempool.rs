@@ -35,6 +35,7 @@ pub(super) struct SavedMempool {
 impl Activity for SavedMempool {
     const NAME: &str = "saved_mempool";
     const SHARE: f64 = 0.25;
+    const LONE_SHARE: f64 = 0.7;
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {

@@ -22,6 +22,8 @@ const COUNTED: &[&str] = &[
     "equivocation detected",
     "two nodes are running with the same key",
     "vote log is incomplete",
+    "make space on that disk",
+    "waiting for free disk space",
 ];
 
 /// The messages that no fault excuses, each with the check that it fails.

@@ -32,12 +32,13 @@ pub(super) struct Damage {
 impl Activity for Damage {
     const NAME: &str = "damage";
     const SHARE: f64 = 0.3;
+    const LONE_SHARE: f64 = 0.2;
     type Record = Audit;
 
     fn generate(random: &mut Random, plan: &mut Plan) {
         let mut victims = random.shuffled(plan.names());
         let mut stopped = victims.clone();
-        if random.chance(0.25) {
+        if random.chance(0.25) || plan.has_one_validator() {
             protect_last_copies(plan);
         } else {
             victims.retain(|name| name != ARCHIVE);

@@ -62,6 +62,7 @@ pub fn fields(name: &str, filler_bytes: usize) -> Fields {
 impl Activity for PrivateRecords {
     const NAME: &str = "private_records";
     const SHARE: f64 = 0.08;
+    const LONE_SHARE: f64 = 0.0;
     type Record = History;
 
     /// Adds the step unless the plan has it, so that the operators of vaults can call this too.

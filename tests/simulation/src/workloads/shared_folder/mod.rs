@@ -52,6 +52,7 @@ pub(super) struct Session {
 impl Activity for SharedFolder {
     const NAME: &str = "shared_folder";
     const SHARE: f64 = 0.12;
+    const LONE_SHARE: f64 = 0.0;
     type Record = Session;
 
     fn generate(random: &mut Random, plan: &mut Plan) {
