@@ -25,6 +25,14 @@ pub(super) const UNTRACED: &[c_long] = &[
     SYS_chmod, SYS_fchmod, SYS_fchmodat, SYS_chown, SYS_fchown, SYS_fchownat,
 ];
 
+/// The calls that are untraced only with a certain argument. Each has its number, the index of that argument, its
+/// value, and the mask of the bits that count.
+pub(super) const UNTRACED_IF: [(c_long, usize, u32, u32); 3] = [
+    (SYS_ioctl, 1, FIONBIO as u32, u32::MAX),
+    (SYS_mmap, 3, 0, MAP_ANONYMOUS as u32),
+    (SYS_prctl, 0, PR_SET_NAME as u32, u32::MAX),
+];
+
 impl Kernel {
     pub(super) fn handle(&mut self, call: Call) -> Handled {
         let handlers = [Self::thread_call, Self::stream_call, Self::file_call, Self::machine_call];
@@ -87,7 +95,7 @@ impl Kernel {
             SYS_close => Ok(self.close(first as i32)),
             SYS_dup | SYS_dup2 | SYS_dup3 => self.duplicate(first),
             SYS_fcntl => self.control_descriptor(call),
-            SYS_ioctl => self.control_device(call),
+            SYS_ioctl => self.control_device(first, second),
             _ => return Ok(None),
         };
         handled.map(Some)
@@ -121,7 +129,7 @@ impl Kernel {
     }
 
     fn machine_call(&mut self, call: Call) -> Result<Option<Outcome>, Errno> {
-        let [first, second, third, fourth, ..] = call.arguments;
+        let [first, second, third, ..] = call.arguments;
         let handled = match call.number {
             SYS_clock_gettime => {
                 let time = self.read_clock(first as i32);
@@ -142,9 +150,8 @@ impl Kernel {
                 let bytes = self.process().entropy.bytes(second as usize);
                 self.scatter(&vec![[first, second]], &bytes)
             }
-            SYS_mmap if fourth as i32 & MAP_ANONYMOUS != 0 && self.host().shortage.memory => {
-                Err(Errno(ENOMEM))
-            }
+            // Only anonymous mappings are traced.
+            SYS_mmap if self.host().shortage.memory => Err(Errno(ENOMEM)),
             SYS_mmap => Ok(Outcome::Pass),
             SYS_sysinfo => self.system_information(first),
             SYS_sched_getaffinity => self.processors(third),

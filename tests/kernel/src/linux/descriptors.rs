@@ -7,8 +7,10 @@ use super::files::OpenFile;
 use super::polling::Epoll;
 use super::sockets::Socket;
 use super::state::{Call, Handled, Kernel, NEVER, OK, Outcome, Time};
-use super::tracee::{Errno, Tid, fail};
+use super::tracee::{Errno, Tid, checked, fail, must};
 use std::collections::VecDeque;
+use std::fs::File;
+use std::os::fd::{AsRawFd, FromRawFd};
 use std::rc::Rc;
 
 /// The number of a [`Description`], which is never reused.
@@ -30,7 +32,8 @@ pub(super) enum Object {
 /// An open file description, which duplicated and inherited descriptors share.
 pub(super) struct Description {
     pub(super) object: Object,
-    pub(super) is_nonblocking: bool,
+    /// The kernel's copy of the real descriptor, once it has needed its flags.
+    real: Option<File>,
     references: usize,
     /// The threads to wake when the object becomes ready.
     pub(super) waiters: Vec<Tid>,
@@ -45,13 +48,8 @@ impl Kernel {
     /// Creates a description with one reference.
     pub(super) fn describe(&mut self, object: Object) -> Id {
         self.last_id.0 += 1;
-        let description = Description {
-            object,
-            is_nonblocking: false,
-            references: 1,
-            waiters: Vec::new(),
-            watchers: Vec::new(),
-        };
+        let description =
+            Description { object, real: None, references: 1, waiters: Vec::new(), watchers: Vec::new() };
         self.descriptions.insert(self.last_id, description);
         self.last_id
     }
@@ -67,8 +65,7 @@ impl Kernel {
     }
 
     /// Passes a reference to a descriptor of the current process.
-    pub(super) fn install(&mut self, descriptor: i32, id: Id, flags: i32) -> Outcome {
-        self.descriptions[id].is_nonblocking |= flags & libc::O_NONBLOCK != 0;
+    pub(super) fn install(&mut self, descriptor: i32, id: Id) -> Outcome {
         if let Some(replaced) = self.process().descriptors.insert(descriptor, id) {
             self.release(replaced);
         }
@@ -94,11 +91,21 @@ impl Kernel {
     pub(super) fn create(&mut self, object: Object, flags: i32) -> Handled {
         let descriptor = self.allocate_descriptor(flags)?;
         let id = self.describe(object);
-        Ok(self.install(descriptor, id, flags))
+        Ok(self.install(descriptor, id))
     }
 
     pub(super) fn lookup(&mut self, descriptor: u64) -> Result<Id, Errno> {
         self.process().descriptors.get(&(descriptor as i32)).copied().ok_or(Errno(libc::EBADF))
+    }
+
+    /// Returns a copy of a real descriptor of the current process, which shares its position and flags.
+    pub(super) fn copy_descriptor(&mut self, descriptor: i32) -> File {
+        let process = self.process().handle.as_raw_fd();
+        // SAFETY: it takes no pointer, and returns a new descriptor.
+        unsafe {
+            let copy = checked(libc::syscall(libc::SYS_pidfd_getfd, process, descriptor, 0));
+            File::from_raw_fd(must("copy a descriptor", copy) as i32)
+        }
     }
 
     pub(super) fn inherit_descriptors(&mut self, child: Tid) {
@@ -130,46 +137,45 @@ impl Kernel {
         self.check_descriptor_limit()?;
         let copy = self.execute()?;
         self.descriptions[id].references += 1;
-        Ok(self.install(copy as i32, id, 0))
+        Ok(self.install(copy as i32, id))
     }
 
     /// Handles `fcntl`.
     pub(super) fn control_descriptor(&mut self, call: Call) -> Handled {
         let [descriptor, command, value, ..] = call.arguments;
         match command as i32 {
-            libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => return self.duplicate(descriptor),
-            libc::F_SETLKW => {
-                return self.await_lock(libc::SYS_fcntl, [descriptor, libc::F_SETLK as u64, value, 0]);
-            }
+            libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => self.duplicate(descriptor),
+            libc::F_SETLKW => self.await_lock(libc::SYS_fcntl, [descriptor, libc::F_SETLK as u64, value, 0]),
             libc::F_OFD_SETLKW => fail("F_OFD_SETLKW is not supported"),
-            libc::F_SETFL => {
-                let id = self.lookup(descriptor)?;
-                self.descriptions[id].is_nonblocking = value as i32 & libc::O_NONBLOCK != 0;
-            }
-            _ => {}
+            _ => Ok(Outcome::Pass),
         }
-        Ok(Outcome::Pass)
     }
 
     /// Handles `ioctl`. No descriptor is a terminal.
-    pub(super) fn control_device(&mut self, call: Call) -> Handled {
-        let [descriptor, command, value, ..] = call.arguments;
-        let id = self.lookup(descriptor)?;
+    pub(super) fn control_device(&mut self, descriptor: u64, command: u64) -> Handled {
+        self.lookup(descriptor)?;
         match command {
-            libc::FIONBIO => {
-                self.descriptions[id].is_nonblocking = self.current.read_value::<i32>(value)? != 0
-            }
-            libc::FIOCLEX | libc::FIONCLEX => {}
-            _ => return Err(Errno(libc::ENOTTY)),
+            libc::FIOCLEX | libc::FIONCLEX => Ok(Outcome::Pass),
+            _ => Err(Errno(libc::ENOTTY)),
         }
-        Ok(Outcome::Pass)
     }
 
-    /// Blocks the current call until an object becomes ready, unless it must not wait or has waited enough.
-    pub(super) fn wait_for(&mut self, id: Id, flags: i32, deadline: Time) -> Handled {
-        if self.descriptions[id].is_nonblocking || flags & libc::MSG_DONTWAIT != 0 || self.now >= deadline {
+    fn is_nonblocking(&mut self, descriptor: u64) -> Result<bool, Errno> {
+        let id = self.lookup(descriptor)?;
+        let real =
+            self.descriptions[id].real.take().unwrap_or_else(|| self.copy_descriptor(descriptor as i32));
+        let real = self.descriptions[id].real.insert(real);
+        // SAFETY: it takes no pointer.
+        Ok(checked(unsafe { libc::fcntl(real.as_raw_fd(), libc::F_GETFL) })? & libc::O_NONBLOCK != 0)
+    }
+
+    /// Blocks a call until its descriptor becomes ready, unless it must not wait or has waited enough.
+    pub(super) fn wait_for(&mut self, call: Call, flags: i32, deadline: Time) -> Handled {
+        let descriptor = call.arguments[0];
+        if flags & libc::MSG_DONTWAIT != 0 || self.now >= deadline || self.is_nonblocking(descriptor)? {
             return Err(Errno(libc::EAGAIN));
         }
+        let id = self.lookup(descriptor)?;
         self.add_waiter(id);
         Ok(Outcome::Block(deadline))
     }
@@ -206,7 +212,7 @@ impl Kernel {
             }
             Object::Socket(_) => return self.receive(call, id, buffers, room, flags),
             Object::Epoll(_) => return Err(Errno(libc::EINVAL)),
-            Object::Counter(0) => return self.wait_for(id, flags, NEVER),
+            Object::Counter(0) => return self.wait_for(call, flags, NEVER),
             Object::Counter(count) => std::mem::take(count).to_le_bytes().to_vec(),
             Object::Text(text) => text.drain(..text.len().min(room)).collect(),
             Object::Entropy => self.process().entropy.bytes(room),
@@ -241,7 +247,7 @@ impl Kernel {
         self.execute_instead(libc::SYS_pipe2, [address, flags as u64, 0, 0])?;
         let descriptors = self.current.read_value::<[i32; 2]>(address)?;
         for (descriptor, id) in descriptors.into_iter().zip(self.local_pair()?) {
-            self.install(descriptor, id, flags);
+            self.install(descriptor, id);
         }
         OK
     }

@@ -12,7 +12,7 @@ use std::fs::{self, File, Permissions};
 use std::io;
 use std::ops::Range;
 use std::os::fd::AsRawFd;
-use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt, symlink};
+use std::os::unix::fs::{DirEntryExt, FileExt, MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 const PAGE_BYTES: u64 = 4096;
@@ -103,13 +103,14 @@ impl Disk {
 
     /// Makes a file or the entries of a directory durable.
     pub(super) fn sync(&mut self, path: &Path) -> io::Result<()> {
-        let metadata = path.metadata()?;
+        let file = File::open(path)?;
+        let metadata = file.metadata()?;
         if metadata.is_dir() {
             return self.sync_directory(metadata.ino(), path);
         }
         let image = self.files.entry(metadata.ino()).or_default();
         image.length = metadata.len();
-        image.flush(&File::open(path)?, || true)
+        image.flush(&file, || true)
     }
 
     /// A move between two directories is atomic, so syncing either of them makes both of its halves durable.
@@ -145,13 +146,14 @@ impl Disk {
         let mut paths = BTreeMap::from([(self.root.metadata()?.ino(), self.root.clone())]);
         let mut unlisted = vec![self.root.clone()];
         while let Some(directory) = unlisted.pop() {
-            for (name, entry) in list(&directory)? {
-                match entry.kind {
-                    Kind::Link(_) => continue,
-                    Kind::Directory => unlisted.push(directory.join(&name)),
-                    Kind::File => {}
+            for entry in fs::read_dir(directory)? {
+                let entry = entry?;
+                match entry.file_type()? {
+                    kind if kind.is_symlink() => continue,
+                    kind if kind.is_dir() => unlisted.push(entry.path()),
+                    _ => {}
                 }
-                paths.insert(entry.inode, directory.join(name));
+                paths.insert(entry.ino(), entry.path());
             }
         }
         Ok(paths)

@@ -8,12 +8,11 @@ use super::descriptors::{Id, Object};
 use super::disk::SECTOR_BYTES;
 use super::mounts::alias;
 use super::state::{Call, Handled, Kernel, MICROSECOND, MILLISECOND, OK, Outcome, SECOND, Time};
-use super::tracee::{Errno, checked, must};
+use super::tracee::{Errno, must};
 use crate::control::{DiskFaults, Incident, IncidentKind};
 use std::fs::{self, File};
-use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::io::{Read, Seek, SeekFrom, Write};
 use std::mem::offset_of;
-use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -52,23 +51,13 @@ impl Kernel {
             let file = self.file(id)?;
             self.erased(&file, 0..u64::MAX);
         }
-        Ok(self.install(descriptor, id, 0))
+        Ok(self.install(descriptor, id))
     }
 
     /// Describes a real descriptor of the current process.
     pub(super) fn adopt(&mut self, descriptor: i32, flags: i32) -> Id {
-        let pid = self.thread().process.0;
-        let copy = || -> io::Result<_> {
-            // SAFETY: both calls take no pointers, and return a new descriptor.
-            let file = unsafe {
-                let process =
-                    OwnedFd::from_raw_fd(checked(libc::syscall(libc::SYS_pidfd_open, pid, 0))? as i32);
-                let copy = libc::syscall(libc::SYS_pidfd_getfd, process.as_raw_fd(), descriptor, 0);
-                File::from_raw_fd(checked(copy)? as i32)
-            };
-            Ok((file.metadata()?, file))
-        };
-        let (metadata, file) = must("copy a descriptor", copy());
+        let file = self.copy_descriptor(descriptor);
+        let metadata = must("examine a file", file.metadata());
         let disk = self.hosts.iter().position(|host| host.disk.device == metadata.dev());
         let file = OpenFile { file, flags, device: metadata.dev(), inode: metadata.ino(), disk };
         self.describe(Object::File(Rc::new(file)))
@@ -225,7 +214,9 @@ impl Kernel {
         }
         if call.number == libc::SYS_ftruncate {
             self.erased(&file, length_or_mode..u64::MAX);
-        } else if length_or_mode as i32 & libc::FALLOC_FL_PUNCH_HOLE != 0 {
+            return Ok(Outcome::Pass);
+        }
+        if length_or_mode as i32 & libc::FALLOC_FL_PUNCH_HOLE != 0 {
             self.erased(&file, offset..offset + length);
         }
         // Interrupting the thread to see whether it spins could make a passed `fallocate` fail.

@@ -3,16 +3,17 @@
 //! In its own PID namespace, every run has the same process ids, and Linux kills all processes when the kernel
 //! exits.
 
-use super::calls::UNTRACED;
+use super::calls::{UNTRACED, UNTRACED_IF};
 use super::mounts::{alias, copy_tree, mount, mount_file_systems};
 use super::spinning;
 use super::state::{Kernel, SECOND};
 use super::tracee::{Stop, Tid, checked, fail, must};
 use crate::control::FIRST_HOST;
 use crate::{DIGEST_LINE, KERNEL_FAILED, Options, UNAVAILABLE};
-use libc::{c_ulong, sock_filter};
+use libc::{c_ulong, seccomp_data, sock_filter};
 use std::fs::{self, File};
 use std::io;
+use std::mem::offset_of;
 use std::net::Ipv4Addr;
 use std::os::fd::AsRawFd;
 use std::os::unix::process::CommandExt;
@@ -86,7 +87,7 @@ fn simulate(options: &Options, trace: Option<File>, keep: Option<File>) -> u8 {
     kernel.add_process(first, 0);
     for descriptor in 0..3 {
         let id = kernel.adopt(descriptor, 0);
-        kernel.install(descriptor, id, 0);
+        kernel.install(descriptor, id);
     }
     let status = kernel.run(options.limit.saturating_mul(SECOND));
     spinning::set_timer(false);
@@ -117,6 +118,8 @@ fn prepare(cpu: Option<usize>) -> io::Result<()> {
         {
             checked(libc::setrlimit(resource, &libc::rlimit { rlim_cur: limit, rlim_max: limit }))?;
         }
+        // Most processes end before a huge page has repaid the time that it takes to clear it.
+        checked(libc::prctl(libc::PR_SET_THP_DISABLE, 1_usize, 0_usize, 0_usize, 0_usize))?;
         // The signals of the real terminal go to the caller's group.
         checked(libc::setpgid(0, 0))?;
         libc::umask(0o022);
@@ -149,13 +152,26 @@ fn start(options: &Options) -> io::Error {
 
 /// Returns a seccomp program that stops a thread at every traced system call.
 fn filter() -> Vec<sock_filter> {
-    let instruction =
-        |code: u32, jump: usize, k: u32| sock_filter { code: code as u16, jt: jump as u8, jf: 0, k };
-    let mut program = vec![instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, 0, 0)];
-    for (index, number) in UNTRACED.iter().enumerate() {
-        program.push(instruction(libc::BPF_JMP | libc::BPF_JEQ, UNTRACED.len() - index, *number as u32));
+    let instruction = |code: u32, k: u32| sock_filter { code: code as u16, jt: 0, jf: 0, k };
+    let load = |offset: usize| instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, offset as u32);
+    let skip_unless = |value: u32, count: u8| sock_filter {
+        jf: count,
+        ..instruction(libc::BPF_JMP | libc::BPF_JEQ, value)
+    };
+    let allow = instruction(libc::BPF_RET, libc::SECCOMP_RET_ALLOW);
+    let trace = instruction(libc::BPF_RET, libc::SECCOMP_RET_TRACE);
+
+    let mut program = vec![load(offset_of!(seccomp_data, nr))];
+    for number in UNTRACED {
+        program.extend([skip_unless(*number as u32, 1), allow]);
     }
-    program.push(instruction(libc::BPF_RET, 0, libc::SECCOMP_RET_TRACE));
-    program.push(instruction(libc::BPF_RET, 0, libc::SECCOMP_RET_ALLOW));
+    for (number, index, value, mask) in UNTRACED_IF {
+        let argument = load(offset_of!(seccomp_data, args) + index * size_of::<u64>());
+        let test =
+            [argument, instruction(libc::BPF_ALU | libc::BPF_AND, mask), skip_unless(value, 1), allow, trace];
+        program.push(skip_unless(number as u32, test.len() as u8));
+        program.extend(test);
+    }
+    program.push(trace);
     program
 }

@@ -34,6 +34,7 @@ impl Kernel {
         let process = Process {
             host,
             parent: self.current,
+            handle: must("open a process", pid.open()),
             descriptors: BTreeMap::new(),
             descriptor_limit: None,
             futexes: BTreeMap::new(),
@@ -79,7 +80,7 @@ impl Kernel {
             return Ok(Outcome::Block(NEVER));
         }
         self.thread().vfork_child = None;
-        self.await_return().map(Outcome::Return)
+        self.execute().map(Outcome::Return)
     }
 
     /// Handles `execve`.
@@ -96,7 +97,7 @@ impl Kernel {
         let Thread { process: pid, host, .. } = *self.thread();
         self.threads_of(pid).into_iter().for_each(|tid| self.forget_thread(tid));
         self.current = pid;
-        self.await_return()?;
+        self.execute()?;
         self.add_thread(pid, pid, host);
         self.process().futexes.clear();
         self.process().has_executed = true;

@@ -203,10 +203,13 @@ impl Kernel {
         thread.call = Some(Call { number, arguments, has_blocked: false, started });
     }
 
-    /// Lets Linux execute the current thread's call, and returns its result.
+    /// Lets Linux execute or finish the current thread's call, and returns its result.
     pub(super) fn execute(&mut self) -> Result<u64, Errno> {
-        let registers = self.thread().registers;
-        self.execute_with(&registers)
+        self.current.trace(libc::PTRACE_SYSCALL, 0);
+        match self.current.wait() {
+            (_, Stop::Returned) => self.result(),
+            (_, stop) => fail(format_args!("a system call ended with {stop:?}")),
+        }
     }
 
     /// Lets Linux execute another call, with up to four arguments, in place of the current thread's call.
@@ -218,21 +221,8 @@ impl Kernel {
         let mut registers = self.thread().registers;
         registers.orig_rax = number as u64;
         [registers.rdi, registers.rsi, registers.rdx, registers.r10] = arguments;
-        self.execute_with(&registers)
-    }
-
-    fn execute_with(&mut self, registers: &libc::user_regs_struct) -> Result<u64, Errno> {
-        self.current.set_registers(registers);
-        self.await_return()
-    }
-
-    /// Lets Linux finish the call that the current thread is in.
-    pub(super) fn await_return(&mut self) -> Result<u64, Errno> {
-        self.current.trace(libc::PTRACE_SYSCALL, 0);
-        match self.current.wait() {
-            (_, Stop::Returned) => self.result(),
-            (_, stop) => fail(format_args!("a system call ended with {stop:?}")),
-        }
+        self.current.set_registers(&registers);
+        self.execute()
     }
 
     /// Returns the result of the call that Linux has just executed.

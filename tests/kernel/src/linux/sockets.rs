@@ -161,14 +161,14 @@ impl Kernel {
         let State::Listening(waiting) = &self.socket(listener)?.state else {
             return Err(Errno(libc::EINVAL));
         };
-        let Some(&id) = waiting.front() else { return self.wait_for(listener, 0, NEVER) };
+        let Some(&id) = waiting.front() else { return self.wait_for(call, 0, NEVER) };
         let descriptor = self.allocate_descriptor(flags as i32)?;
         if let State::Listening(waiting) = &mut self.socket(listener)?.state {
             waiting.pop_front();
         }
         let remote = self.socket(id)?.remote;
         self.write_address(address, length, remote)?;
-        Ok(self.install(descriptor, id, flags as i32))
+        Ok(self.install(descriptor, id))
     }
 
     fn connect(&mut self, call: Call, id: Id) -> Handled {
@@ -189,7 +189,7 @@ impl Kernel {
         }
         let socket = self.socket(id)?;
         match socket.state {
-            State::Connecting => self.wait_for(id, 0, NEVER).or(Err(Errno(libc::EINPROGRESS))),
+            State::Connecting => self.wait_for(call, 0, NEVER).or(Err(Errno(libc::EINPROGRESS))),
             _ => socket.error.take().map_or(OK, |error| Err(Errno(error))),
         }
     }
@@ -309,7 +309,7 @@ impl Kernel {
         let (route, peer) = (socket.route(id), socket.peer);
         let deadline = call.started.saturating_add(socket.send_timeout);
         match socket.state {
-            State::Connecting => return self.wait_for(id, flags, deadline),
+            State::Connecting => return self.wait_for(call, flags, deadline),
             State::Connected if !socket.has_sent_end => {}
             _ => return Err(Errno(libc::EPIPE)),
         }
@@ -321,7 +321,7 @@ impl Kernel {
         let count = bytes.len();
         self.socket(id)?.is_full = count == window;
         if window == 0 {
-            return self.wait_for(id, flags, deadline);
+            return self.wait_for(call, flags, deadline);
         }
         self.pass_on(route, peer, Packet::Data(bytes));
         Ok(Outcome::Return(count as u64))
@@ -342,7 +342,7 @@ impl Kernel {
                 _ if socket.has_received_end => OK,
                 Some(error) => Err(Errno(error)),
                 None if socket.state == State::Broken => OK,
-                None => self.wait_for(id, flags, deadline),
+                None => self.wait_for(call, flags, deadline),
             };
         }
         let count = room.min(socket.received.len());

@@ -11,8 +11,8 @@ use libc::user_regs_struct;
 const TICK_MICROSECONDS: i64 = 2_000;
 /// The ticks after which a thread that neither stops nor spins counts as stuck: about two minutes.
 const TICKS_LIMIT: usize = 1 << 16;
-/// The fewest and the most instructions that are examined at a time.
-const STEPS: (usize, usize) = (24, 2_000);
+/// The fewest and the most instructions that are examined at a time. A step costs more than a system call.
+const STEPS: (usize, usize) = (8, 2_000);
 /// The length of the `syscall` instruction.
 pub(super) const SYSCALL_BYTES: u64 = 2;
 
@@ -39,7 +39,7 @@ pub(super) fn run(tid: Tid, did_spin: bool) -> Option<Stop> {
         if let Some(steps) = steps {
             // A second, longer look guards against a loop whose progress the registers do not show.
             let is_known = ticks == 0;
-            match follow(tid, steps).and_then(|spins| Ok(spins && (is_known || follow(tid, 4 * steps)?))) {
+            match follow(tid, steps).and_then(|spins| Ok(spins && (is_known || follow(tid, 8 * steps)?))) {
                 Ok(true) => return None,
                 Ok(false) => {}
                 Err(stop) => return Some(stop),
@@ -59,7 +59,7 @@ pub(super) fn run(tid: Tid, did_spin: bool) -> Option<Stop> {
         if let Some(stop) = interrupt(tid) {
             return Some(stop);
         }
-        steps = Some((STEPS.0 * ticks / 2).min(STEPS.1));
+        steps = Some((2 * ticks).clamp(STEPS.0, STEPS.1));
     }
 }
 

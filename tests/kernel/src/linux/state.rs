@@ -13,6 +13,7 @@ use std::fs::File;
 use std::io::LineWriter;
 use std::net::Ipv4Addr;
 use std::ops::{Deref, DerefMut, Index, IndexMut};
+use std::os::fd::OwnedFd;
 
 /// Virtual nanoseconds. A point in time counts from the start of the simulation.
 pub(super) type Time = u64;
@@ -110,6 +111,8 @@ pub(super) struct Process {
     pub(super) host: usize,
     /// The thread that started this process.
     pub(super) parent: Tid,
+    /// The `pidfd` through which the kernel copies the process's descriptors.
+    pub(super) handle: OwnedFd,
     pub(super) descriptors: BTreeMap<i32, Id>,
     /// The number of descriptors that the process may have during a shortage.
     pub(super) descriptor_limit: Option<usize>,

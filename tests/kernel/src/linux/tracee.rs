@@ -5,6 +5,7 @@ use libc::{c_int, c_uint, c_void, user_regs_struct};
 use std::fmt::Display;
 use std::io;
 use std::mem::MaybeUninit;
+use std::os::fd::{FromRawFd, OwnedFd};
 
 /// Ends the simulation, because it cannot go on correctly. Linux then kills all simulated processes.
 pub(super) fn fail(why: impl Display) -> ! {
@@ -117,6 +118,12 @@ impl Tid {
         std::fs::read_to_string(format!("/proc/{}/comm", self.0)).unwrap_or_default().trim().to_owned()
     }
 
+    /// Returns a `pidfd` for the process with this id.
+    pub(super) fn open(self) -> io::Result<OwnedFd> {
+        // SAFETY: it takes no pointer, and returns a new descriptor.
+        Ok(unsafe { OwnedFd::from_raw_fd(checked(libc::syscall(libc::SYS_pidfd_open, self.0, 0))? as i32) })
+    }
+
     pub(super) fn signal(self, signal: c_int) {
         // SAFETY: it takes no pointer.
         must("send a signal", checked(unsafe { libc::kill(self.0, signal) }));
@@ -132,6 +139,9 @@ impl Tid {
     }
 
     pub(super) fn write(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
+        if bytes.is_empty() {
+            return Ok(());
+        }
         let local = libc::iovec { iov_base: bytes.as_ptr().cast_mut().cast(), iov_len: bytes.len() };
         let remote = libc::iovec { iov_base: address as *mut c_void, iov_len: bytes.len() };
         // SAFETY: `local` describes `bytes`, which are only read.

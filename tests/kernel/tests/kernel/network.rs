@@ -81,3 +81,19 @@ fn a_reset_reaches_both_ends() {
         assert_eq!(server.write(b"a").unwrap_err().kind(), ErrorKind::ConnectionReset);
     });
 }
+
+#[test]
+#[ignore = "needs root or user namespaces"]
+fn a_socket_and_its_duplicate_wait_only_in_blocking_mode() {
+    simulated(|| {
+        let (mut client, _server) = connection();
+        let duplicate = client.try_clone().unwrap();
+        client.set_read_timeout(Some(Duration::from_secs(3))).unwrap();
+        for (is_nonblocking, seconds) in [(false, 3), (true, 0), (false, 3)] {
+            duplicate.set_nonblocking(is_nonblocking).unwrap();
+            let started = Instant::now();
+            assert_eq!(client.read(&mut [0]).unwrap_err().kind(), ErrorKind::WouldBlock);
+            assert_eq!(started.elapsed().as_secs(), seconds);
+        }
+    });
+}
