@@ -127,11 +127,8 @@ impl StateSync {
         let started = now();
         node.start();
         if let Some(Interruption { crash, at_operation }) = self.interruption {
-            while node.logged("fetching a state snapshot", started).is_none() {
-                if now() > started + LIMIT {
-                    return Ok(());
-                }
-                sleep_ms(10);
+            if !node.await_log("fetching a state snapshot", started, LIMIT) {
+                return Ok(());
             }
             node.crash(crash, at_operation)?;
             count("state sync: interrupted");

@@ -93,6 +93,18 @@ impl Node {
         recent.find(|(_, line)| line.contains(text)).map(|(_, line)| line.clone())
     }
 
+    /// Waits for a line as [`Self::logged`] finds it, and returns whether it came within `limit` of `since`. It polls
+    /// so often that the caller can interrupt the work that the line announces.
+    pub fn await_log(&self, text: &str, since: Duration, limit: Duration) -> bool {
+        while self.logged(text, since).is_none() {
+            if now() > since + limit {
+                return false;
+            }
+            sleep_ms(10);
+        }
+        true
+    }
+
     /// Checks whether the node has downloaded a state snapshot at or after `since`.
     pub fn has_synced_state(&self, since: Duration) -> bool {
         self.logged(STATE_SYNCED, since).is_some()
