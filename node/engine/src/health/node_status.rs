@@ -6,16 +6,16 @@ use crate::consensus::vote_tracker::VoteTracker;
 use crate::messages::{CoreStatus, Progress};
 use crate::network::address_probe::DialFailures;
 use crate::network::peer_reports::{OwnReport, Reports};
-use crate::network::peer_status::{self, PeerStatuses};
+use crate::network::peer_status::{self, PeerStatuses, Received};
 use crate::network::wire_format::{Report, Role};
-use crate::runtime::clock::now;
+use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
 use quorate_p2p::{Link, Network, NetworkKey, OTHER_KEY};
 use quorate_rpc::{Diagnosis, NodeStatus, NotVoting, PeerInfo, PeerSaid, Presence};
 use quorate_rpc_client::types::links::LinkView;
 use quorate_types::codec::List;
 use quorate_types::quorum::Quorum;
-use quorate_types::{Epoch, Height, PublicKey, TimestampMs, ValidatorIndex};
+use quorate_types::{Epoch, Height, PublicKey, ValidatorIndex};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -25,8 +25,8 @@ const STATUS_EVERY: Duration = Duration::from_millis(250);
 /// The time after a start within which running peers connect.
 const STARTING_FOR: Duration = Duration::from_secs(5);
 /// After transactions have waited this long without a commit, a single missing vote marks a validator as not
-/// voting. The time is in milliseconds.
-const STALLED_AFTER_MS: u64 = 5_000;
+/// voting.
+const STALLED_AFTER: Duration = Duration::from_secs(5);
 
 /// A node that stays behind its peers for this long without a new block cannot vote.
 const STUCK_AFTER: Duration = Duration::from_secs(2);
@@ -55,16 +55,16 @@ pub(crate) struct StatusTask {
 #[derive(Default)]
 struct Stall {
     height: Height,
-    since: Option<TimestampMs>,
+    since: Option<Instant>,
 }
 
 impl Stall {
-    fn look(&mut self, progress: &Progress) -> Option<TimestampMs> {
+    fn look(&mut self, progress: &Progress) -> Option<Instant> {
         if !progress.is_any_ready || progress.height != self.height {
             (self.height, self.since) = (progress.height, None);
         }
         if progress.is_any_ready {
-            self.since.get_or_insert_with(now);
+            self.since.get_or_insert_with(Instant::now);
         }
         self.since
     }
@@ -168,7 +168,7 @@ impl StatusTask {
         let reports = self.reports.borrow().clone();
         let (connected, neighbours) = (self.network.connected(), self.neighbours.borrow().clone());
         let responding = peer_status::recent(&neighbours).filter(|(peer, _)| connected.contains(peer));
-        let responding: BTreeMap<_, _> = responding.map(|(peer, said)| (peer, said.clone())).collect();
+        let responding: BTreeMap<_, _> = responding.collect();
         let keys = core.seats.keys();
         let heights = keys.iter().filter_map(|key| responding.get(key)).map(|said| said.height);
         let highest = peer_status::reached(heights, keys.len()).unwrap_or_default();
@@ -176,17 +176,15 @@ impl StatusTask {
         Snapshot { core, progress, catching_up, connected, neighbours, responding, reports, own, highest }
     }
 
-    fn gather(
-        &self,
-        stalled_since: Option<TimestampMs>,
-        lag: &mut Lag,
-    ) -> (NodeStatus, Diagnosis, OwnReport) {
+    fn gather(&self, stalled_since: Option<Instant>, lag: &mut Lag) -> (NodeStatus, Diagnosis, OwnReport) {
         let mut snapshot = self.snapshot();
         snapshot.catching_up |= lag.is_stuck(snapshot.progress.height, snapshot.highest, Instant::now());
-        let is_stalled =
-            stalled_since.is_some_and(|since| now().0.saturating_sub(since.0) >= STALLED_AFTER_MS);
+        let is_stalled = stalled_since.is_some_and(|since| since.elapsed() >= STALLED_AFTER);
         let verdicts = participation::judge(&self.evidence(&snapshot, is_stalled), snapshot.own, is_stalled);
-        let status = NodeStatus { stalled_since, ..self.status(&snapshot, &verdicts) };
+        let status = NodeStatus {
+            stalled_since: stalled_since.map(wall_time_of),
+            ..self.status(&snapshot, &verdicts)
+        };
         let report = self.own_report(&snapshot, &verdicts);
         let diagnosis = self.diagnosis(&snapshot, &verdicts, &status, &report);
         let is_own_fault = snapshot.own.is_some_and(|own| diagnosis.not_voting.contains_key(&own));
@@ -227,12 +225,12 @@ impl StatusTask {
             last_heard: if snapshot.own == Some(index) {
                 Some(now())
             } else {
-                neighbours.get(&key).map(|said| said.at_ms)
+                neighbours.get(&key).map(|received| received.said().at_ms)
             },
             elsewhere: elsewhere.get(&key).and_then(|chain| chain.parse().ok()),
         });
         let peers = snapshot.connected.iter().map(|key| PeerInfo {
-            said: neighbours.get(key).cloned(),
+            said: neighbours.get(key).map(Received::said),
             network: PublicKey(key.0),
             validator: core.seats.seat_of(*key),
         });

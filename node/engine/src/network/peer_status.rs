@@ -4,6 +4,7 @@ use super::peer_reports::Reports;
 use super::wire_format::{Report, Request, Said};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
+use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
 use quorate_p2p::{Network, NetworkKey};
 use quorate_rpc::PeerSaid;
@@ -25,9 +26,45 @@ const PATIENCE: Duration = Duration::from_secs(2);
 const ASKED_MAX: usize = 48;
 /// The time without a response after which a peer counts as absent, in milliseconds.
 const SILENT_AFTER_MS: u64 = 2_300;
+/// The smallest difference between the wall clock and the monotonic clock that counts as a step of the wall clock, in
+/// milliseconds.
+const CLOCK_STEP_MS: u64 = 100;
 
 /// The latest status of each peer, including peers that have disconnected.
-pub(crate) type PeerStatuses = BTreeMap<NetworkKey, PeerSaid>;
+pub(crate) type PeerStatuses = BTreeMap<NetworkKey, Received>;
+
+/// A peer's status, with the monotonic time of its arrival.
+#[derive(Clone, Debug)]
+pub(crate) struct Received {
+    said: PeerSaid,
+    at: Instant,
+}
+
+impl Received {
+    /// Records a status that has just arrived.
+    pub(crate) fn new(said: PeerSaid) -> Self {
+        Self { said, at: Instant::now() }
+    }
+
+    pub(crate) fn version(&self) -> &str {
+        &self.said.version
+    }
+
+    /// Returns the status in terms of the current wall clock, so that a step of that clock changes neither the age of the
+    /// status nor the time that it implies for the peer.
+    pub(crate) fn said(&self) -> PeerSaid {
+        self.said_if_arrived_at(wall_time_of(self.at))
+    }
+
+    fn said_if_arrived_at(&self, at_ms: TimestampMs) -> PeerSaid {
+        let said = self.said.clone();
+        let step_ms = at_ms.0.wrapping_sub(said.at_ms.0).cast_signed();
+        if step_ms.unsigned_abs() < CLOCK_STEP_MS {
+            return said;
+        }
+        PeerSaid { at_ms, clock_ahead_ms: said.clock_ahead_ms.saturating_sub(step_ms), ..said }
+    }
+}
 
 /// Starts the task that polls peers for their status. The task ends when all receivers of the results are
 /// dropped.
@@ -42,14 +79,14 @@ pub(crate) fn start(
 }
 
 /// Returns the statuses that were received recently enough to count.
-pub(crate) fn recent(neighbours: &PeerStatuses) -> impl Iterator<Item = (NetworkKey, &PeerSaid)> {
-    neighbours.iter().filter(|(_, said)| is_recent(said)).map(|(peer, said)| (*peer, said))
+pub(crate) fn recent(neighbours: &PeerStatuses) -> impl Iterator<Item = (NetworkKey, PeerSaid)> {
+    neighbours.iter().map(|(peer, received)| (*peer, received.said())).filter(|(_, said)| is_recent(said))
 }
 
 /// Returns whether a status was received recently enough to count.
 pub(crate) fn is_recent(said: &PeerSaid) -> bool {
-    // After the clock was set back, old statuses seem to come from the future.
-    crate::runtime::clock::now().0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS
+    // If the clock was set back after `Received::said`, the status seems to come from the future.
+    now().0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS
 }
 
 /// Returns a height that at least one honest validator has reached, which is the (f+1)-th highest that the
@@ -112,7 +149,7 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
                 round.asked.remove(&peer);
                 if let Some((answer, report)) = answer {
                     reported.send_modify(|all| all.entry(peer).or_default().update(report, Instant::now()));
-                    said.send_modify(|all| drop(all.insert(peer, answer)));
+                    said.send_modify(|all| drop(all.insert(peer, Received::new(answer))));
                 }
             }
             () = said.closed() => return,
@@ -126,7 +163,7 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
 /// Requests a peer's status and health report. An older program refuses that, and is asked for its status
 /// alone.
 async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
-    let (began, sent) = (Instant::now(), crate::runtime::clock::now());
+    let (began, sent) = (Instant::now(), now());
     let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&Request::Report).into())).await else {
         return (peer, None);
     };
@@ -138,7 +175,7 @@ async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSa
 
 /// Requests a peer's status. The status is `None` if the peer does not respond.
 pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
-    let (began, sent) = (Instant::now(), crate::runtime::clock::now());
+    let (began, sent) = (Instant::now(), now());
     let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
     let round_trip = began.elapsed();
     let said = answer.ok().and_then(Result::ok).and_then(|answer| decode::<Said>(&answer).ok());
@@ -191,6 +228,20 @@ mod tests {
         round.asked.remove(&peers[1]);
         round.begin(&peers[..ASKED_MAX]);
         assert_eq!(round.next(), Some(peers[0]), "the last one has gone");
+    }
+
+    #[test]
+    fn a_step_of_the_own_clock_changes_neither_the_age_of_a_status_nor_the_time_of_the_peer() {
+        let said = Said { clock: TimestampMs(100_000), height: Height(7), version: Text::new("1").unwrap() };
+        let received = Received::new(judge(said, TimestampMs(100_000), Duration::ZERO));
+        let seen = |arrival_ms| {
+            let said = received.said_if_arrived_at(TimestampMs(arrival_ms));
+            (said.at_ms.0, said.clock_ahead_ms)
+        };
+        assert_eq!(seen(100_001), (100_000, 0), "rounding is no step");
+        assert_eq!(seen(10_000), (10_000, 90_000));
+        assert_eq!(seen(190_000), (190_000, -90_000));
+        assert!(received.said().at_ms.0 > 190_000, "the arrival is dated by the current wall clock");
     }
 
     #[test]

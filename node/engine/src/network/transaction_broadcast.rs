@@ -40,7 +40,7 @@ impl Readers {
     }
 
     fn can(&self, peer: NetworkKey, since: u16) -> bool {
-        self.0.borrow().get(&peer).is_some_and(|said| can_decode(&said.version, since))
+        self.0.borrow().get(&peer).is_some_and(|received| can_decode(received.version(), since))
     }
 
     /// Checks whether this validator and those that can decode transactions of the release generation `since`
@@ -172,6 +172,7 @@ fn batches(transactions: Vec<Transaction>) -> Vec<Batch> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::network::peer_status::Received;
     use crate::test_support::{lone, outlet, transactions};
     use quorate_types::validator::fixture::validator_set;
     use quorate_types::{Height, TimestampMs};
@@ -212,12 +213,12 @@ mod tests {
         let readers = Readers::new(neighbours);
         let able = || readers.make_quorum(&set, 2);
         sender.send_modify(|all| {
-            all.insert(key(1), said("0.2.0"));
-            all.insert(key(2), said("0.1.0"));
+            all.insert(key(1), Received::new(said("0.2.0")));
+            all.insert(key(2), Received::new(said("0.1.0")));
         });
         assert!(!able(), "two of four");
         assert!(!readers.can(key(2), 2) && readers.can(key(2), 1));
-        sender.send_modify(|all| drop(all.insert(key(2), said("0.2.0"))));
+        sender.send_modify(|all| drop(all.insert(key(2), Received::new(said("0.2.0")))));
         assert!(able());
         // While no peer has reported its version, the transaction is held back and not gossiped.
         let network = lone().await.0;

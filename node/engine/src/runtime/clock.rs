@@ -8,8 +8,15 @@ pub(crate) use simulated::{SimulatedClock, monotonic, now, real_instant};
 
 #[cfg(not(test))]
 pub(crate) use quorate_platform::clock::now;
-#[cfg(not(test))]
+use quorate_types::TimestampMs;
 use std::time::Instant;
+
+/// Converts a past instant to the wall clock as it is set now, so that its distance from [`now`] is the time that has
+/// really passed.
+pub(crate) fn wall_time_of(instant: Instant) -> TimestampMs {
+    let elapsed_ms = u64::try_from(instant.elapsed().as_millis()).unwrap_or(u64::MAX);
+    TimestampMs(now().0.saturating_sub(elapsed_ms))
+}
 
 /// Returns the time by which the consensus core measures its time-outs.
 #[cfg(not(test))]
