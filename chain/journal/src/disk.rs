@@ -11,7 +11,7 @@ use std::sync::Arc;
 ///
 /// A name that was created or removed is durable only after [`sync_dir`](Self::sync_dir) of its directory.
 pub trait Disk: Send + Sync + fmt::Debug {
-    /// Durably creates a directory and its parents. Does nothing if it exists.
+    /// Durably creates a directory and its parents. If it exists, this only makes its name durable.
     ///
     /// # Errors
     /// Returns the file system's error.

@@ -7,9 +7,9 @@
 //! Syncs must go through the standard library too. On macOS it uses `F_FULLFSYNC`, whereas a plain `fsync` would leave the
 //! data in the drive's volatile cache.
 
-use std::fs::{File, OpenOptions, TryLockError};
+use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::io;
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{DirBuilderExt, FileExt};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -25,21 +25,43 @@ const CANNOT_RESERVE: [Errno; 4] = [Errno::OPNOTSUPP, Errno::NOTSUP, Errno::NOSY
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FsDisk;
 
+impl FsDisk {
+    /// Works like [`Disk::create_dir_all`], and gives new directories the permissions `mode`, less the umask.
+    ///
+    /// # Errors
+    /// Returns the file system's error.
+    pub fn create_dir_all_with_mode(&self, dir: &Path, mode: u32) -> io::Result<()> {
+        if !dir.is_dir() {
+            if let Some(parent) = dir.parent().filter(|parent| !parent.as_os_str().is_empty()) {
+                self.create_dir_all_with_mode(parent, mode)?;
+            }
+            match DirBuilder::new().mode(mode).create(dir) {
+                Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
+                _ => {}
+            }
+        }
+        // A killed process may have created the directory without syncing its name. Its ancestors are durable, because
+        // each level is synced before the next is created.
+        self.sync_dir_if_possible(&dir.join(".."))
+    }
+
+    /// Works like [`Disk::sync_dir`] for a directory that the user has provided. It does nothing if this process may not
+    /// read the directory, or if its file system is read-only or cannot sync directories.
+    ///
+    /// # Errors
+    /// Returns any other error of the file system.
+    pub fn sync_dir_if_possible(&self, dir: &Path) -> io::Result<()> {
+        use io::ErrorKind::{InvalidInput, PermissionDenied, ReadOnlyFilesystem, Unsupported};
+        self.sync_dir(dir).or_else(|error| match error.kind() {
+            PermissionDenied | ReadOnlyFilesystem | InvalidInput | Unsupported => Ok(()),
+            _ => Err(error),
+        })
+    }
+}
+
 impl Disk for FsDisk {
     fn create_dir_all(&self, dir: &Path) -> io::Result<()> {
-        if dir.is_dir() {
-            return Ok(());
-        }
-        let parent = match dir.parent() {
-            Some(parent) if !parent.as_os_str().is_empty() => parent,
-            _ => Path::new("."),
-        };
-        self.create_dir_all(parent)?;
-        match std::fs::create_dir(dir) {
-            Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
-            _ => {}
-        }
-        self.sync_dir(parent)
+        self.create_dir_all_with_mode(dir, 0o777)
     }
 
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {

@@ -8,6 +8,7 @@ use crate::error::PlatformError;
 use crate::{leftovers, ownership};
 use quorate_genesis::Genesis;
 use quorate_input::{FileKind, json};
+use quorate_journal::FsDisk;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fs::{File, OpenOptions};
@@ -69,6 +70,11 @@ pub fn read_json<T: DeserializeOwned + Serialize>(path: &Path, kind: FileKind) -
 /// Returns the directory that contains a file, which is `.` for a bare file name.
 pub fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Makes the name of a new file durable, if its directory can be synced.
+pub fn sync_name(path: &Path) -> std::io::Result<()> {
+    FsDisk.sync_dir_if_possible(folder_of(path))
 }
 
 /// Creates a temporary file in a directory. The file is deleted unless the caller persists it. If the process
@@ -138,7 +144,8 @@ pub fn write_out(
                 Err(error) if error.error.kind() == ErrorKind::AlreadyExists => {
                     Err(PlatformError::OutputExists(path.to_owned()))
                 }
-                written => written.map(drop).map_err(|error| failed(error.error)),
+                Err(error) => Err(failed(error.error)),
+                Ok(_) => sync_name(path).map_err(failed),
             }
         }
     }
@@ -148,7 +155,10 @@ pub fn write_out(
 pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError> {
     let json = genesis.to_json().map_err(|error| PlatformError::in_file(path, error))?;
     let mut file = File::create_new(path).map_err(PlatformError::file("create", path))?;
-    file.write_all(json.as_bytes()).and_then(|()| file.sync_all()).map_err(PlatformError::file("write", path))
+    file.write_all(json.as_bytes())
+        .and_then(|()| file.sync_all())
+        .and_then(|()| sync_name(path))
+        .map_err(PlatformError::file("write", path))
 }
 
 #[cfg(test)]

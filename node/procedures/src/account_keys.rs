@@ -2,6 +2,7 @@
 
 use crate::error::{Error, reject};
 use quorate_input::FileKind;
+use quorate_journal::FsDisk;
 use quorate_keys::{
     AccountKeyFile, AccountSecret, ENCRYPTION_RANDOM_BYTES, EncryptedKey, KeySource, OpenKey, SecretSource,
     import_secret,
@@ -15,9 +16,7 @@ use quorate_rpc_client::types::state::AccountView;
 use quorate_types::crypto::{KeyKind, SecretKey};
 use quorate_types::{AccountId, PublicKey};
 use serde_json::{Value, json};
-use std::fs::DirBuilder;
 use std::io::Write;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 /// Creates a random key.
@@ -103,11 +102,7 @@ fn check_absent(path: &Path) -> Result<(), Error> {
 pub fn write(path: &Path, file: &AccountKeyFile) -> Result<(), Error> {
     check_absent(path)?;
     let directory = folder_of(path);
-    DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(directory)
-        .map_err(Error::file("create", directory))?;
+    FsDisk.create_dir_all_with_mode(directory, 0o700).map_err(Error::file("create", directory))?;
     create_file(path, 0o600, |new| {
         new.write_all(file.to_json().as_bytes()).map_err(Error::file("write", path))
     })

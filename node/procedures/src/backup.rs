@@ -10,6 +10,7 @@ use flate2::write::GzEncoder;
 use quorate_config::ConfigFile;
 use quorate_evm::EvmExecutor;
 use quorate_genesis::{HotKeys, member};
+use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::GenesisState;
 use quorate_ledger::tools::{
     ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup_with_executor,
@@ -89,7 +90,7 @@ pub fn restore(from: &Path, trust: Option<Pin>, home: &Path, user: &dyn User) ->
     {
         // A new directory gets its owner at once, so that it is right for the next attempt if this one is killed.
         let _owner = OwnerGuard::new(data.clone());
-        fs::create_dir_all(data.join("journal")).map_err(Error::file("create", &data))?;
+        FsDisk.create_dir_all(&data.join("journal")).map_err(Error::file("create", &data))?;
     }
     let _owner = OwnerGuard::new(data.clone());
     let (_registered, scratch, backup) = unpack(from, trust, &genesis, &data, user)?;

@@ -11,6 +11,7 @@
 
 use crate::error::SupervisorError;
 use quorate_config::{ConfigError, ConfigFile, Notice, api_tokens, webhooks};
+use quorate_journal::FsDisk;
 use quorate_platform::ErrorContext;
 use quorate_platform::PlatformError;
 use quorate_platform::files::{read_if_there, replace};
@@ -20,9 +21,9 @@ use rustix::fs::OFlags;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fs::{self, DirBuilder, File, Permissions};
+use std::fs::{self, File, Permissions};
 use std::io::{self, ErrorKind, Read};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tempfile::TempDir;
@@ -142,7 +143,7 @@ impl Directory {
                 path.display()
             )));
         }
-        let made = DirBuilder::new().recursive(true).mode(0o700).create(path.join("clean"));
+        let made = FsDisk.create_dir_all_with_mode(&path.join("clean"), 0o700);
         Ok(Self {
             path: made
                 .and_then(|()| path.canonicalize())

@@ -10,11 +10,12 @@ use quorate_config::{ConfigFile, Notice, load_genesis};
 use quorate_genesis::{Genesis, HotKeys};
 use quorate_governance::GovernanceError;
 use quorate_governance::check_trust;
-use quorate_journal::FsDisk;
+use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::tools::{ToolError, VerifyOptions, verify_with};
 use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
+use quorate_platform::files::sync_name;
 use quorate_signer::SignerError;
 use quorate_signer::VoteJournal;
 use serde::{Deserialize, Serialize};
@@ -130,14 +131,18 @@ fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), Supervi
 /// Moves the ledger aside, so that the node fetches it again. The vote logs stay in place.
 fn set_aside(data: &Path) -> Result<(), SupervisorError> {
     let aside = data.join(format!("set-aside-{}", now()));
-    std::fs::create_dir_all(aside.join("journal"))
+    FsDisk
+        .create_dir_all(&aside.join("journal"))
         .map_err(SupervisorError::file("create the directory", &aside))?;
     for part in ["state", "journal/chain", "chain"]
         .into_iter()
         .filter(|part| data.join(part).symlink_metadata().is_ok())
     {
-        std::fs::rename(data.join(part), aside.join(part))
-            .map_err(SupervisorError::file("move aside", &data.join(part)))?;
+        let (from, to) = (data.join(part), aside.join(part));
+        std::fs::rename(&from, &to)
+            .and_then(|()| sync_name(&to))
+            .and_then(|()| sync_name(&from))
+            .map_err(SupervisorError::file("move aside", &from))?;
     }
     tracing::warn!(
         aside = %aside.display(),

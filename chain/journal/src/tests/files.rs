@@ -58,6 +58,21 @@ fn a_leftover_of_a_segment_never_finished_is_replaced() {
 }
 
 #[test]
+fn directories_are_created_with_their_mode_and_a_file_is_not_taken_for_one() {
+    use std::os::unix::fs::PermissionsExt;
+    let dir = tempfile::tempdir().unwrap();
+    let inner = dir.path().join("outer/inner");
+    FsDisk.create_dir_all_with_mode(&inner, 0o700).unwrap();
+    FsDisk.create_dir_all(&inner).unwrap();
+    for created in inner.ancestors().take(2) {
+        assert_eq!(created.metadata().unwrap().permissions().mode() & 0o777, 0o700);
+    }
+    let file = inner.join("file");
+    std::fs::write(&file, b"").unwrap();
+    assert_eq!(FsDisk.create_dir_all(&file).unwrap_err().kind(), std::io::ErrorKind::NotADirectory);
+}
+
+#[test]
 fn free_bytes_and_identities() {
     let dir = tempfile::tempdir().unwrap();
     assert!(FsDisk.free_bytes(dir.path()).unwrap() > 0);

@@ -172,7 +172,7 @@ pub(super) fn open_directory(
     on_damage: OnDamage,
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
-    std::fs::create_dir_all(data).map_err(|source| io(data, source))?;
+    FsDisk.create_dir_all(data).map_err(|source| io(data, source))?;
     let claimed = match data_directory::is_of(data, genesis.chain) {
         Err(error) if on_damage == OnDamage::Repair && data_directory::is_damage(data, &error) => {
             tracing::warn!(

@@ -2,11 +2,11 @@
 
 use crate::error::EngineError;
 use quorate_consensus::Evidence;
+use quorate_journal::{Disk, FsDisk};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::replace;
 use quorate_rpc::EvidenceView;
 use quorate_types::codec::{decode, encode};
-use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
@@ -68,7 +68,7 @@ pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
 /// without valid evidence are removed to make room.
 fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
     let failed = |action| EngineError::file(action, folder);
-    std::fs::create_dir_all(folder).map_err(failed("create"))?;
+    FsDisk.create_dir_all(folder).map_err(failed("create"))?;
     let (validator, kind, epoch) = (evidence.accused(), kind(evidence), evidence.epoch());
     let path = folder.join(format!("epoch-{epoch}-validator-{validator}-{kind}.borsh"));
     if read(&path).map_err(EngineError::file("read", &path))?.is_some() {
@@ -80,7 +80,6 @@ fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineEr
         std::fs::remove_file(useless).map_err(EngineError::file("remove", useless))?;
     }
     replace(&path, &encode(evidence))?;
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed("sync"))?;
     Ok(Some(path))
 }
 

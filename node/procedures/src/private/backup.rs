@@ -9,6 +9,7 @@ use crate::error::{Error, bad, reject};
 use crate::query::{ask, bad_response};
 use quorate_files::AgeProcess;
 use quorate_input::FileKind;
+use quorate_journal::FsDisk;
 use quorate_platform::ErrorContext;
 use quorate_platform::interruption::{create_file, passively};
 use quorate_platform::output::table;
@@ -23,9 +24,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::fs::{DirBuilder, File};
+use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Read, Write};
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, Stdio};
 
@@ -117,11 +117,7 @@ pub fn export_all(vault: &Client, options: &[OsString], directory: &Path) -> Res
         );
         return reject(format!("nothing was exported: {}", shown(cause)));
     }
-    // The parent is synced so that a power loss cannot remove the new directory with its files.
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(directory);
-    created
-        .and_then(|()| File::open(directory.join(".."))?.sync_all())
-        .map_err(Error::file("create", directory))?;
+    FsDisk.create_dir_all_with_mode(directory, 0o700).map_err(Error::file("create", directory))?;
     let mut all = Exports { collections: status.collections.len(), ..Exports::default() };
     for id in status.collections.iter().map(|status| status.collection) {
         let outcome = export(vault, id, options, &directory.join(format!("{id}.age"))).and_then(|exported| {

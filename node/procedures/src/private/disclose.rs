@@ -173,7 +173,7 @@ fn too_large() -> Error {
     ))
 }
 
-/// Creates the file atomically, and readable only by its owner.
+/// Creates the file atomically and durably, and readable only by its owner.
 fn write(path: &Path, text: &str) -> Result<(), Error> {
     if text.len() > DISCLOSURE_BYTES_MAX || !fits(text.as_bytes()) {
         return Err(too_large());
@@ -181,7 +181,8 @@ fn write(path: &Path, text: &str) -> Result<(), Error> {
     let written = files::unnamed_in(files::folder_of(path), 0o600).and_then(|mut file| {
         file.write_all(text.as_bytes())?;
         file.as_file().sync_all()?;
-        file.persist_noclobber(path).map(drop).map_err(|error| error.error)
+        file.persist_noclobber(path)?;
+        files::sync_name(path)
     });
     written.map_err(Error::file("write", path))
 }

@@ -4,12 +4,13 @@ use super::keys::{ID_BYTES, KeyFile};
 use super::log::Log;
 use crate::error::{Result, VaultError};
 use borsh::BorshDeserialize;
+use quorate_journal::FsDisk;
 use quorate_types::codec::decode;
 use rusqlite::{Connection, ErrorCode, Params, Row};
 use std::cell::Cell;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::ErrorKind;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 use std::time::Duration;
 
@@ -73,7 +74,7 @@ fn check_database_is_present(directory: &Path) -> Result<()> {
 impl Store {
     /// Opens or creates the files in a directory that only this user can read.
     pub(crate) fn open(path: &Path) -> Result<Self> {
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(path)?;
+        FsDisk.create_dir_all_with_mode(path, 0o700)?;
         if fs::metadata(path)?.permissions().mode() & 0o077 != 0 {
             fs::set_permissions(path, Permissions::from_mode(0o700))?;
         }
@@ -110,7 +111,6 @@ impl Store {
         let accepts_mismatch = fs::remove_file(path.join(ACCEPT_MISMATCH)).is_ok();
         let directory = File::open(path)?;
         directory.sync_all()?;
-        File::open(path.join(".."))?.sync_all()?;
         Ok(Self {
             database,
             keys,

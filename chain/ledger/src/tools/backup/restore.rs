@@ -10,6 +10,7 @@ use crate::snapshot::{BaseId, Shelf};
 use crate::tools::{Progress, Stage, ToolError, import, tell};
 use crate::transfer::{Ask, ChunkWriter, SnapshotVerifier};
 use crate::writer::open_watched;
+use quorate_journal::{Disk, FsDisk};
 use quorate_types::ChainId;
 use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
@@ -124,7 +125,8 @@ pub(in crate::tools) fn plant(
     mut answer: impl FnMut(Ask) -> Result<Vec<u8>, BackupError>,
 ) -> Result<(), BackupError> {
     let journal = journal_directory(data);
-    std::fs::create_dir_all(&journal)
+    FsDisk
+        .create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
     data_directory::claim(data, genesis.chain, false)?;
     let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
