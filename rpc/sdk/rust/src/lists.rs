@@ -150,10 +150,10 @@ impl Client {
         params: &Value,
         min_height: Height,
     ) -> Result<T, Error> {
-        self.on_any_node(|node| self.page_at_node(node, method, params, min_height)).await
+        self.on_any_node(|node| self.list_page_at_node(node, method, params, min_height)).await
     }
 
-    async fn page_at_node<T: DeserializeOwned>(
+    async fn list_page_at_node<T: DeserializeOwned>(
         &self,
         node: usize,
         method: &str,
