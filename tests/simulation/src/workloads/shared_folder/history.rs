@@ -4,7 +4,7 @@
 //! none that is older than one which its process has already written or returned.
 
 use crate::world::timeline::fail;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::SocketAddr;
 use std::time::Duration;
 
@@ -81,33 +81,61 @@ pub(super) fn check(history: &[Operation]) {
     }
 }
 
+/// The start of an order, which explains all operations that it contains. The numbers are indexes of operations.
+#[derive(Clone)]
+struct Prefix {
+    state: State,
+    /// The operations with a response that have yet to be ordered.
+    left: Vec<usize>,
+    /// The changes without a response that have taken effect.
+    assumed: BTreeSet<usize>,
+}
+
 /// Searches for an order. Without one, it returns an operation that the longest attempt could not explain.
+///
+/// A change without a response is optional, so a prefix is useless if another one reaches the same point with a
+/// subset of such changes. The search tries the fewest first, because it would otherwise try all subsets.
 fn find_order(history: &[Operation]) -> Result<(), Operation> {
     // A relay shows its own users the changes that it is still trying to commit.
     let is_private =
         |read: &&Operation| history.iter().any(|change| change.end.is_none() && read.rereads(change));
     let operations: Vec<_> = history.iter().filter(|operation| !is_private(operation)).collect();
-    let mut waiting: Vec<(Vec<usize>, State)> = vec![((0..operations.len()).collect(), [None; FILES])];
-    let mut tried = BTreeSet::new();
+    let (left, optional): (Vec<_>, Vec<_>) =
+        (0..operations.len()).partition(|index| operations[*index].end.is_some());
+    let mut waiting = VecDeque::from([Prefix { state: [None; FILES], left, assumed: BTreeSet::new() }]);
+    let mut tried: BTreeMap<_, Vec<BTreeSet<usize>>> = BTreeMap::new();
     let mut furthest: Option<Operation> = None;
-    while let Some((left, state)) = waiting.pop() {
-        let certain =
-            left.iter().map(|index| *operations[*index]).filter(|operation| operation.end.is_some());
-        let Some(first) = certain.min_by_key(|operation| operation.end) else { return Ok(()) };
-        furthest = furthest.filter(|furthest| furthest.end > first.end).or(Some(first));
-        let is_due =
-            |index: &usize| !left.iter().any(|other| operations[*index].must_follow(operations[*other]));
-        let with_state = |index: usize| Some((index, operations[index].effect.apply(state)?));
-        let mut possible: Vec<_> =
-            left.iter().copied().filter_map(with_state).filter(|(index, _)| is_due(index)).collect();
+    while let Some(prefix) = waiting.pop_front() {
+        let earlier = tried.entry((prefix.state, prefix.left.clone())).or_default();
+        if earlier.iter().any(|assumed| assumed.is_subset(&prefix.assumed)) {
+            continue;
+        }
+        earlier.push(prefix.assumed.clone());
+        let left = || prefix.left.iter().map(|index| operations[*index]);
+        let Some(first) = left().min_by_key(|operation| operation.end) else { return Ok(()) };
+        furthest = furthest.filter(|furthest| furthest.end > first.end).or(Some(*first));
+        let unused = optional.iter().filter(|index| !prefix.assumed.contains(index));
+        let with_state = |index: &usize| Some((*index, operations[*index].effect.apply(prefix.state)?));
+        let is_due = |index: usize| !left().any(|other| operations[index].must_follow(other));
+        let mut possible: Vec<_> = prefix
+            .left
+            .iter()
+            .chain(unused)
+            .filter_map(with_state)
+            .filter(|(index, _)| is_due(*index))
+            .collect();
         // A read changes nothing, so there is no need to try it later too.
         if let Some(read) = possible.iter().copied().find(|(index, _)| operations[*index].is_read()) {
             possible = vec![read];
         }
         for (index, state) in possible {
-            let next = (left.iter().copied().filter(|other| *other != index).collect::<Vec<_>>(), state);
-            if tried.insert(next.clone()) {
-                waiting.push(next);
+            let mut next = Prefix { state, ..prefix.clone() };
+            if operations[index].end.is_some() {
+                next.left.retain(|other| *other != index);
+                waiting.push_front(next);
+            } else {
+                next.assumed.insert(index);
+                waiting.push_back(next);
             }
         }
     }
@@ -152,5 +180,14 @@ mod tests {
         assert!(is_allowed(&late[..2]));
         assert!(is_allowed(&late));
         assert!(!is_allowed(&[&late[..], &[(STRICT, Read(0, Some(1)))]].concat()));
+    }
+
+    #[test]
+    fn the_search_does_not_try_all_subsets_of_the_changes_without_a_response() {
+        let mut requests: Vec<_> = (0..40).map(|version| (SILENT, Write(0, version))).collect();
+        requests.push((STRICT, Read(0, Some(7))));
+        assert!(is_allowed(&requests));
+        requests.push((STRICT, Read(0, None)));
+        assert!(!is_allowed(&requests));
     }
 }
