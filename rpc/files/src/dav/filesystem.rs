@@ -109,7 +109,7 @@ impl DavFileSystem for Request {
         let own = self.clone();
         if !options.write {
             return self.at(path, move |request, number| {
-                Download::begin(own, request.relay.open_private(number, false)?)
+                Download::begin(own.clone(), request.relay.open_private(number, false)?)
             });
         }
         self.named(path, move |request, place| {
@@ -203,7 +203,7 @@ impl DavFileSystem for Request {
         path: &'a DavPath,
         patch: Vec<(bool, DavProp)>,
     ) -> FsFuture<'a, Vec<(StatusCode, DavProp)>> {
-        self.at(path, |request, number| {
+        self.at(path, move |request, number| {
             let changes = patch.iter().map(|(is_set, given)| Ok((*is_set, property(given)?)));
             let changes = changes.collect::<Result<Vec<_>>>()?;
             request.relay.folder().amend(
@@ -221,7 +221,10 @@ impl DavFileSystem for Request {
                     inode.properties = List::new(all).unwrap_or_default();
                 },
             )?;
-            Ok(patch.into_iter().map(|(_, given)| (StatusCode::OK, DavProp { xml: None, ..given })).collect())
+            Ok(patch
+                .iter()
+                .map(|(_, given)| (StatusCode::OK, DavProp { xml: None, ..given.clone() }))
+                .collect())
         })
     }
 

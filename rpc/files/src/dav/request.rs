@@ -104,10 +104,10 @@ impl Request {
     pub(super) fn at<T: Send + 'static>(
         &self,
         path: &DavPath,
-        work: impl FnOnce(&Facts, InodeNumber) -> Result<T> + Send + 'static,
+        work: impl Fn(&Facts, InodeNumber) -> Result<T> + Send + 'static,
     ) -> FsFuture<'_, T> {
         let names = names(path);
-        self.run(move |request| work(request, request.relay.walk(&names?)?)).boxed()
+        self.run(move |request| request.with_inode(&names?, |number| work(request, number))).boxed()
     }
 
     /// Resolves a path's parent directory and runs `work` on the last component, on a blocking thread.
@@ -135,6 +135,14 @@ impl Facts {
         Ok(Place::new(self.relay.walk(above)?, last))
     }
 
+    /// Runs `work` on the inode of a path, as [`Relay::with_inode`] does.
+    pub(super) fn with_inode<T>(&self, names: &[Name], work: impl Fn(InodeNumber) -> Result<T>) -> Result<T> {
+        if names.is_empty() {
+            return work(InodeNumber::ROOT);
+        }
+        self.relay.with_inode(&self.place(names)?, work)
+    }
+
     /// Returns the attributes of a path, which stay the same throughout the request. A request that changes
     /// anything fetches them from a node instead of the cache.
     pub(super) fn show(&self, names: &[Name]) -> Result<Attributes> {
@@ -144,11 +152,10 @@ impl Facts {
             self.relay.folder().refresh_path(names)?;
         }
         let place = (!names.is_empty()).then(|| self.place(names)).transpose()?;
-        let attributes =
-            match self.relay.walk(names).and_then(|number| self.relay.folder().attributes(number)) {
-                Err(FileError::NotFound) => None,
-                attributes => Some(attributes?),
-            };
+        let attributes = match self.with_inode(names, |number| self.relay.folder().attributes(number)) {
+            Err(FileError::NotFound) => None,
+            attributes => Some(attributes?),
+        };
         lock(&self.state).shown.push(Shown { names: names.to_vec(), place, attributes });
         attributes.ok_or(FileError::NotFound)
     }

@@ -12,7 +12,15 @@ impl Facts {
         if to.starts_with(&self.names) || self.names.starts_with(to) {
             return Err(FileError::IntoItself);
         }
-        let (source, place) = (self.show(&self.names)?, self.place(to)?);
+        let source = self.show(&self.names)?;
+        self.with_inode(&self.names, |number| {
+            // The request's preconditions were evaluated for `source`, so they do not cover a replacement.
+            if number == source.number { self.transfer_inode(source, to) } else { Err(FileError::Conflict) }
+        })
+    }
+
+    fn transfer_inode(&self, source: Attributes, to: &[Name]) -> Result<()> {
+        let place = self.place(to)?;
         let target = match self.show(to) {
             Err(FileError::NotFound) => None,
             target => Some(target?),

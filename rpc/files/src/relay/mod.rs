@@ -25,7 +25,7 @@ pub use open::{Access, Handle};
 pub use upload::Upload;
 
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Conditions, Folder, Place};
+use crate::folder::{ATTEMPTS_MAX, Attributes, Conditions, Folder, Place};
 use crate::lock;
 use quorate_rpc_types::folder::{Child, InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
@@ -133,6 +133,21 @@ impl Relay {
         let number =
             if own.is_some() { own } else { self.folder.child(directory, name)?.map(|child| child.inode) };
         Ok(number.inspect(|number| self.found(*number, &place)))
+    }
+
+    /// Runs `work` on the inode of a name. If another member replaces that inode by a rename in the meantime,
+    /// `work` runs again on the new one, because the name was never missing.
+    pub(crate) fn with_inode<T>(&self, place: &Place, work: impl Fn(InodeNumber) -> Result<T>) -> Result<T> {
+        let mut failed = None;
+        for _ in 0..ATTEMPTS_MAX {
+            let number = self.number(place.directory, &place.name)?.filter(|number| Some(*number) != failed);
+            match work(number.ok_or(FileError::NotFound)?) {
+                Err(FileError::NotFound) => failed = number,
+                done => return done,
+            }
+            self.folder.refresh(std::slice::from_ref(place))?;
+        }
+        Err(FileError::Stale)
     }
 
     /// Resolves a path from the root to its inode number.

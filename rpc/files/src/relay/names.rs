@@ -140,9 +140,14 @@ impl Relay {
         may_replace: bool,
     ) -> Result<()> {
         let (from, to) = (Place::new(from.0, from.1), Place::new(to.0, to.1));
-        let moved = self.number(from.directory, &from.name)?.ok_or(FileError::NotFound)?;
-        let request =
-            Move { from, to: to.clone(), moved, may_replace, aside: None, conditions: Conditions::default() };
+        self.with_inode(&from, |moved| {
+            let (from, to, conditions) = (from.clone(), to.clone(), Conditions::default());
+            self.move_or_keep_copy(Move { from, to, moved, may_replace, aside: None, conditions })
+        })
+    }
+
+    fn move_or_keep_copy(&self, request: Move) -> Result<()> {
+        let (to, moved) = (request.to.clone(), request.moved);
         let mut outcome = self.move_name(request.clone());
         if outcome == Err(FileError::Conflict)
             && self.folder.identity(&to)?.is_some_and(|(other, _)| self.have_same_bytes(moved, other))

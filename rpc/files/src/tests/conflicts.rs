@@ -72,6 +72,24 @@ fn a_write_does_not_land_in_a_file_that_another_member_has_renamed() {
 }
 
 #[test]
+fn a_rename_moves_the_file_that_has_replaced_its_source() {
+    let (store, _, other) = two_members(b"replaced");
+    put(&other, ROOT, "new", b"replacement").unwrap();
+    let own = overtaken(&store, 0, |by| by.rename((ROOT, &name("new")), (ROOT, &name("f")), true).unwrap());
+    own.rename((ROOT, &name("f")), (ROOT, &name("g")), false).unwrap();
+    assert_eq!(get(&other, ROOT, "g").unwrap(), b"replacement");
+    assert_eq!(other.list(ROOT).unwrap().len(), 1);
+    assert_sound(&store);
+}
+
+#[test]
+fn a_rename_fails_if_another_member_has_removed_its_source() {
+    let (store, ..) = two_members(b"removed");
+    let own = overtaken(&store, 0, |by| by.remove(ROOT, &name("f"), false).unwrap());
+    assert_eq!(own.rename((ROOT, &name("f")), (ROOT, &name("g")), false), Err(FileError::NotFound));
+}
+
+#[test]
 fn a_version_that_is_newer_than_the_one_that_was_read_is_never_lost() {
     let (_, own, other) = two_members(b"read");
     get(&own, ROOT, "f").and_then(|_| put(&other, ROOT, "f", b"unseen")).unwrap();
