@@ -81,6 +81,7 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
         HealthStatus::Halted => {
             has_other_votes
                 || node.has_suffered(Fault::FAILED_CALLS, asked.saturating_sub(NOTICE_LIMIT))
+                || node.has_suffered(&[Fault::RemoteSigner], asked)
                 || node.has_ever_suffered(Fault::DAMAGE)
         }
         HealthStatus::RecordLost => has_other_votes,

@@ -9,6 +9,7 @@ mod membership;
 pub mod new_keys;
 mod parameters;
 pub(crate) mod procedure;
+mod remote_signer;
 mod restart;
 mod rotation;
 mod state_sync;
@@ -25,6 +26,7 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<vault_files::MismatchedVault>(),
     Kind::of::<restart::Restart>(),
     Kind::of::<rotation::Rotation>(),
+    Kind::of::<remote_signer::RemoteSigner>(),
     Kind::of::<parameters::Parameters>(),
     Kind::of::<membership::Membership>(),
     Kind::of::<supervision::ProactiveRecovery>(),

@@ -84,7 +84,7 @@ impl Activity for Rotation {
 }
 
 /// Returns the validators that stay in the set and keep their votes.
-fn lasting(plan: &Plan) -> Vec<String> {
+pub(super) fn lasting(plan: &Plan) -> Vec<String> {
     let validators = plan.nodes.iter().filter(|node| node.is_validator).map(|node| node.name.clone());
     validators.filter(|name| *name != plan.victim()).collect()
 }

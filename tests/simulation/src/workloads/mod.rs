@@ -3,6 +3,7 @@
 mod auditor;
 mod contracts;
 mod multisig;
+mod nonces;
 pub mod payments;
 pub mod private_records;
 mod progress;
@@ -26,4 +27,5 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<subscriber::Subscriber>(),
     Kind::of::<webhook::Webhook>(),
     Kind::of::<saved_mempool::SavedMempool>(),
+    Kind::of::<nonces::Nonces>(),
 ];

@@ -1,7 +1,7 @@
-//! Lists and copies directories.
+//! Lists and copies directories, and replaces files.
 
-use std::fs;
-use std::io;
+use std::fs::{self, File};
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 /// Returns the entries of a directory in the order of their names. A missing directory has none.
@@ -10,6 +10,16 @@ pub fn list(directory: &Path) -> Vec<PathBuf> {
     let mut paths: Vec<_> = entries.map(|entry| entry.path()).collect();
     paths.sort();
     paths
+}
+
+/// Replaces a file atomically and durably. Only its owner can read it.
+pub fn replace(path: &Path, contents: &str) -> io::Result<()> {
+    let directory = path.parent().unwrap_or(path);
+    let mut file = tempfile::NamedTempFile::new_in(directory)?;
+    file.write_all(contents.as_bytes())?;
+    file.as_file().sync_all()?;
+    file.persist(path)?;
+    File::open(directory)?.sync_all()
 }
 
 /// Copies a directory with everything in it.

@@ -6,14 +6,13 @@ use super::service::Service;
 use super::suffering::Episode;
 use super::timeline::{count, note, retry};
 use super::validators::Keys;
-use super::{log, programs};
+use super::{files, log, programs};
 use crate::plan::{RETENTION, Settings, settings};
 use crate::{Result, lock};
 use quorate_kernel::control::{Request, disk_of, request};
 use quorate_rpc_client::Client;
 use serde_json::{Value, json};
-use std::fs::{self, File};
-use std::io::Write;
+use std::fs;
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
 use std::process::Command;
@@ -126,11 +125,7 @@ impl Node {
 
     /// Replaces a file in the node directory, atomically and durably. Only a full disk makes it fail.
     pub fn write_file(&self, name: &str, contents: &str) -> Result {
-        let mut file = tempfile::NamedTempFile::new_in(&self.home)?;
-        file.write_all(contents.as_bytes())?;
-        file.as_file().sync_all()?;
-        file.persist(self.home.join(name))?;
-        Ok(File::open(&self.home)?.sync_all()?)
+        Ok(files::replace(&self.home.join(name), contents)?)
     }
 
     /// Prepares a process of the node's program in the node directory. `arguments` is split into words.

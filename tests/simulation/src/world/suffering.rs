@@ -56,6 +56,8 @@ pub enum Fault {
     Reindexed,
     /// The node ran the previous release, with its known faults.
     Previous,
+    /// The node depended on a remote signer, which may have failed.
+    RemoteSigner,
     /// A second node ran with the same keys.
     Cloned,
 }

@@ -14,10 +14,12 @@ use crate::world::timeline::{count, fail, note, now, plan_time};
 use crate::world::vaults::Vault;
 use quorate_kernel::Random;
 use quorate_rpc_types::idempotency::unique_marker;
+use quorate_rpc_types::private::{ExportedRecord, ImportOutcome, PrivateExport, PrivateImport};
 use quorate_sdk::private::{Collection, Found, PrivateRecord, PutOptions, RecordState, Records, sign_vaults};
 use quorate_sdk::{Account, Client, Error, ErrorKind, SendOptions, steps};
+use quorate_types::codec::List;
 use quorate_types::private::Terms;
-use quorate_types::{Commitment, Instruction, Step, TimestampMs};
+use quorate_types::{Commitment, Height, Instruction, Step, TimestampMs};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -42,6 +44,8 @@ pub(super) struct Session<'a> {
     account: Account,
     vaults: Vec<(&'static Vault, Collection)>,
     history: History,
+    /// The latest export, with the vault that has made it.
+    backup: Option<(&'static Vault, Vec<ExportedRecord>)>,
     /// Whether a transaction with an unknown outcome may still be committed.
     is_unsettled: bool,
 }
@@ -61,6 +65,7 @@ impl<'a> Session<'a> {
             account,
             vaults,
             history: History::default(),
+            backup: None,
             is_unsettled: false,
         })
     }
@@ -81,6 +86,9 @@ impl<'a> Session<'a> {
             self.read().await;
             self.pause().await;
             self.read().await;
+            if self.random.chance(0.3) {
+                self.back_up_and_restore().await?;
+            }
         }
         // The final chain must contain every transaction that changes the collection.
         while self.is_unsettled && plan_time() < SETTLING_LIMIT {
@@ -190,6 +198,35 @@ impl<'a> Session<'a> {
             count(format_args!("private: read as {}", record.state.name()));
             self.history.reads.push(Read { vault, min_height, record });
         }
+    }
+
+    /// Imports the previous export into its vault, and makes a new one. Later reads show whether that has revived a record.
+    async fn back_up_and_restore(&mut self) -> Result {
+        if let Some((vault, records)) = self.backup.take().filter(|(_, records)| !records.is_empty()) {
+            let call = PrivateImport::new(vault.collection, List::new(records)?);
+            for outcome in tolerate(vault, vault.connect(&self.client)?.ask(&call).await)
+                .into_iter()
+                .flat_map(|view| view.outcomes)
+            {
+                count(format_args!("private: imported as {outcome:?}"));
+                if outcome == ImportOutcome::Invalid {
+                    fail("wrong-record", format_args!("{} rejects its own export", vault.node.name));
+                }
+            }
+        }
+        let (vault, _) = self.random.pick(&self.vaults);
+        let call = PrivateExport::new(vault.collection, 0);
+        let Some(page) = tolerate(vault, vault.connect(&self.client)?.ask(&call).await) else {
+            return Ok(());
+        };
+        for exported in &page.records {
+            let mut record = PrivateRecord::default();
+            (record.commitment, record.state) = (exported.commitment, RecordState::Available);
+            record.fields = Some(exported.fields.clone());
+            self.history.reads.push(Read { vault, min_height: Height::ZERO, record });
+        }
+        self.backup = Some((vault, page.records));
+        Ok(())
     }
 
     /// Sends a transaction, and returns whether it has succeeded.
