@@ -423,3 +423,28 @@ fn a_store_is_not_given_up_for_a_damaged_journal() {
     std::fs::write(&path, &bytes).unwrap();
     assert!(Ledger::open(data, &genesis()).is_ok());
 }
+
+#[test]
+fn a_store_is_not_given_up_for_a_journal_without_its_first_or_last_segment() {
+    for (segment, first_lost) in [(1, Height(1)), (2, Height(3))] {
+        let directory = tempfile::tempdir().unwrap();
+        let data = directory.path();
+        let mut opened = Ledger::open(data, &genesis()).unwrap();
+        for height in 1..=4 {
+            if height == 3 {
+                opened.ledger.journal.start_segment().unwrap();
+            }
+            commit_next(&mut opened.ledger).unwrap();
+        }
+        opened.ledger.checkpoint().unwrap();
+        drop(opened);
+        std::fs::remove_file(data.join(format!("journal/chain/{segment:010}.journal"))).unwrap();
+
+        let findings = verify(data, &genesis(), &VerifyOptions::default(), &mut go_on).unwrap().findings;
+        assert_eq!(findings.remedy(), Remedy::Import, "{}", said(&findings));
+        assert_eq!(findings.first_height(), Some(first_lost));
+        let refused = repair_index(data, &genesis(), &mut go_on);
+        assert!(matches!(refused, Err(ToolError::JournalDamaged { .. })), "{refused:?}");
+        assert!(data.join("state/sled").is_dir() && !data.join("state.damaged-1").exists());
+    }
+}

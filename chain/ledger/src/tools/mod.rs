@@ -48,9 +48,10 @@ pub use verify::{
 
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
+use crate::store::Applied;
 use quorate_journal::{self as journal, Disk, FsDisk, Owner, Survey};
 use quorate_types::genesis::GenesisState;
-use quorate_types::ids::ChainId;
+use quorate_types::ids::{ChainId, Height};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -104,6 +105,17 @@ fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Res
         ControlFlow::Continue(()) => Ok(()),
         ControlFlow::Break(()) => Err(ToolError::Interrupted),
     }
+}
+
+/// Describes the loss of the journal's end, if the store's checkpoint is above the journal's `last` block. The store
+/// takes a block only when that is durable in the journal.
+fn missing_end(last: Height, checkpoint: Option<Applied>) -> Option<String> {
+    let stored = checkpoint?.height;
+    (stored > last).then(|| {
+        format!(
+            "the journal's end is missing: its last block is {last}, but the state store has block {stored}"
+        )
+    })
 }
 
 /// Returns the directory of the state store within a data directory.

@@ -1,7 +1,7 @@
 //! Rebuilds the state store from the journal.
 
 use super::error::ToolError;
-use super::{Progress, Stage, store_directory, survey, tell};
+use super::{Progress, Stage, missing_end, store_directory, survey, tell};
 use crate::error::LedgerError;
 use crate::journal_records;
 use crate::options::LedgerOptions;
@@ -30,7 +30,7 @@ pub struct Repaired {
 /// or repair completes it.
 ///
 /// # Errors
-/// Returns [`ToolError::JournalDamaged`] if the journal is damaged, in which case nothing is changed.
+/// Returns [`ToolError::JournalDamaged`] if the journal is damaged or incomplete, in which case nothing is changed.
 pub fn repair_index(
     data: &Path,
     genesis: &GenesisState,
@@ -38,6 +38,7 @@ pub fn repair_index(
 ) -> Result<Repaired, ToolError> {
     let mut survey = survey(data, genesis)?;
     let (mut places, mut first, mut blocks) = (0, None, 0);
+    let mut lowest = None;
     while let Some(found) = survey.next() {
         tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
         match found {
@@ -46,7 +47,8 @@ pub fn repair_index(
                 first.get_or_insert_with(|| error.to_string());
             }
             Found::Record(entry) if journal_records::is_commit(entry.kind) => {
-                blocks = journal_records::front(&entry.payload, entry.position)?
+                blocks = journal_records::front(&entry.payload, entry.position)?;
+                lowest = lowest.or(Some(Height(blocks)));
             }
             Found::Record(_) | Found::Torn(_) => {}
         }
@@ -59,8 +61,17 @@ pub fn repair_index(
     if shelf.is_bare() {
         return Err(shelf.no_snapshot().into());
     }
-    tell(progress, Stage::Rebuild, 0, blocks)?;
     let directory = store_directory(data);
+    // The scan cannot notice that segments are missing at either end.
+    let kept = shelf.first();
+    let lacks_start = lowest.is_some_and(|lowest| lowest > kept)
+        || (kept == Height(1) && survey.reader().first().segment > 1);
+    let missing_start = lacks_start.then(|| format!("its start is missing, from block {kept} on"));
+    let last = Height(blocks).max(kept.previous());
+    if let Some(first) = missing_start.or_else(|| missing_end(last, SledStore::noted_in(&directory))) {
+        return Err(ToolError::JournalDamaged { places: 1, first });
+    }
+    tell(progress, Stage::Rebuild, 0, blocks)?;
     let move_aside = || SledStore::move_aside(&directory);
     let aside = directory.is_dir().then(move_aside).transpose();
     let aside = aside.map_err(|source| LedgerError::Io { path: directory.clone(), source })?;

@@ -25,7 +25,7 @@ pub use store::StateVerdict;
 
 use super::error::ToolError;
 use super::store_opening::open_store;
-use super::{Progress, Stage, pages, store_directory, survey, survey_on, tell};
+use super::{Progress, Stage, missing_end, pages, store_directory, survey, survey_on, tell};
 use crate::error::StoreError;
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::snapshot::Shelf;
@@ -184,6 +184,7 @@ fn walk(
         findings.add(Part::Store, None, format!("{what}. Start the node, which repairs state snapshots"));
     }
     let first = (shelf.first(), shelf.validators_at(shelf.first())?.0);
+    let checkpoint = store.as_ref().ok().and_then(|store| store.applied());
     let mut store = StoreCheck::new(store, first, &mut findings);
     let mut blocks = Blocks::new(genesis, &shelf, setup, survey.reader())?;
     let mut torn_tail = None;
@@ -201,6 +202,11 @@ fn walk(
     tell(progress, Stage::Journal, survey.bytes(), survey.bytes())?;
     let to_the_tip = setup.options.to.is_none_or(|to| to >= blocks.tip());
     let state = if to_the_tip {
+        if findings.in_journal() == 0
+            && let Some(what) = missing_end(blocks.tip(), checkpoint)
+        {
+            findings.add(Part::Journal, Some(blocks.next_height()), what);
+        }
         store.finish(blocks.tip_result(), &mut findings, progress)?
     } else {
         StateVerdict::NotChecked("the requested range ends before the latest block".into())
