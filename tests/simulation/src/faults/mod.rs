@@ -1,6 +1,6 @@
 //! The faults of the network, the hosts and their disks. Each step ends its own fault.
 
-mod damage;
+pub(crate) mod damage;
 mod disk;
 mod host;
 mod network;

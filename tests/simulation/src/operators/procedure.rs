@@ -103,6 +103,18 @@ pub(super) fn run_interrupted(
     Ok(result)
 }
 
+/// Flips a bit in a file or cuts its end off, but spares the given number of bytes at its start.
+pub(super) fn spoil(path: &str, spared: usize, random: &mut Random) -> Result {
+    let mut bytes = fs::read(path)?;
+    let offset = spared + random.index(bytes.len() - spared);
+    if random.chance(0.3) {
+        bytes.truncate(offset);
+    } else {
+        bytes[offset] ^= 1 << random.below(8);
+    }
+    Ok(fs::write(path, bytes)?)
+}
+
 /// Returns a height from a command's result.
 pub(super) fn height_in(result: &Value, field: &str) -> Result<Height> {
     Ok(Height::deserialize(&result[field])?)

@@ -22,8 +22,10 @@ use std::time::Duration;
 const FAR_BLOCKS: u64 = 64;
 /// The time for which the step waits for the peers, for the download, and for the node's restart.
 const LIMIT: Duration = Duration::from_secs(5);
+/// The time in which a node concludes that it cannot get its next block.
+const STUCK_LIMIT: Duration = Duration::from_secs(15);
 
-/// Starts a node once with `--state-transfer`.
+/// Starts a node once with `--state-transfer`, or in a situation in which it needs that option.
 #[derive(Serialize, Deserialize)]
 pub(super) struct StateSync {
     node: String,
@@ -41,6 +43,8 @@ enum Situation {
     Empty,
     /// The node's blocks have expired, and it reaches only peers that have pruned its next one.
     Outdated,
+    /// The node reaches only peers that have pruned its next block, but has no consent to delete its own blocks.
+    Stranded,
 }
 
 impl Activity for StateSync {
@@ -51,8 +55,13 @@ impl Activity for StateSync {
 
     fn generate(random: &mut Random, plan: &mut Plan) {
         let node = pick_replaceable(random, plan);
-        let situation =
-            random.pick(&[Situation::Far, Situation::Empty, Situation::Outdated, Situation::Outdated]);
+        let situation = random.pick(&[
+            Situation::Far,
+            Situation::Empty,
+            Situation::Outdated,
+            Situation::Outdated,
+            Situation::Stranded,
+        ]);
         if situation != Situation::Far {
             plan.settings.insert("base_distance_bytes".to_owned(), 8_192.into());
             for planned in plan.nodes.iter_mut().filter(|planned| planned.name != ARCHIVE) {
@@ -65,7 +74,7 @@ impl Activity for StateSync {
         let at_ms = match situation {
             Situation::Far => random.between(6_000, 9_000),
             Situation::Empty => random.between(3_000, 8_000),
-            Situation::Outdated => random.between(500, 4_000),
+            Situation::Outdated | Situation::Stranded => random.between(500, 4_000),
         };
         plan.add(at_ms, Self { node, situation, interruption: Interruption::sometimes(random) });
     }
@@ -78,8 +87,13 @@ impl Activity for StateSync {
         let Some(_reservation) = reserve_ledger(world, node) else {
             return Ok(());
         };
-        let _replaced = node.suffer(Fault::LedgerReplaced);
         let mut height = node.client.status().map_or(Height::ZERO, |status| status.height);
+        if self.situation == Situation::Stranded {
+            node.stop();
+            // The check `pruned-too-much` fails if the node gives its blocks up.
+            return self.sync(world, node, height);
+        }
+        let _replaced = node.suffer(Fault::LedgerReplaced);
         node.stop();
         trust_archive(world, node);
         let usual = node.launch();
@@ -100,7 +114,7 @@ impl Activity for StateSync {
 }
 
 impl StateSync {
-    /// Starts a node that has blocks up to `height`, and waits until it has loaded a snapshot.
+    /// Starts a node that has blocks up to `height`, and waits until it has loaded or refused a snapshot.
     fn sync(&self, world: &World, node: &Node, height: Height) -> Result {
         let mut peers = world.nodes();
         peers.retain(|peer| peer.name != node.name);
@@ -126,6 +140,14 @@ impl StateSync {
         }
         let started = now();
         node.start();
+        if self.situation == Situation::Stranded {
+            let reason = || node.client.ask(&SyncOf {}).ok()?.waits;
+            if wait_until(STUCK_LIMIT, || reason().is_some_and(|reason| reason.contains("--state-transfer")))
+            {
+                count("state sync: refused");
+            }
+            return Ok(());
+        }
         if let Some(Interruption { crash, at_operation }) = self.interruption {
             if !node.await_log("fetching a state snapshot", started, LIMIT) {
                 return Ok(());

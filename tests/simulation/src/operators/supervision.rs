@@ -4,22 +4,28 @@ use super::procedure::{has_previous_release, persist};
 use crate::Result;
 use crate::activity::Activity;
 use crate::faults::any_crash;
+use crate::faults::damage::Harm;
 use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
 use crate::world::World;
+use crate::world::conditions::impose;
+use crate::world::files::list;
 use crate::world::node::Node;
 use crate::world::service::Launch;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, or_fail, sleep_ms, wait_until};
 use quorate_kernel::Random;
-use quorate_kernel::control::Crash;
+use quorate_kernel::control::{Crash, Link, Request};
 use quorate_rpc_types::recovery::{Recovered, RecoveryOf, Supervised};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use std::fs;
 use std::thread;
 use std::time::Duration;
 
 /// The time for which the operator waits for another step to release the node.
 const RESERVE_LIMIT: Duration = Duration::from_secs(4);
+/// The time in which a recovery gives up on a journal that no peer repairs.
+const GIVE_UP_LIMIT: Duration = Duration::from_secs(14);
 
 /// Puts a validator under `quorate supervise` for the rest of the run, and requests a recovery.
 ///
@@ -31,6 +37,19 @@ pub(super) struct ProactiveRecovery {
     via: bool,
     /// A crash of the host, with its time since the request in milliseconds.
     interruption: Option<(Crash, u64)>,
+    #[serde(default)]
+    mishap: Option<Mishap>,
+}
+
+/// Something that happens to the victim just before its recovery.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Mishap {
+    Damage(Harm),
+    /// The journal is damaged while no peer is reachable, so the supervisor must move it aside.
+    DamageWithoutPeers,
+    /// The consensus key's file becomes empty.
+    LostKey,
 }
 
 impl Activity for ProactiveRecovery {
@@ -43,17 +62,25 @@ impl Activity for ProactiveRecovery {
         let mut validators: Vec<_> =
             plan.nodes.iter_mut().filter(|node| node.is_validator && node.name != ARCHIVE).collect();
         let node = validators.swap_remove(random.index(validators.len()));
+        let mut name = node.name.clone();
+        let mut mishap = None;
         // The history is at risk only on a node that has pruned, and has blocks below its older snapshot.
         if random.chance(0.7) {
             node.settings.insert("history".to_owned(), json!(true));
             node.settings.insert("retain_blocks".to_owned(), json!(random.pick(&[25, 35])));
             plan.settings.insert("base_distance_bytes".to_owned(), json!(8_192));
+        } else if random.chance(0.8) {
+            name = plan.victim();
+            let [journal, store] = [Harm::to_journal(&name), Harm::to_store(&name)].map(Mishap::Damage);
+            mishap = Some(random.pick(&[journal, store, Mishap::DamageWithoutPeers, Mishap::LostKey]));
         }
         let crash = (any_crash(random), random.below(800));
         let step = Self {
-            node: node.name.clone(),
+            node: name,
             via: random.chance(0.5),
-            interruption: random.chance(0.3).then_some(crash),
+            // Outside a recovery, a node does not start with a damaged key.
+            interruption: (random.chance(0.3) && !matches!(mishap, Some(Mishap::LostKey))).then_some(crash),
+            mishap,
         };
         plan.add(random.between(4_000, 9_000), step);
     }
@@ -73,8 +100,15 @@ impl Activity for ProactiveRecovery {
         wait_until(Duration::from_secs(2), || node.client.live().is_ok());
 
         let began = now();
+        let mishap = self.mishap.as_ref().filter(|_| world.is_archive_complete());
+        if let Some(mishap) = mishap {
+            mishap.inflict(world, node)?;
+        }
         let recovered = thread::scope(|scope| {
             let mut request = scope.spawn(|| request_recovery(node));
+            if matches!(mishap, Some(Mishap::DamageWithoutPeers)) {
+                or_fail("cutting a node off", cut_off(world, node));
+            }
             if let Some((crash, after_ms)) = self.interruption {
                 sleep_ms(after_ms);
                 or_fail("interrupting the recovery", node.crash(crash, 0));
@@ -104,6 +138,43 @@ impl Activity for ProactiveRecovery {
         }
         Ok(())
     }
+}
+
+impl Mishap {
+    fn inflict(&self, world: &World, node: &Node) -> Result {
+        let random = &mut world.random(ProactiveRecovery::NAME);
+        match self {
+            Self::Damage(harm) => harm.inflict_on_copy(node, random),
+            Self::DamageWithoutPeers => Harm::to_journal(&node.name).inflict_on_copy(node, random),
+            Self::LostKey => {
+                drop(node.suffer(Fault::VoteLogDamage));
+                for key in list(&node.home.join("keys")) {
+                    if key.to_string_lossy().contains("/consensus") {
+                        fs::write(key, "")?;
+                    }
+                }
+                // The recovery replaces the key, so the operator need not.
+                sleep_ms(1);
+                node.forget_old_votes();
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Keeps the peers' packets from a recovering node, until its ledger has passed the check or is moved aside.
+fn cut_off(world: &World, node: &Node) -> Result {
+    let _replaced = node.suffer(Fault::LedgerReplaced);
+    let mut conditions = Vec::new();
+    for host in world.nodes() {
+        let cut = Request::Link(node.name.clone(), Link { loss: 1.0, ..Link::default() });
+        let imposed = (host.name != node.name).then(|| impose(&host.name, cut)).transpose()?;
+        conditions.push((host.suffer(Fault::Network), imposed));
+    }
+    let began = now();
+    let ends = ["moved the unusable ledger aside", "verified a part of the ledger"];
+    wait_until(GIVE_UP_LIMIT, || ends.iter().any(|end| node.logged(end, began).is_some()));
+    Ok(())
 }
 
 /// Runs `supervise --now`. Its failure does not matter, because the supervisor's report shows what has happened.

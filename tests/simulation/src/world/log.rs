@@ -16,6 +16,8 @@ const COUNTED: &[&str] = &[
     "repaired a damaged journal segment",
     STATE_SYNCED,
     "restarting the node process",
+    "its damaged end is set aside",
+    "moved the unusable ledger aside",
     "the ledger is damaged",
     "an index file is damaged",
     "a state snapshot is damaged",

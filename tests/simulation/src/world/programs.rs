@@ -62,7 +62,9 @@ pub fn run(host: &str, mut command: Command) -> Result<Value> {
     let status = on_host(host, || command.spawn())??.wait()?;
     let result = fs::read_to_string(out)?;
     let errors = fs::read_to_string(err)?;
-    if find_panic(&errors).is_some() {
+    // The ledger reports a panic of sled as damage.
+    let is_caught = |panic: &str| status.code() == Some(1) && panic.contains("/sled-");
+    if find_panic(&errors).is_some_and(|panic| !is_caught(panic)) {
         fail("panic", format_args!("{command:?} on {host}: {errors}"));
     }
     if !status.success() {

@@ -20,19 +20,25 @@ const INDEXES: &str = "data/state/runs";
 const STORE: &str = "data/state";
 const HISTORY: &str = "data/history";
 const SECTOR_BYTES: usize = 512;
+/// The start of a file in which its header's fields are.
+const HEADER_BYTES: usize = 128;
 
 /// Damage to a directory, or to a random file directly in it.
-#[derive(Serialize, Deserialize)]
-pub(super) struct Harm {
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Harm {
     pub(super) node: String,
     kind: Kind,
     directory: String,
+    /// An extension. If it is set, all files that have it are damaged.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    every: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Kind {
     FlippedBit,
+    FlippedHeader,
     ZeroedSector,
     TruncatedFile,
     DeletedFile,
@@ -40,32 +46,63 @@ enum Kind {
 }
 
 impl Harm {
+    fn new(node: &str, kind: Kind, directory: &str) -> Self {
+        Self { node: node.to_owned(), kind, directory: directory.to_owned(), every: None }
+    }
+
     pub(super) fn generate(random: &mut Random, node: &str, is_stopped: bool) -> Self {
-        let node = node.to_owned();
         // The manual requires a restart if the whole journal is deleted under a running node.
         if is_stopped && random.chance(0.15) {
-            let directory = random.pick(&[JOURNAL, JOURNAL, STORE, SLED, INDEXES, HISTORY]).to_owned();
-            return Self { node, kind: Kind::DeletedDirectory, directory };
+            let directory = random.pick(&[JOURNAL, JOURNAL, STORE, SLED, INDEXES, HISTORY]);
+            return Self::new(node, Kind::DeletedDirectory, directory);
         }
         let others = [SNAPSHOTS, SNAPSHOTS, SLED, SLED, INDEXES, INDEXES, STORE, HISTORY, "data"];
         let directory = if random.chance(0.45) { JOURNAL } else { random.pick(&others) };
-        let coarse = [Kind::ZeroedSector, Kind::TruncatedFile, Kind::DeletedFile];
+        let coarse = [Kind::FlippedHeader, Kind::ZeroedSector, Kind::TruncatedFile, Kind::DeletedFile];
         let kind = if random.chance(0.5) { Kind::FlippedBit } else { random.pick(&coarse) };
-        Self { node, kind, directory: directory.to_owned() }
+        Self::new(node, kind, directory)
+    }
+
+    /// Returns the loss of a stopped node's store, together with damage to the files from which it is rebuilt.
+    pub(super) fn to_store_and_sources(random: &mut Random, node: &str) -> [Self; 2] {
+        let snapshots =
+            Self { every: Some("base".to_owned()), ..Self::new(node, Kind::FlippedBit, SNAPSHOTS) };
+        let segment = Self::new(node, random.pick(&[Kind::FlippedBit, Kind::FlippedHeader]), JOURNAL);
+        [Self::new(node, Kind::DeletedDirectory, STORE), random.pick(&[snapshots, segment])]
+    }
+
+    /// Returns a flipped bit in one of the node's journal segments.
+    pub(crate) fn to_journal(node: &str) -> Self {
+        Self::new(node, Kind::FlippedBit, JOURNAL)
+    }
+
+    /// Returns a flipped bit in the node's database.
+    pub(crate) fn to_store(node: &str) -> Self {
+        Self::new(node, Kind::FlippedBit, SLED)
     }
 
     pub(super) fn is_to_snapshots(&self) -> bool {
         self.directory == SNAPSHOTS
     }
 
-    /// Damages one target that `copies` can spare, if there is one.
+    /// Damages a node whose blocks the archive node has too.
+    pub(crate) fn inflict_on_copy(&self, node: &Node, random: &mut Random) {
+        self.inflict(node, &mut Copies::default(), random);
+    }
+
+    /// Damages the targets, as far as `copies` can spare them.
     pub(super) fn inflict(&self, node: &Node, copies: &mut Copies, random: &mut Random) {
-        let mut targets = random.shuffled(self.targets(node)).into_iter();
-        let Some(path) = targets.find(|path| copies.give_up(path)) else { return };
-        let _suffering = node.suffer(Fault::damage_to(&path));
-        let name = path.strip_prefix(&node.home).unwrap_or(&path).display();
+        let spare = random.shuffled(self.targets(node)).into_iter().filter(|path| copies.give_up(path));
+        for path in spare.take(if self.every.is_some() { usize::MAX } else { 1 }) {
+            self.damage(node, &path, random);
+        }
+    }
+
+    fn damage(&self, node: &Node, path: &Path, random: &mut Random) {
+        let _suffering = node.suffer(Fault::damage_to(path));
+        let name = path.strip_prefix(&node.home).unwrap_or(path).display();
         // A running node may have removed the file, and a full disk may refuse the write.
-        match self.change(&path, random) {
+        match self.change(path, random) {
             Ok(offset) => {
                 note(format_args!("{} suffers {:?} at {name}:{offset}", node.name, self.kind));
                 count(format_args!("damage: {:?}", self.kind));
@@ -86,7 +123,9 @@ impl Harm {
         }
         let has_contents =
             |path: &PathBuf| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
-        list(&directory).into_iter().filter(has_contents).collect()
+        let is_meant =
+            |path: &PathBuf| self.every.as_ref().is_none_or(|end| path.extension() == Some(end.as_ref()));
+        list(&directory).into_iter().filter(has_contents).filter(is_meant).collect()
     }
 
     /// Makes the change durably, and returns its offset.
@@ -98,7 +137,8 @@ impl Harm {
         }
         let file = File::options().write(true).open(path)?;
         let bytes = fs::read(path)?;
-        let offset = random.index(used_length(&bytes));
+        let length = if self.kind == Kind::FlippedHeader { HEADER_BYTES } else { used_length(&bytes) };
+        let offset = random.index(length);
         let byte = bytes.get(offset).ok_or(io::ErrorKind::UnexpectedEof)?;
         match self.kind {
             Kind::TruncatedFile => file.set_len(offset as u64)?,

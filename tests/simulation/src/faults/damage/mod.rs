@@ -2,6 +2,7 @@
 
 mod copies;
 mod harm;
+mod inspection;
 
 use super::disk::BadWrites;
 use crate::activity::Activity;
@@ -13,7 +14,7 @@ use crate::world::node::Node;
 use crate::world::timeline::{count, sleep_ms};
 use crate::{Result, operators};
 use copies::Copies;
-use harm::Harm;
+pub(crate) use harm::Harm;
 use quorate_kernel::Random;
 use serde::{Deserialize, Serialize};
 
@@ -27,6 +28,9 @@ pub(super) struct Damage {
     /// The nodes that are stopped meanwhile. The archive node can be damaged only if all validators are among them.
     stopped: Vec<String>,
     harms: Vec<Harm>,
+    /// Whether an operator uses the ledger tools on the first damaged node that is stopped.
+    #[serde(default)]
+    inspects: bool,
 }
 
 impl Activity for Damage {
@@ -50,8 +54,13 @@ impl Activity for Damage {
             if !stopped.contains(&node.name) && random.chance(0.8) {
                 node.settings.insert("scrub_interval_s".to_owned(), 2.into());
             }
-            for _ in 0..random.between(1, 3) {
-                let harm = Harm::generate(random, &node.name, stopped.contains(&node.name));
+            let is_stopped = stopped.contains(&node.name);
+            let mut own: Vec<_> =
+                (0..random.between(1, 3)).map(|_| Harm::generate(random, &node.name, is_stopped)).collect();
+            if is_stopped && random.chance(0.3) {
+                own.extend(Harm::to_store_and_sources(random, &node.name));
+            }
+            for harm in own {
                 // Without its snapshots, a node that is pruned by then may need its operator's consent to recover.
                 if harm.is_to_snapshots() {
                     node.settings.insert("state_transfer".to_owned(), true.into());
@@ -59,7 +68,7 @@ impl Activity for Damage {
                 harms.push(harm);
             }
         }
-        plan.add(random.between(2_000, 8_000), Self { stopped, harms });
+        plan.add(random.between(2_000, 8_000), Self { stopped, harms, inspects: random.chance(0.5) });
     }
 
     fn run(&self, world: &World) -> Result<Audit> {
@@ -106,6 +115,8 @@ impl Damage {
         for harm in &self.harms {
             harm.inflict(world.node(&harm.node)?, &mut copies, random);
         }
+        let inspected = self.victims(world).find(|node| self.inspects && self.stopped.contains(&node.name));
+        inspected.into_iter().for_each(inspection::inspect);
         stopped.iter().for_each(|node| node.start());
         Ok(true)
     }
