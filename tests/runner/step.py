@@ -29,7 +29,7 @@ ARTIFACTS = {
     "debug": (TARGET / "debug/quorate", "build"),
     "examples": (TARGET / "debug/examples", "build"),
     "sim": (TARGET / "debug/sim", "build"),
-    "simulate": (TARGET / "optimised/simulate", "simulator"),
+    "simulate": (TARGET / "debug/simulate", "build"),
     "optimised": (TARGET / "optimised/quorate", "optimised"),
     "release": (TARGET / "fully/optimised/quorate", "release"),
     **{version: (TARGET / "releases" / version / "quorate", f"build-{version}") for version in RELEASES},

@@ -6,7 +6,6 @@ from slow_steps import SLOW_STEPS
 from step import BROWSER, LINTED, ROOT, SDK_PACKAGES, Step
 
 UNITTEST = "python3 -B -m unittest discover -s"
-LIGHTLY_OPTIMISED = {"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/optimise-lightly.sh")}
 
 QUICK_STEPS = {
     "build": Step(
@@ -43,18 +42,7 @@ FULL_STEPS = {
         lanes=(),
         nice=3,
         deadline_seconds=4500,
-        environment=LIGHTLY_OPTIMISED,
-    ),
-    # In one command with the node, Cargo would give the node's copy of the SDK the features that the simulator needs.
-    "simulator": Step(
-        "full",
-        "an optimised build of the whole-program simulator",
-        "cargo build --locked --profile optimised --package quorate-simulation",
-        lanes=(),
-        needs=("optimised",),
-        nice=5,
-        deadline_seconds=4500,
-        environment=LIGHTLY_OPTIMISED,
+        environment={"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/optimise-lightly.sh")},
     ),
     # A simulation keeps a core busy but runs in virtual time, so one runs at a time, and yields to tests with timeouts.
     "simulation-plans": Step(

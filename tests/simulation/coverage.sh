@@ -6,17 +6,15 @@
 # It takes the options of `simulate`, and writes the sources with their counts to target/coverage/html.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
-out=$target/coverage
+out=$(realpath -m "${CARGO_TARGET_DIR:-target}/coverage")
 program=$out/optimised/quorate
 llvm=$(rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p')
 command -v "llvm-cov-$llvm" >/dev/null || { echo "skipped: llvm-cov-$llvm is needed (Debian: apt-get install llvm-$llvm)"; exit 77; }
 
-tests/run simulator
 RUSTC_WORKSPACE_WRAPPER=$PWD/tests/simulation/instrument.sh cargo build --locked --profile optimised --target-dir "$out"
 rm -rf "$out/profiles" "$out/html"
 status=0
-"$target/optimised/simulate" "$program" --profiles "$out/profiles" "$@" || status=$?
+cargo run --locked --release --package quorate-simulation -- "$program" --profiles "$out/profiles" "$@" || status=$?
 
 "llvm-profdata-$llvm" merge --sparse "$out"/profiles/*/*.profraw --output "$out/merged.profdata"
 own=("$program" --instr-profile "$out/merged.profdata" --sources chain consensus genesis node p2p rpc)
