@@ -61,7 +61,9 @@ impl Run {
         };
         let rebuilt_at = stored.opened.report.rebuilt.is_some().then(Instant::now);
         // Tasks that end because the start has failed must not report a failure of their own.
+        self.fatal.set_starting(true);
         let (tasks, view, servers) = self.start(stored).await.inspect_err(|_| self.fatal.stopping())?;
+        self.fatal.set_starting(false);
         let sources = tasks.memory_sources(servers.history());
         let memory = MemoryKeeper::new(self.config.memory, sources, self.host.dedicated);
         self.running.send_replace(Some(Running {
@@ -142,11 +144,8 @@ impl Run {
         }
         let view = tasks.view(config, &self.options, fatal);
         let sources = (tasks.recovery.heard.clone(), tasks.diagnosis.clone(), tasks.mempool.clone());
-        let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await;
-        let peers = config.genesis.members().len() + config.configured.len();
-        let servers = servers.and_then(|servers| startup::check_files(peers).map(|()| servers));
-        // The tasks are dropped when this function returns.
-        let servers = servers.inspect_err(|_| fatal.stopping())?;
+        let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await?;
+        startup::check_files(config.genesis.members().len() + config.configured.len())?;
         Ok((tasks, view, servers))
     }
 }

@@ -19,6 +19,8 @@ pub(crate) struct Fatal(Arc<Shared>);
 #[derive(Debug)]
 struct Shared {
     reasons: mpsc::Sender<String>,
+    /// Whether the node is starting, so that a task that ends is reported only if the start succeeds.
+    starting: AtomicBool,
     /// Whether the node is stopping, so that a task that ends is not reported as a failure.
     stopping: AtomicBool,
     /// Whether the process must restart once the node has stopped.
@@ -37,6 +39,7 @@ impl Fatal {
         (
             Self(Arc::new(Shared {
                 reasons,
+                starting: AtomicBool::new(false),
                 stopping,
                 anew: AtomicBool::new(false),
                 shortage,
@@ -121,6 +124,12 @@ impl Fatal {
         self.0.shortage.send_modify(|shortage| *shortage = shortage.take().map(Shortage::passed));
     }
 
+    /// Records whether the node is starting. A start that fails ends the tasks that it has begun, before its own
+    /// error is known, so the end of a task is not logged meanwhile.
+    pub(crate) fn set_starting(&self, is_starting: bool) {
+        self.0.starting.store(is_starting, Ordering::SeqCst);
+    }
+
     /// Records that the node is stopping, so that tasks that end from now on are not reported as failures.
     pub(crate) fn stopping(&self) {
         self.0.stopping.store(true, Ordering::SeqCst);
@@ -170,7 +179,13 @@ struct Watched {
 impl Drop for Watched {
     fn drop(&mut self) {
         let how = if std::thread::panicking() { "panicked" } else { "exited unexpectedly" };
-        self.fatal.stop(format!("the internal task \"{}\" {how}", self.name));
+        let reason = format!("the internal task \"{}\" {how}", self.name);
+        let shared = &self.fatal.0;
+        if shared.starting.load(Ordering::SeqCst) && !shared.stopping.load(Ordering::SeqCst) {
+            let _ = shared.reasons.try_send(reason);
+        } else {
+            self.fatal.stop(reason);
+        }
     }
 }
 
@@ -185,6 +200,18 @@ mod tests {
         assert_eq!(fatal.storage_error(), None);
         fatal.failed("the ledger", &LedgerError::Failed("the last sync".into()));
         assert!(reasons.try_recv().is_err() && fatal.storage_error().unwrap().contains("the last sync"));
+    }
+
+    #[test]
+    fn a_task_that_ends_during_the_start_is_left_to_the_main_loop() {
+        let (fatal, mut reasons) = Fatal::new();
+        fatal.set_starting(true);
+        drop(fatal.task("rpc", async {}));
+        assert!(!fatal.0.stopping.load(Ordering::SeqCst), "no fatal error is logged");
+        assert_eq!(reasons.try_recv().as_deref(), Ok("the internal task \"rpc\" exited unexpectedly"));
+        fatal.set_starting(false);
+        drop(fatal.task("rpc", async {}));
+        assert!(fatal.0.stopping.load(Ordering::SeqCst));
     }
 
     #[tokio::test]
