@@ -11,6 +11,8 @@ use std::time::Duration;
 
 /// The age up to which a process may still be starting.
 const STARTING: Duration = Duration::from_secs(1);
+/// The message of a node that has almost completed its start.
+const SERVING: &str = "listening for clients";
 /// The exit code of the dynamic loader if it cannot load a library.
 const LOADER_FAILED: i32 = 127;
 
@@ -42,8 +44,9 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let ever = |fault| node.has_ever_suffered(&[fault]);
     let was_stopped = suffered(&[Fault::Stop]);
     let lacks_vault = node.logged(vaults::REFUSED, started).is_some();
-    // On a slow disk, a node takes longer to reach the start of its vault.
-    let is_starting = now() - started < STARTING || lacks_vault;
+    let is_young = now() - started < STARTING;
+    // A slow disk or a freeze makes the start take longer.
+    let is_starting = is_young || lacks_vault || node.logged(SERVING, started).is_none();
     let has_failed = status.code() == Some(1);
     let lacks_votes = node.may_have_lost_votes() && node.logged("journal/votes", started).is_some();
     if has_failed && lacks_votes {
@@ -62,7 +65,7 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let is_valid = match status.signal().and_then(Signal::from_named_raw) {
         Some(Signal::KILL) => suffered(&[Fault::Crash]),
         // The signal has arrived before the process could install its handler.
-        Some(Signal::TERM) => was_stopped && (is_starting || suffered(&[Fault::Freeze, Fault::Stall])),
+        Some(Signal::TERM) => was_stopped && (is_young || suffered(&[Fault::Freeze, Fault::Stall])),
         Some(Signal::ABORT) => suffered(&[Fault::Memory]),
         // Without memory, the dynamic loader crashes before the program runs.
         Some(Signal::SEGV) => suffered(&[Fault::Memory]) && node.logged("", started).is_none(),
