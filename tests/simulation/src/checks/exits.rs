@@ -5,6 +5,7 @@ use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, or_fail};
 use crate::world::vaults;
 use rustix::process::Signal;
+use std::fs;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::time::Duration;
@@ -13,6 +14,8 @@ use std::time::Duration;
 const STARTING: Duration = Duration::from_secs(1);
 /// The message of a node that has almost completed its start.
 const SERVING: &str = "listening for clients";
+/// The message of a node that refuses the format of its data directory.
+const OTHER_FORMAT: &str = "but this release uses data format";
 /// The exit code of the dynamic loader if it cannot load a library.
 const LOADER_FAILED: i32 = 127;
 
@@ -61,6 +64,17 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
             or_fail("rebuilding a vault", node.wipe_vault());
             return Next::Continue;
         }
+    }
+    // Only the index files show that a lower format in `data/chain` is damage. The manual says to delete that file.
+    if has_failed
+        && ever(Fault::FileDamage)
+        && node.logged(OTHER_FORMAT, started).is_some()
+        && !node.is_previous()
+        && !node.home.join("data/state/runs").exists()
+    {
+        count("node: exited with a damaged format number");
+        or_fail("deleting data/chain", fs::remove_file(node.home.join("data/chain")).map_err(Into::into));
+        return Next::Continue;
     }
     let is_valid = match status.signal().and_then(Signal::from_named_raw) {
         Some(Signal::KILL) => suffered(&[Fault::Crash]),
