@@ -65,6 +65,7 @@ fn named_file(text: &str) -> Result<(String, PathBuf), &'static str> {
 /// Runs the simulation until its first program ends, and returns that program's exit status.
 ///
 /// The calling process must have one thread, and should exit afterwards, because it enters new namespaces.
+/// It is killed when its parent ends.
 pub fn run(options: &Options) -> ExitCode {
     #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
     return linux::run(options);

@@ -28,15 +28,36 @@ pub(crate) fn run(options: &Options) -> ExitCode {
     let trace = options.trace.as_ref().map(|path| must("create the trace", File::create(path)));
     let keep = options.keep.as_ref().map(|path| fs::create_dir_all(path).and_then(|()| File::open(path)));
     let keep = keep.map(|directory| must("create the directory for --keep", directory));
+    if let Err(error) = set_limits() {
+        eprintln!("skipped: {error}");
+        return ExitCode::from(UNAVAILABLE);
+    }
     if let Err(error) = enter_namespaces() {
         eprintln!("skipped: the simulator needs root or unprivileged user namespaces, and FSGSBASE: {error}");
         return ExitCode::from(UNAVAILABLE);
     }
+    // This comes after the namespaces, because a change of credentials cancels it.
+    die_with_parent();
     let Some(kernel) = fork() else { std::process::exit(simulate(options, trace, keep).into()) };
     match kernel.wait().1 {
         Stop::Ended(status) => ExitCode::from(status),
         _ => ExitCode::from(KERNEL_FAILED),
     }
+}
+
+/// Gives every simulation the same resource limits.
+fn set_limits() -> Result<(), String> {
+    for (resource, limit, command) in [
+        (libc::RLIMIT_NOFILE, 16_384, "ulimit -n 16384"),
+        (libc::RLIMIT_STACK, 8 << 20, "ulimit -s 8192"),
+        (libc::RLIMIT_FSIZE, libc::RLIM_INFINITY, "ulimit -f unlimited"),
+        (libc::RLIMIT_CORE, 0, "ulimit -c 0"),
+    ] {
+        // SAFETY: the pointer is to a local value of the right type.
+        checked(unsafe { libc::setrlimit(resource, &libc::rlimit { rlim_cur: limit, rlim_max: limit }) })
+            .map_err(|error| format!("the simulator needs a hard limit that allows `{command}`: {error}"))?;
+    }
+    Ok(())
 }
 
 fn enter_namespaces() -> io::Result<()> {
@@ -59,14 +80,17 @@ fn enter_namespaces() -> io::Result<()> {
 
 /// Returns the child's id in the parent, and `None` in the child, which dies with its parent.
 fn fork() -> Option<Tid> {
-    // SAFETY: the process has one thread, and the calls take no pointers.
-    unsafe {
-        let child = must("fork", checked(libc::fork()));
-        if child == 0 {
-            libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL);
-        }
-        (child != 0).then_some(Tid(child))
+    // SAFETY: the process has one thread.
+    let child = must("fork", checked(unsafe { libc::fork() }));
+    if child == 0 {
+        die_with_parent();
     }
+    (child != 0).then_some(Tid(child))
+}
+
+fn die_with_parent() {
+    // SAFETY: it takes no pointer.
+    unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL) };
 }
 
 /// Runs the kernel as the first process of the PID namespace, and returns the exit status.
@@ -113,11 +137,6 @@ fn prepare(cpu: Option<usize>) -> io::Result<()> {
         let mut processors: libc::cpu_set_t = std::mem::zeroed();
         libc::CPU_SET(cpu.unwrap_or_else(|| libc::sched_getcpu() as usize), &mut processors);
         checked(libc::sched_setaffinity(0, size_of_val(&processors), &raw const processors))?;
-        for (resource, limit) in
-            [(libc::RLIMIT_NOFILE, 16_384), (libc::RLIMIT_STACK, 8 << 20), (libc::RLIMIT_CORE, 0)]
-        {
-            checked(libc::setrlimit(resource, &libc::rlimit { rlim_cur: limit, rlim_max: limit }))?;
-        }
         // Most processes end before a huge page has repaid the time that it takes to clear it.
         checked(libc::prctl(libc::PR_SET_THP_DISABLE, 1_usize, 0_usize, 0_usize, 0_usize))?;
         // The signals of the real terminal go to the caller's group.

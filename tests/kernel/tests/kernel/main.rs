@@ -9,6 +9,7 @@ mod threads;
 
 use quorate_kernel::control::{FIRST_HOST, Request, on_host, request};
 use quorate_kernel::{DIGEST_LINE, UNAVAILABLE};
+use std::io::Read;
 use std::net::Ipv4Addr;
 use std::process::{Child, Command, Stdio};
 
@@ -30,6 +31,18 @@ fn execution(seed: &str) -> String {
     assert!(output.status.code() != Some(UNAVAILABLE.into()), "{errors}");
     assert!(output.status.success() && printed.contains(" 1 passed"), "{printed}{errors}");
     errors.lines().find(|line| line.starts_with(DIGEST_LINE)).unwrap().to_owned()
+}
+
+#[test]
+fn a_simulation_ends_with_the_process_that_started_it() {
+    // The loop ends only if it is killed, or at the virtual time limit, which the kernel reports.
+    let script = r#""$0" -- /bin/sh -c 'echo started; while :; do sleep 0.1; done' & wait"#;
+    let mut shell = Command::new("/bin/sh");
+    shell.args(["-c", script, env!("CARGO_BIN_EXE_simulated")]);
+    let mut parent = shell.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    parent.stdout.as_mut().unwrap().read_exact(&mut [0; b"started\n".len()]).unwrap();
+    parent.kill().unwrap();
+    assert_eq!(output(parent), "");
 }
 
 /// Creates a host with the address 127.1.0.`number`.
