@@ -8,6 +8,7 @@ use crate::{Result, faults, operators, workloads};
 use quorate_kernel::Random;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 
 /// A workload, an operator or a fault. Its fields are the parameters of one step.
 ///
@@ -49,6 +50,8 @@ pub(crate) struct Kind {
     pub(crate) share: f64,
     pub(crate) lone_share: f64,
     pub(crate) generate: fn(&mut Random, &mut Plan),
+    /// Parses the parameters of a step, and serialises them again.
+    pub(crate) round_trip: fn(&Step) -> Result<Value>,
     pub(crate) prepare: fn(&Step, &World, &mut Genesis) -> Result,
     pub(crate) run: fn(&Step, &World) -> Result<FinalCheck>,
 }
@@ -60,6 +63,7 @@ impl Kind {
             share: A::SHARE,
             lone_share: A::LONE_SHARE,
             generate: A::generate,
+            round_trip: |step| Ok(json!(A::deserialize(&step.with)?)),
             prepare: |step, world, genesis| A::deserialize(&step.with)?.prepare(world, genesis),
             run: |step, world| {
                 let activity = A::deserialize(&step.with)?;
@@ -74,6 +78,15 @@ impl Kind {
     }
 
     pub(crate) fn named(name: &str) -> Result<&'static Self> {
-        Ok(Self::all().find(|kind| kind.name == name).ok_or(format!("there is no activity {name:?}"))?)
+        Self::all().find(|kind| kind.name == name).ok_or_else(|| {
+            let names: Vec<_> = Self::all().map(|kind| kind.name).collect();
+            format!("there is no activity {name:?}, only {}", names.join(", ")).into()
+        })
+    }
+
+    /// Returns a step of this activity, unless it needs a previous release that is missing.
+    pub(crate) fn example(&self, has_previous: bool) -> Option<Step> {
+        let plans = (0..100).map(|seed| Plan::generate(seed, has_previous, &[self.name.to_owned()]));
+        plans.flat_map(|plan| plan.steps).find(|step| step.run == self.name)
     }
 }

@@ -54,7 +54,7 @@ pub(super) fn hunt(options: &Options, plans: impl Iterator<Item = Named> + Send)
     let summary = lock(&summary);
     let missing: Vec<_> =
         REQUIRED.iter().copied().filter(|what| !summary.counts.contains_key(*what)).collect();
-    let is_idle = options.seeds.is_some() && summary.runs >= ENOUGH_SEEDS && !missing.is_empty();
+    let is_idle = options.plan.is_empty() && summary.runs >= ENOUGH_SEEDS && !missing.is_empty();
     summary.print(started.elapsed().as_secs_f64())?;
     if is_idle {
         writeln!(io::stdout(), "FAILED, because no seed has reached {missing:?}")?;

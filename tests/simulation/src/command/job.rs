@@ -1,5 +1,6 @@
 //! Runs one plan under the kernel, and reads its result.
 
+use super::paths::Stamp;
 use super::{AS_KERNEL, INSIDE, Named, Options};
 use crate::Result;
 use crate::plan::Plan;
@@ -48,9 +49,10 @@ impl Report {
 
     pub(super) fn save_failure(&self, options: &Options, Named { name, plan }: &Named) -> Result {
         if let (Some(out), Some(_)) = (&options.out, self.failed_check()) {
-            fs::create_dir_all(out)?;
+            let command: Vec<_> = std::env::args().collect();
+            let text = format!("found by: {}\n{}{}\n", command.join(" "), self.timeline, self.line(name));
             fs::write(out.join(format!("{name}.json")), plan.to_json())?;
-            fs::write(out.join(format!("{name}.txt")), format!("{}{}\n", self.timeline, self.line(name)))?;
+            fs::write(out.join(format!("{name}.txt")), text)?;
         }
         Ok(())
     }
@@ -78,6 +80,7 @@ fn run_once(options: &Options, plan: &Plan, cpu: Option<usize>) -> Result<Report
     let mut child = command.stdout(File::create(&out)?).stderr(File::create(&err)?).spawn()?;
     let cpu_seconds = await_cpu_seconds(&child)?;
     let status = child.wait()?;
+    options.stamps.iter().try_for_each(Stamp::require_unchanged)?;
     let errors = fs::read_to_string(err)?;
     if status.code() == Some(UNAVAILABLE.into()) {
         return Err(Unavailable(errors).into());

@@ -1,7 +1,7 @@
 //! Reduces a failing plan, while the same check fails.
 
-use super::Options;
 use super::job::{self, Report};
+use super::{Named, Options};
 use crate::Result;
 use crate::plan::Plan;
 use std::io::{self, Write};
@@ -14,37 +14,39 @@ const NEEDED_SETTINGS: [&str; 2] = ["state_transfer", "compact_journal"];
 
 struct Shrinker<'a> {
     options: &'a Options,
-    plan: Plan,
+    best: Named,
     report: Report,
     runs_left: usize,
 }
 
 /// Returns the smallest failing plan that it finds within the number of runs, with its report.
-pub(super) fn shrink(options: &Options, plan: Plan, report: Report, runs: usize) -> Result<(Plan, Report)> {
-    let mut shrinker = Shrinker { options, plan, report, runs_left: runs };
+pub(super) fn shrink(options: &Options, best: Named, report: Report, runs: usize) -> Result<(Named, Report)> {
+    let mut shrinker = Shrinker { options, best, report, runs_left: runs };
     // Steps that have started after the failure cannot matter, so work from the end, in ever smaller groups.
-    let mut group = shrinker.plan.steps.len();
+    let mut group = shrinker.best.plan.steps.len();
     while group > 1 {
         group = group.div_ceil(2);
-        let mut end = shrinker.plan.steps.len();
+        let mut end = shrinker.best.plan.steps.len();
         while end > 0 {
             let start = end.saturating_sub(group);
             shrinker.attempt(|plan| drop(plan.steps.drain(start..end)))?;
             end = start;
         }
     }
-    for node in 0..shrinker.plan.nodes.len() {
+    for node in 0..shrinker.best.plan.nodes.len() {
         shrinker.attempt(|plan| {
             plan.nodes[node].settings.retain(|name, _| NEEDED_SETTINGS.contains(&name.as_str()))
         })?;
     }
-    Ok((shrinker.plan, shrinker.report))
+    Ok((shrinker.best, shrinker.report))
 }
 
 impl Shrinker<'_> {
-    /// Keeps a change if the check still fails.
+    /// Keeps a change if the check still fails, and saves it at once, because the user may interrupt.
     fn attempt(&mut self, change: impl FnOnce(&mut Plan)) -> Result {
-        let mut candidate = self.plan.clone();
+        let mut candidate = self.best.plan.clone();
+        // The expected effects may come from the steps that are dropped.
+        candidate.expects.clear();
         change(&mut candidate);
         for _ in (0..SEEDS_PER_CANDIDATE).take(self.runs_left) {
             self.runs_left -= 1;
@@ -56,7 +58,8 @@ impl Shrinker<'_> {
                     candidate.steps.len(),
                     self.runs_left
                 )?;
-                (self.plan, self.report) = (candidate, report);
+                (self.best.plan, self.report) = (candidate, report);
+                self.report.save_failure(self.options, &self.best)?;
                 break;
             }
             candidate.seed = candidate.seed.wrapping_add(1);
