@@ -128,6 +128,16 @@ impl Plan {
         self.nodes.iter().map(|node| node.name.clone()).collect()
     }
 
+    /// Returns the names of the validators in the genesis document.
+    pub fn validators(&self) -> Vec<String> {
+        self.nodes.iter().filter(|node| node.is_validator).map(|node| node.name.clone()).collect()
+    }
+
+    /// Returns the names of the observers.
+    pub fn observers(&self) -> Vec<String> {
+        self.nodes.iter().filter(|node| !node.is_validator).map(|node| node.name.clone()).collect()
+    }
+
     /// Checks whether the archive node is the only validator.
     pub fn has_one_validator(&self) -> bool {
         self.nodes.iter().all(|node| node.name == ARCHIVE || !node.is_validator)

@@ -210,7 +210,7 @@ impl Kernel {
         self.announce(receiver);
     }
 
-    pub(super) fn break_socket(&mut self, id: Id, error: i32) {
+    fn break_socket(&mut self, id: Id, error: i32) {
         let Ok(socket) = self.socket(id) else { return };
         socket.error = Some(match error {
             libc::ECONNRESET if socket.peer_host.is_none() => libc::EPIPE,

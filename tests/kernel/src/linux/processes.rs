@@ -10,7 +10,7 @@ const IGNORED: [i32; 4] = [libc::SIGCHLD, libc::SIGCONT, libc::SIGURG, libc::SIG
 
 impl Kernel {
     /// Registers a thread that Linux has stopped at its start.
-    pub(super) fn add_thread(&mut self, tid: Tid, process: Tid, host: usize) {
+    fn add_thread(&mut self, tid: Tid, process: Tid, host: usize) {
         let thread = Thread {
             process,
             host,

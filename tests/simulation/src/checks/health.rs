@@ -96,7 +96,7 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
 fn check_absent(world: &World, node: &Node, health: &Health, asked: Duration) {
     let Some(since) = asked.checked_sub(NOTICE_LIMIT) else { return };
     let is_validator = |node: &Node| {
-        world.plan.nodes.iter().any(|planned| planned.is_validator && planned.name == node.name)
+        world.plan.validators().contains(&node.name)
             && !node.has_ever_suffered(&[Fault::Reconfigured, Fault::Cloned])
     };
     let mut down = world.nodes();

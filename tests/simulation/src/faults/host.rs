@@ -26,8 +26,7 @@ impl Activity for WrongClock {
 
     fn generate(random: &mut Random, plan: &mut Plan) {
         // Two wrong clocks must not be a quorum of the three validators that remain if the plan's victim leaves.
-        let observers = plan.nodes.iter().filter(|node| !node.is_validator).map(|node| node.name.clone());
-        let dispensable: Vec<_> = observers.chain([plan.victim()]).collect();
+        let dispensable = [plan.observers(), vec![plan.victim()]].concat();
         let victims = [random.pick(&plan.names()), random.pick(&dispensable)];
         for for_ms in durations(random, 3) {
             let for_ms = if random.chance(0.3) { LENGTH_MS } else { for_ms };

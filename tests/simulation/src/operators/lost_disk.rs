@@ -32,8 +32,7 @@ impl Activity for LostDisk {
     type Record = ();
 
     fn generate(random: &mut Random, plan: &mut Plan) {
-        let observers = plan.nodes.iter().filter(|node| !node.is_validator).map(|node| node.name.clone());
-        let node = random.pick(&observers.chain([plan.victim()]).collect::<Vec<_>>());
+        let node = random.pick(&[plan.observers(), vec![plan.victim()]].concat());
         let copy_age_ms = random.chance(0.6).then(|| random.between(500, 4_000));
         let step = Self { node, copy_age_ms, runs_ms: copy_age_ms.map_or(0, |_| random.pick(&[0, 1_500])) };
         plan.add_sometime(random, 2_000 + copy_age_ms.unwrap_or(0), step);
@@ -53,8 +52,6 @@ impl Activity for LostDisk {
         if !world.is_archive_complete() {
             return Ok(());
         }
-        let is_validator =
-            world.plan.nodes.iter().any(|planned| planned.name == node.name && planned.is_validator);
         node.crash(Crash::Kill, 0)?;
         let _replaced = node.suffer(Fault::LedgerReplaced);
 
@@ -64,7 +61,7 @@ impl Activity for LostDisk {
         }
         request(&node.name, &Request::Sync)?;
         count(if self.copy_age_ms.is_some() { "disk: old copy" } else { "disk: wiped" });
-        if !is_validator {
+        if !world.plan.validators().contains(&node.name) {
             trust_archive(world, node);
             node.start();
             return Ok(());

@@ -85,8 +85,7 @@ impl Activity for Rotation {
 
 /// Returns the validators that stay in the set and keep their votes.
 pub(super) fn lasting(plan: &Plan) -> Vec<String> {
-    let validators = plan.nodes.iter().filter(|node| node.is_validator).map(|node| node.name.clone());
-    validators.filter(|name| *name != plan.victim()).collect()
+    plan.validators().into_iter().filter(|name| *name != plan.victim()).collect()
 }
 
 /// Waits until the lasting validators have heard from all their peers since the last fault, and returns its end.

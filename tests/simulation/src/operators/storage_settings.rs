@@ -72,8 +72,8 @@ impl Activity for StorageSettings {
 
 /// Checks whether the node is one of the two archive validators that the manual asks for.
 fn is_needed(world: &World, node: &Node) -> bool {
-    let validators = world.plan.nodes.iter().filter(|planned| planned.is_validator);
-    let mut archives: Vec<_> = validators.filter_map(|planned| world.node(&planned.name).ok()).collect();
+    let mut archives: Vec<_> =
+        world.plan.validators().iter().filter_map(|name| world.node(name).ok()).collect();
     archives.retain(|other| !other.prunes());
     archives.len() <= 2 && archives.iter().any(|other| other.name == node.name)
 }

@@ -72,10 +72,8 @@ impl Progress {
 /// Returns the validators that have never suffered a fault, if they are a quorum. The others may take longer to
 /// reconnect than the workloads last.
 fn unharmed_quorum(world: &World) -> Option<Vec<&'static Node>> {
-    let is_observer =
-        |name: &str| world.plan.nodes.iter().any(|node| node.name == name && !node.is_validator);
     let mut validators = world.nodes();
-    validators.retain(|node| !is_observer(&node.name));
+    validators.retain(|node| !world.plan.observers().contains(&node.name));
     let needed = validators.len() - (validators.len() - 1) / 3;
     validators.retain(|node| node.faults_since(Duration::ZERO).is_empty());
     (validators.len() >= needed).then_some(validators)

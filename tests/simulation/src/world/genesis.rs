@@ -51,8 +51,7 @@ pub struct Genesis {
 impl Genesis {
     pub(crate) fn new(world: &World) -> Self {
         let parameters = world.plan.parameters.clone();
-        let validators = world.plan.nodes.iter().filter(|node| node.is_validator);
-        let accounts = validators.map(|node| (operator(&node.name), "member")).collect();
+        let accounts = world.plan.validators().iter().map(|name| (operator(name), "member")).collect();
         let mut genesis = Self { parameters, options: BTreeMap::new(), accounts, modelled: Vec::new() };
         PAYERS.into_iter().chain([PROBE]).for_each(|name| genesis.add_modelled_account(name));
         genesis
@@ -74,8 +73,8 @@ impl Genesis {
     pub(crate) fn write(self, world: &World) -> Result<Vec<AccountId>> {
         fs::write("/tmp/parameters.json", json!(self.parameters).to_string())?;
         let mut line = format!("genesis merge --parameters /tmp/parameters.json --out {GENESIS}");
-        for validator in world.plan.nodes.iter().filter(|node| node.is_validator) {
-            line += &format!(" {}/card.json", world.node(&validator.name)?.home.display());
+        for name in world.plan.validators() {
+            line += &format!(" {}/card.json", world.node(&name)?.home.display());
         }
         for (option, value) in &self.options {
             line += &format!(" {option} {value}");

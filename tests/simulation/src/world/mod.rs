@@ -43,8 +43,8 @@ impl World {
                 observers.push(node.run("keys new --home . --observer")?["network"].take());
             }
         }
-        for planned in world.plan.nodes.iter().filter(|planned| planned.is_validator) {
-            world.node(&planned.name)?.set("peers", json!(observers))?;
+        for name in world.plan.validators() {
+            world.node(&name)?.set("peers", json!(observers))?;
         }
         Ok(world)
     }

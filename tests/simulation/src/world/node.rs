@@ -112,8 +112,7 @@ impl Node {
         retry(SPACE_LIMIT, || self.write_settings())
     }
 
-    /// Writes `config.toml` again.
-    pub fn write_settings(&self) -> Result {
+    fn write_settings(&self) -> Result {
         let settings = lock(&self.settings).clone();
         let in_file =
             settings.iter().filter(|(name, value)| !value.is_null() && !IN_ENVIRONMENT.contains(&&***name));
