@@ -121,3 +121,13 @@ fn a_full_disk_has_room_again_after_a_deletion() {
         assert_eq!(output(start("a", "rm large; head -c 8000 /dev/zero > small")), "");
     });
 }
+
+#[test]
+#[ignore = "needs root or user namespaces"]
+fn the_real_files_are_read_only() {
+    simulated(|| {
+        create("a", 2);
+        let writable = "for path in / /var/tmp /tmp/bin/test .; do [ -w $path ] && echo $path; done";
+        assert_eq!(output(start("a", writable)), ".");
+    });
+}
