@@ -56,6 +56,14 @@ SLOW_STEPS = {
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
     **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
+    "simulation-upgrade": Step(
+        "all",
+        "twenty seeds of the whole-program simulator that upgrade from the previous release",
+        "{simulate} {optimised} --previous {0.5.0} --with upgrade --jobs 1 --seeds 0..20",
+        lanes=("simulation",),
+        nice=10,
+        deadline_seconds=HOURS,
+    ),
     "model": compiling("all searches of the protocol's model", "cargo run --locked -p quorate-model", LINTED),
     "features": compiling(
         "Clippy's lints with all optional features", "cargo check --locked --workspace --all-features", LINTED

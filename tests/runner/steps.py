@@ -61,6 +61,12 @@ FULL_STEPS = {
         nice=10,
         deadline_seconds=3600,
     ),
+    "simulation-faults": Step(
+        "full",
+        "the patches that test the whole-program simulator still apply",
+        "sh -c 'git apply --check tests/simulation/faults/*.patch'",
+        lanes=("tests",),
+    ),
     "sdk": Step(
         "full",
         "the SDKs: packages, linters, guides, keys and payments under faults",
