@@ -3,6 +3,7 @@
 use super::super::governance_queue::COPIES_MAX;
 use super::super::test_pipeline::Pipeline;
 use super::*;
+use crate::network::peer_status::Received;
 use crate::network::transaction_broadcast::Readers;
 use crate::runtime::clock::{SimulatedClock, now};
 use crate::test_support::CHAIN;
@@ -72,13 +73,13 @@ impl Primary {
     fn with(block_executor: Arc<dyn BlockExecutor>) -> Self {
         let (validators, directory) = (validator_set(4), tempfile::tempdir().unwrap());
         let account = |number| (StateKey::Account(id(number)), StateValue::Account(Account::default()));
-        let said = PeerSaid {
+        let said = Received::new(PeerSaid {
             at_ms: now(),
             height: Height::ZERO,
             version: env!("CARGO_PKG_VERSION").to_owned(),
             round_trip_us: 0,
             clock_ahead_ms: 0,
-        };
+        });
         let peers = validators.validators().iter().map(|seat| (NetworkKey(seat.network.0), said.clone()));
         let readers = Readers::new(watch::channel(peers.collect()).1);
         let accounts = (1..=20).map(account).collect();
