@@ -74,13 +74,15 @@ impl Executor {
     /// core.
     pub(crate) fn validate(&self, block: &SealedBlock) -> bool {
         let verdict = self.check(block);
+        let has_parent = self.ledger.executed(block.header().parent).is_some();
+        let is_invalid = has_parent && verdict.as_ref().is_err_and(BlockError::is_peer_fault);
         if let Err(error) = &verdict {
-            tracing::warn!(
-                height = block.height().0,
-                block = %block.hash(),
-                %error,
+            let message = if is_invalid {
                 "refused a proposed block because it failed validation"
-            );
+            } else {
+                "not voting for a proposed block, because this node cannot validate it"
+            };
+            tracing::warn!(height = block.height().0, block = %block.hash(), %error, "{message}");
         }
         // R6 in a stricter reading, for votes on fresh blocks only: what is certified is committed whatever it weighs.
         let parent = self.ledger.reader_at(block.header().parent);
@@ -93,8 +95,7 @@ impl Executor {
                  justifies"
             );
         }
-        let has_parent = self.ledger.executed(block.header().parent).is_some();
-        if heavy || has_parent && verdict.as_ref().is_err_and(BlockError::is_peer_fault) {
+        if heavy || is_invalid {
             self.links.metrics.invalid_proposals.inc();
         }
         let valid = verdict.is_ok() && !heavy;
