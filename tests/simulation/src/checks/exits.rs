@@ -14,6 +14,8 @@ use std::time::Duration;
 const STARTING: Duration = Duration::from_secs(1);
 /// The message of a node that has almost completed its start.
 const SERVING: &str = "listening for clients";
+/// The message of a supervisor that has started its node.
+const SUPERVISED_START: &str = "started the node";
 /// The message of a node that refuses the format of its data directory.
 const OTHER_FORMAT: &str = "but this release uses data format";
 /// The exit code of the dynamic loader if it cannot load a library.
@@ -45,18 +47,12 @@ pub(crate) enum Next {
 pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next {
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
     let ever = |fault| node.has_ever_suffered(&[fault]);
-    let was_stopped = suffered(&[Fault::Stop]);
-    let lacks_vault = node.logged(vaults::REFUSED, started).is_some();
-    let is_young = now() - started < STARTING;
-    // A slow disk or a freeze makes the start take longer.
-    let is_starting = is_young || lacks_vault || node.logged(SERVING, started).is_none();
     let has_failed = status.code() == Some(1);
-    let lacks_votes = node.may_have_lost_votes() && node.logged("journal/votes", started).is_some();
-    if has_failed && lacks_votes {
+    if lacks_votes(node, status, started) {
         count("node: exited with a damaged vote log");
         return Next::Retire;
     }
-    if has_failed && lacks_vault {
+    if has_failed && node.logged(vaults::REFUSED, started).is_some() {
         if suffered(&[Fault::VaultMismatch]) {
             return Next::Continue;
         } else if ever(Fault::VaultDamage) {
@@ -76,7 +72,48 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         or_fail("deleting data/chain", fs::remove_file(node.home.join("data/chain")).map_err(Into::into));
         return Next::Continue;
     }
-    let is_valid = match status.signal().and_then(Signal::from_named_raw) {
+    // A supervisor ends at any failed system call.
+    let is_supervisor_failure =
+        has_failed && node.launch().supervisor.is_some() && suffered(Fault::FAILED_CALLS);
+    if !is_supervisor_failure && !has_reason(node, status, started) {
+        let last = node.logged("", started).unwrap_or_default();
+        fail("exit", format_args!("{} has ended with {status}. Its last line is: {last}", node.name));
+    }
+    Next::Continue
+}
+
+/// Fails unless the exit of a supervised node, which its supervisor has logged in `line`, has a valid reason.
+pub(crate) fn judge_supervised(node: &Node, line: &str) {
+    let started = node.last_logged(SUPERVISED_START);
+    let is_valid = |status| lacks_votes(node, status, started) || has_reason(node, status, started);
+    if !logged_status(line).is_some_and(is_valid) {
+        fail("exit", format_args!("{}: {line}", node.name));
+    }
+    count("node: exited under its supervisor");
+    drop(node.suffer(Fault::Exit));
+}
+
+/// Reads a field such as `status=exit status: 1` or `status=signal: 6 (SIGABRT)`.
+fn logged_status(line: &str) -> Option<ExitStatus> {
+    let number_after = |text| line.split_once(text)?.1.split(' ').next()?.parse::<i32>().ok();
+    let exit = number_after("exit status: ").map(|code| code << 8);
+    exit.or_else(|| number_after("signal: ")).map(ExitStatus::from_raw)
+}
+
+fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {
+    status.code() == Some(1) && node.may_have_lost_votes() && node.logged("journal/votes", started).is_some()
+}
+
+/// Checks whether a fault explains an exit after which the node can simply start again.
+fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
+    let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
+    let was_stopped = suffered(&[Fault::Stop]);
+    let is_young = now() - started < STARTING;
+    // A slow disk or a freeze makes the start take longer.
+    let is_starting = is_young
+        || node.logged(vaults::REFUSED, started).is_some()
+        || node.logged(SERVING, started).is_none();
+    match status.signal().and_then(Signal::from_named_raw) {
         Some(Signal::KILL) => suffered(&[Fault::Crash]),
         // The signal has arrived before the process could install its handler.
         Some(Signal::TERM) => was_stopped && (is_young || suffered(&[Fault::Freeze, Fault::Stall])),
@@ -84,33 +121,16 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         // Without memory, the dynamic loader crashes before the program runs.
         Some(Signal::SEGV) => suffered(&[Fault::Memory]) && node.logged("", started).is_none(),
         _ if status.code() == Some(LOADER_FAILED) => suffered(&[Fault::Memory, Fault::Descriptors]),
-        _ if has_failed => {
+        _ if status.code() == Some(1) => {
             let has_cause = is_starting || CAUSES.iter().any(|cause| node.logged(cause, started).is_some());
-            let is_damaged_again = ever(Fault::StoreDamage)
+            let is_damaged_again = node.has_ever_suffered(&[Fault::StoreDamage])
                 && node.logged(STOPPED, started).is_some()
                 && REBUILT.iter().any(|message| node.logged(message, Duration::ZERO).is_some());
             // A running node pauses if it lacks space or descriptors.
             (suffered(&[Fault::IoError, Fault::Threads, Fault::Memory]) && (has_cause || was_stopped))
                 || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
-                || (suffered(Fault::FAILED_CALLS) && node.launch().supervisor.is_some())
                 || is_damaged_again
         }
         _ => status.success() && was_stopped,
-    };
-    if !is_valid {
-        let last = node.logged("", started).unwrap_or_default();
-        fail("exit", format_args!("{} has ended with {status}. Its last line is: {last}", node.name));
     }
-    Next::Continue
-}
-
-/// Fails unless a fault explains the exit of a supervised node, which its supervisor has logged.
-pub(crate) fn judge_supervised(node: &Node, line: &str) {
-    if ![Fault::FAILED_CALLS, Fault::DAMAGE, &[Fault::VoteLogDamage]]
-        .iter()
-        .any(|faults| node.has_ever_suffered(faults))
-    {
-        fail("exit", format_args!("{}: {line}", node.name));
-    }
-    drop(node.suffer(Fault::Exit));
 }

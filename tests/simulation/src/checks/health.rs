@@ -15,12 +15,19 @@ pub(crate) const INTERVAL_MS: u64 = 200;
 const INSTANT: Duration = Duration::from_millis(20);
 /// The time in which a node must notice that a validator is down. A dead link takes up to 8 seconds.
 const NOTICE_LIMIT: Duration = Duration::from_secs(10);
+/// The parts of the notes that report damage in the ledger or its indexes.
+const DAMAGE_NOTES: [&str; 5] = [
+    "journal is damaged",
+    "journal was damaged",
+    "indexes are damaged",
+    "history is damaged",
+    "is damaged. This node is repairing",
+];
 
 /// Asks the nodes for their health in turn.
 #[derive(Default)]
 pub(crate) struct Watch {
     turn: usize,
-
     statuses: BTreeMap<String, HealthStatus>,
 }
 
@@ -45,6 +52,9 @@ impl Watch {
         }
         if !is_justified(world, node, &health, asked) {
             fail("false-alarm", describe(node, &health));
+        }
+        if let Some(note) = health.notes.iter().find(|note| !has_cause(world, node, note)) {
+            fail("false-alarm", format_args!("{} warns: {note}", node.name));
         }
         check_absent(world, node, &health, asked);
     }
@@ -89,6 +99,20 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
         // A faulty primary can keep a sound validator from voting.
         _ if is_troubled(node) || world.has_ever_suffered(&[Fault::Clock, Fault::Cloned]) => true,
         _ => health.absent.iter().all(|absent| world.node(&absent.name).is_ok_and(is_troubled)),
+    }
+}
+
+/// Checks that a warning about damage, a clock or a clone follows a fault of that kind.
+fn has_cause(world: &World, node: &Node, note: &str) -> bool {
+    if DAMAGE_NOTES.iter().any(|text| note.contains(text)) {
+        // A failed read counts as an unreadable sector, and the previous release mistakes shortages for damage.
+        node.has_ever_suffered(Fault::DAMAGE) || node.has_ever_suffered(&[Fault::IoError, Fault::Previous])
+    } else if note.contains("with NTP") {
+        world.has_ever_suffered(&[Fault::Clock])
+    } else if note.contains("running with the same key") {
+        world.has_ever_suffered(&[Fault::Cloned])
+    } else {
+        true
     }
 }
 

@@ -95,6 +95,11 @@ impl Node {
         recent.find(|(_, line)| line.contains(text)).map(|(_, line)| line.clone())
     }
 
+    /// Returns the time of the latest line of the node's log that contains the text, or zero if there is none.
+    pub fn last_logged(&self, text: &str) -> Duration {
+        lock(&self.log).iter().rfind(|(_, line)| line.contains(text)).map_or(Duration::ZERO, |(at, _)| *at)
+    }
+
     /// Waits for a line as [`Self::logged`] finds it, and returns whether it came within `limit` of `since`. It polls
     /// so often that the caller can interrupt the work that the line announces.
     pub fn await_log(&self, text: &str, since: Duration, limit: Duration) -> bool {

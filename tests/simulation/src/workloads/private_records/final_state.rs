@@ -24,12 +24,22 @@ const SELF_REPAIR_LIMIT: Duration = Duration::from_secs(10);
 
 /// The message after which the manual orders a rebuild.
 const BROKEN: &str = "the vault serves nothing until its storage works again";
+/// The message of a supervised node whose vault has failed to start.
+const NOT_STARTED: &str = "the node runs without its vault";
 
 pub(super) fn check(world: &World, model: &Model<'_>) -> Result {
     let mut vaults = world.vaults();
     vaults.retain(|vault| vault.node.is_in_service());
-    for vault in vaults.iter().filter(|vault| vault.node.has_ever_suffered(&[Fault::VaultDamage])) {
-        rebuild_if_broken(world, vault, model)?;
+    for vault in &vaults {
+        let node = vault.node;
+        if node.has_ever_suffered(&[Fault::VaultDamage]) {
+            rebuild_if_broken(world, vault, model)?;
+        } else if node.has_ever_suffered(Fault::FAILED_CALLS)
+            && node.logged(NOT_STARTED, Duration::ZERO).is_some()
+        {
+            node.stop();
+            node.start();
+        }
     }
     for vault in vaults {
         let name = &vault.node.name;
@@ -53,7 +63,7 @@ pub(super) fn check(world: &World, model: &Model<'_>) -> Result {
 fn rebuild_if_broken(world: &World, vault: &'static Vault, model: &Model<'_>) -> Result {
     let is_sound = || require_records(world, vault, model).and_then(|()| require_no_others(vault, model));
     if let Err(why) = retry(SELF_REPAIR_LIMIT, is_sound)
-        && vault.node.logged(BROKEN, Duration::ZERO).is_some()
+        && [BROKEN, NOT_STARTED].iter().any(|message| vault.node.logged(message, Duration::ZERO).is_some())
     {
         note(format_args!("the damaged vault of {} is rebuilt: {why}", vault.node.name));
         count("vault: rebuilt after damage");

@@ -14,7 +14,8 @@ use crate::plan::{Choose, Plan};
 use crate::world::World;
 use crate::world::genesis::{GENESIS, Genesis, address, key_file};
 use crate::world::programs;
-use crate::world::timeline::{fail, note, now, retry};
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, fail, note, now, retry};
 use history::{Effect, FILES, Operation};
 use quorate_kernel::Random;
 use quorate_kernel::control::FIRST_HOST;
@@ -129,6 +130,9 @@ impl SharedFolder {
         while !world.is_over() {
             relay.keep_running(world, random)?;
             world.pause(random.below(self.longest_pause_ms));
+            if world.node(&self.members[member].host)?.has_suffered(&[Fault::Threads], now()) {
+                count("folder: request without threads");
+            }
             let file = random.index(FILES);
             let request = match random.below(10) {
                 0..4 => Request::Put(file, versions.next().unwrap_or_default()),
