@@ -7,7 +7,7 @@
 //! After SIGKILL or a power loss, the next run cleans up instead (see [`leftovers`]).
 
 use crate::error::{ErrorContext, PlatformError};
-use crate::files::{folder_of, unnamed_in};
+use crate::files::{folder_of, sync_name, unnamed_in};
 use crate::leftovers;
 use crate::signals::stop_signals;
 use std::cell::Cell;
@@ -211,7 +211,7 @@ pub fn create_file<T, E: From<PlatformError>>(
 fn publish(file: NamedTempFile, path: &Path) -> io::Result<()> {
     file.as_file().sync_all()?;
     file.persist_noclobber(path)?;
-    File::open(folder_of(path))?.sync_all()
+    sync_name(path)
 }
 
 #[cfg(test)]

@@ -2,7 +2,8 @@
 
 use crate::error::{Error, reject};
 use crate::query::{ask, bad_response};
-use quorate_platform::{ErrorContext, files};
+use quorate_platform::ErrorContext;
+use quorate_platform::interruption::{create_file, passively};
 use quorate_rpc_client::types::block::Light;
 use quorate_rpc_client::types::private::{
     COLLECTION_PAGE_MAX, ChosenFields, CollectionRecords, DISCLOSURE_BYTES_MAX, Disclosure, OPEN_RECORDS_MAX,
@@ -178,11 +179,7 @@ fn write(path: &Path, text: &str) -> Result<(), Error> {
     if text.len() > DISCLOSURE_BYTES_MAX || !fits(text.as_bytes()) {
         return Err(too_large());
     }
-    let written = files::unnamed_in(files::folder_of(path), 0o600).and_then(|mut file| {
-        file.write_all(text.as_bytes())?;
-        file.as_file().sync_all()?;
-        file.persist_noclobber(path)?;
-        files::sync_name(path)
-    });
-    written.map_err(Error::file("write", path))
+    passively(|| {
+        create_file(path, 0o600, |file| file.write_all(text.as_bytes()).map_err(Error::file("write", path)))
+    })
 }
