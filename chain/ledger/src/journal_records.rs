@@ -290,6 +290,17 @@ pub(super) fn front<T: BorshDeserialize>(mut payload: &[u8], position: Position)
     T::deserialize(&mut payload).map_err(|_| missing(position, "block"))
 }
 
+/// Returns whether the journal's first commit belongs to a block above `height`.
+pub(super) fn starts_above(journal: &journal::Reader, height: Height) -> Result<bool, LedgerError> {
+    for entry in journal.scan(journal.first()) {
+        let entry = entry?;
+        if is_commit(entry.kind) {
+            return Ok(front::<Height>(&entry.payload, entry.position)? > height);
+        }
+    }
+    Ok(false)
+}
+
 /// Reads the commit at a journal position, without any changes that are stored in other records.
 pub(super) fn read_commit(
     journal: &journal::Reader,

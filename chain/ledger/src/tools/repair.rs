@@ -38,7 +38,6 @@ pub fn repair_index(
 ) -> Result<Repaired, ToolError> {
     let mut survey = survey(data, genesis)?;
     let (mut places, mut first, mut blocks) = (0, None, 0);
-    let mut lowest = None;
     while let Some(found) = survey.next() {
         tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
         match found {
@@ -48,7 +47,6 @@ pub fn repair_index(
             }
             Found::Record(entry) if journal_records::is_commit(entry.kind) => {
                 blocks = journal_records::front(&entry.payload, entry.position)?;
-                lowest = lowest.or(Some(Height(blocks)));
             }
             Found::Record(_) | Found::Torn(_) => {}
         }
@@ -64,7 +62,7 @@ pub fn repair_index(
     let directory = store_directory(data);
     // The scan cannot notice that segments are missing at either end.
     let kept = shelf.first();
-    let lacks_start = lowest.is_some_and(|lowest| lowest > kept)
+    let lacks_start = journal_records::starts_above(&survey.reader(), kept)?
         || (kept == Height(1) && survey.reader().first().segment > 1);
     let missing_start = lacks_start.then(|| format!("its start is missing, from block {kept} on"));
     let last = Height(blocks).max(kept.previous());

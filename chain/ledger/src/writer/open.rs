@@ -9,7 +9,7 @@ use crate::data_directory::{self, journal_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::index_runs::legacy;
-use crate::journal_records::{front, is_commit, read_body};
+use crate::journal_records::{read_body, starts_above};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
 use crate::replay::{Replayed, Sources, Watch, catch_up, damaged, reindex};
@@ -236,12 +236,8 @@ pub(super) fn open_directory(
 /// Makes the journal report its first segments as missing if it lacks the `first` block that the ledger keeps.
 fn expect_first_block(journal: &Journal, first: Height) {
     if first == Height(1) {
-        return journal.reader().expect_from(1);
-    }
-    let commit = journal.scan(journal.first()).map_while(Result::ok).find(|entry| is_commit(entry.kind));
-    if commit
-        .is_some_and(|commit| front::<Height>(&commit.payload, commit.position).is_ok_and(|at| at > first))
-    {
+        journal.reader().expect_from(1);
+    } else if starts_above(&journal.reader(), first).unwrap_or(false) {
         journal.reader().expect_from(journal.first().segment - 1);
     }
 }
