@@ -148,16 +148,12 @@ impl SnapshotDirectory {
     where
         T: BorshSerialize + BorshDeserialize,
     {
-        if self.read::<T>(kind, number)?.is_some()
-            && let Some(mut file) = self.open(kind, number)?
-        {
-            let length = file.len()?.min(SMALL_BYTES) as usize;
-            file.rewrite(0, length)?;
-            return file.sync();
-        }
-        let mut bytes = encode(value);
+        let kept = self.read::<T>(kind, number)?;
+        // A kept file is overwritten with its own bytes, because an earlier sync may have failed (see `File::rewrite`).
+        let mut bytes = encode(kept.as_ref().unwrap_or(value));
         bytes.extend(self.checksum(kind, number, &bytes));
-        let mut file = self.create(kind, number, 0)?;
+        let existing = if kept.is_some() { self.open(kind, number)? } else { None };
+        let mut file = existing.map_or_else(|| self.create(kind, number, 0), Ok)?;
         file.write(0, &bytes)?;
         file.sync()
     }
