@@ -127,7 +127,7 @@ pub fn stats_with_journal(
     let details = journal(&mut stats, &mut survey, progress)?;
     let directory = store_directory(data);
     stats.store_bytes = directory_bytes(&directory)?;
-    match SledStore::exists_in(&directory).then(|| open_store(&directory, super::CACHE_BYTES)).transpose()? {
+    match SledStore::exists_in(&directory).then(|| open_store(&directory)).transpose()? {
         Some(Ok(store)) => tables(&mut stats, &store, progress)?,
         Some(Err(_)) => stats.damaged += 1,
         None => {}

@@ -1,5 +1,6 @@
 //! Opens the state store for the tools that inspect it.
 
+use super::CACHE_BYTES;
 use crate::error::{LedgerError, StoreError};
 use crate::store::{SledStore, Unopened};
 use quorate_journal::Lack;
@@ -9,11 +10,8 @@ use std::path::Path;
 ///
 /// # Errors
 /// Fails if a lock or a resource shortage prevents the opening, which says nothing about the store.
-pub(super) fn open_store(
-    directory: &Path,
-    cache_bytes: u64,
-) -> Result<Result<SledStore, StoreError>, LedgerError> {
-    match SledStore::try_open(directory, cache_bytes) {
+pub(super) fn open_store(directory: &Path) -> Result<Result<SledStore, StoreError>, LedgerError> {
+    match SledStore::try_open(directory, CACHE_BYTES) {
         Ok(store) => Ok(Ok(store)),
         Err(Unopened::Damaged(error)) => Ok(Err(error)),
         Err(Unopened::Refused(error)) if Lack::of(&error) == Some(Lack::Disk) => {
@@ -31,6 +29,6 @@ mod tests {
     fn a_refusal_is_an_error_of_the_tool_and_not_damage() {
         let directory = tempfile::tempdir().unwrap();
         let _in_use = SledStore::open(directory.path(), 1 << 20).unwrap();
-        assert!(matches!(open_store(directory.path(), 1 << 20), Err(LedgerError::Locked(_))));
+        assert!(matches!(open_store(directory.path()), Err(LedgerError::Locked(_))));
     }
 }

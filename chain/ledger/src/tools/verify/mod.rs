@@ -133,7 +133,7 @@ impl WithExecutor<VerifyOptions> {
         let survey = survey(data, genesis)?;
         let directory = store_directory(data);
         let store = if SledStore::exists_in(&directory) {
-            open_store(&directory, super::CACHE_BYTES)?.map(|store| Box::new(store) as Box<dyn Store>)
+            open_store(&directory)?.map(|store| Box::new(store) as Box<dyn Store>)
         } else {
             Err(StoreError::Failed(format!("there is no state store in {}", directory.display())))
         };
