@@ -2,14 +2,13 @@
 
 use crate::target::Target;
 use quorate_input::FileKind;
-use quorate_platform::files::{folder_of, read_optional, replace};
+use quorate_platform::files::{read_optional, replace};
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_rpc_types::search::Cursor;
 use quorate_types::{ChainId, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 /// The reason why a target receives nothing until the operator resumes it, or its missing blocks are
@@ -175,8 +174,6 @@ impl SavedProgress {
         replace(
             &path,
             &serde_json::to_vec_pretty(self).map_err(|error| PlatformError::in_file(&path, error))?,
-        )?;
-        let directory = folder_of(&path);
-        File::open(directory).and_then(|file| file.sync_all()).map_err(PlatformError::file("sync", directory))
+        )
     }
 }
