@@ -125,7 +125,7 @@ impl Fatal {
     }
 
     /// Records whether the node is starting. A start that fails ends the tasks that it has begun, before its own
-    /// error is known, so the end of a task is not logged meanwhile.
+    /// error is known, so the end of a task is not logged meanwhile, unless it has panicked.
     pub(crate) fn set_starting(&self, is_starting: bool) {
         self.0.starting.store(is_starting, Ordering::SeqCst);
     }
@@ -178,10 +178,12 @@ struct Watched {
 
 impl Drop for Watched {
     fn drop(&mut self) {
-        let how = if std::thread::panicking() { "panicked" } else { "exited unexpectedly" };
+        let has_panicked = std::thread::panicking();
+        let how = if has_panicked { "panicked" } else { "exited unexpectedly" };
         let reason = format!("the internal task \"{}\" {how}", self.name);
         let shared = &self.fatal.0;
-        if shared.starting.load(Ordering::SeqCst) && !shared.stopping.load(Ordering::SeqCst) {
+        if !has_panicked && shared.starting.load(Ordering::SeqCst) && !shared.stopping.load(Ordering::SeqCst)
+        {
             let _ = shared.reasons.try_send(reason);
         } else {
             self.fatal.stop(reason);
@@ -200,6 +202,15 @@ mod tests {
         assert_eq!(fatal.storage_error(), None);
         fatal.failed("the ledger", &LedgerError::Failed("the last sync".into()));
         assert!(reasons.try_recv().is_err() && fatal.storage_error().unwrap().contains("the last sync"));
+    }
+
+    #[test]
+    fn a_panic_during_the_start_stops_the_node() {
+        let (fatal, mut reasons) = Fatal::new();
+        fatal.set_starting(true);
+        assert!(fatal.thread("executor", || panic!("on purpose")).unwrap().join().is_err());
+        assert!(fatal.0.stopping.load(Ordering::SeqCst));
+        assert_eq!(reasons.try_recv().as_deref(), Ok("the internal task \"executor\" panicked"));
     }
 
     #[test]
