@@ -34,6 +34,7 @@ fn execution(seed: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs root or user namespaces"]
 fn a_simulation_ends_with_the_process_that_started_it() {
     // The loop ends only if it is killed, or at the virtual time limit, which the kernel reports.
     let script = r#""$0" -- /bin/sh -c 'echo started; while :; do sleep 0.1; done' & wait"#;

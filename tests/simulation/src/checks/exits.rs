@@ -22,17 +22,22 @@ const OTHER_FORMAT: &str = "but this release uses data format";
 const LOADER_FAILED: i32 = 127;
 
 /// The messages with which a running node may exit after a failed system call.
-const CAUSES: [&str; 6] = [
+const CAUSES: [&str; 8] = [
     "the ledger failed",
     "the vote log failed",
     STOPPED,
     "lacks a resource",
     "cannot start a thread",
     "cannot open a file descriptor",
+    // These come from the last steps of a start.
+    "cannot start the threads",
+    "cannot open /dev/null",
 ];
 const STOPPED: &str = "the ledger has stopped";
 /// The messages that show that a node has recovered from damage to its store before.
-const REBUILT: [&str; 2] = ["so it is being rebuilt", "restarting the node process"];
+const REBUILT: [&str; 2] = ["so it is being rebuilt", RESTARTED];
+/// The message of a process that replaces itself.
+const RESTARTED: &str = "restarting the node process";
 
 /// Whether a node may restart after an exit.
 #[derive(PartialEq, Eq)]
@@ -61,7 +66,7 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
             return Next::Continue;
         }
     }
-    // Only the index files show that a lower format in `data/chain` is damage. The manual says to delete that file.
+    // Only the index files show that a lower format in `data/chain` is damage. The manual says to remove that file.
     if has_failed
         && ever(Fault::FileDamage)
         && node.logged(OTHER_FORMAT, started).is_some()
@@ -112,7 +117,7 @@ fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
     // A slow disk or a freeze makes the start take longer.
     let is_starting = is_young
         || node.logged(vaults::REFUSED, started).is_some()
-        || node.logged(SERVING, started).is_none();
+        || node.logged(SERVING, started.max(node.last_logged(RESTARTED))).is_none();
     match status.signal().and_then(Signal::from_named_raw) {
         Some(Signal::KILL) => suffered(&[Fault::Crash]),
         // The signal has arrived before the process could install its handler.
