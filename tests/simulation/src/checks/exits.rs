@@ -14,6 +14,8 @@ use std::time::Duration;
 const STARTING: Duration = Duration::from_secs(1);
 /// The message of a node that has almost completed its start.
 const SERVING: &str = "listening for clients";
+/// The errors of a start that may follow that message.
+const LAST_STEPS: [&str; 3] = ["cannot start the threads", "cannot open /dev/null", vaults::REFUSED];
 /// The message of a supervisor that has started its node.
 const SUPERVISED_START: &str = "started the node";
 /// The message of a node that refuses the format of its data directory.
@@ -22,16 +24,13 @@ const OTHER_FORMAT: &str = "but this release uses data format";
 const LOADER_FAILED: i32 = 127;
 
 /// The messages with which a running node may exit after a failed system call.
-const CAUSES: [&str; 8] = [
+const CAUSES: [&str; 6] = [
     "the ledger failed",
     "the vote log failed",
     STOPPED,
     "lacks a resource",
     "cannot start a thread",
     "cannot open a file descriptor",
-    // These come from the last steps of a start.
-    "cannot start the threads",
-    "cannot open /dev/null",
 ];
 const STOPPED: &str = "the ledger has stopped";
 /// The messages that show that a node has recovered from damage to its store before.
@@ -113,18 +112,18 @@ fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {
 fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
     let was_stopped = suffered(&[Fault::Stop]);
-    let is_young = now() - started < STARTING;
+    let executed = started.max(node.last_logged(RESTARTED));
+    let has_logged = |message: &str| node.logged(message, executed).is_some();
+    let is_young = now() - executed < STARTING;
     // A slow disk or a freeze makes the start take longer.
-    let is_starting = is_young
-        || node.logged(vaults::REFUSED, started).is_some()
-        || node.logged(SERVING, started.max(node.last_logged(RESTARTED))).is_none();
+    let is_starting = is_young || !has_logged(SERVING) || LAST_STEPS.into_iter().any(has_logged);
     match status.signal().and_then(Signal::from_named_raw) {
         Some(Signal::KILL) => suffered(&[Fault::Crash]),
         // The signal has arrived before the process could install its handler.
         Some(Signal::TERM) => was_stopped && (is_young || suffered(&[Fault::Freeze, Fault::Stall])),
         Some(Signal::ABORT) => suffered(&[Fault::Memory]),
-        // Without memory, the dynamic loader crashes before the program runs.
-        Some(Signal::SEGV) => suffered(&[Fault::Memory]) && node.logged("", started).is_none(),
+        // Without memory, the dynamic loader crashes. The program's first message is that of its ledger.
+        Some(Signal::SEGV) => suffered(&[Fault::Memory]) && !has_logged("quorate_ledger"),
         _ if status.code() == Some(LOADER_FAILED) => suffered(&[Fault::Memory, Fault::Descriptors]),
         _ if status.code() == Some(1) => {
             let has_cause = is_starting || CAUSES.iter().any(|cause| node.logged(cause, started).is_some());
