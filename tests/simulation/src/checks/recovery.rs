@@ -4,7 +4,7 @@ use super::chain::Chain;
 use super::health::{describe, is_ready};
 use super::observations;
 use crate::Result;
-use crate::operators::new_keys;
+use crate::operators::{new_keys, stranded_archive};
 use crate::plan::ARCHIVE;
 use crate::world::genesis::key;
 use crate::world::node::Node;
@@ -55,6 +55,7 @@ pub(crate) fn check(world: &World) -> Result {
     let mut deadline = now() + limit;
     let mut patience = Duration::from_secs(1);
     loop {
+        stranded_archive::rescue(world)?;
         // A validator that has missed proposals needs a new block to show that it votes again.
         let (check, result) = match commit(world) {
             Ok(_) if replace_lost_keys(world)? => {

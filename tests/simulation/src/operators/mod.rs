@@ -14,6 +14,7 @@ mod restart;
 mod rotation;
 mod state_sync;
 mod storage_settings;
+pub(crate) mod stranded_archive;
 mod supervision;
 mod upgrade;
 mod vault_files;
