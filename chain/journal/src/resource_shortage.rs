@@ -12,7 +12,7 @@ pub enum Lack {
     Space,
     /// The limit on open files is reached.
     Files,
-    /// The process or the machine is out of memory.
+    /// The process or the machine is out of memory, or may start no more threads.
     Memory,
     /// Access is denied, or the file system is read-only.
     Permission,
@@ -60,7 +60,9 @@ impl fmt::Display for Lack {
         f.write_str(match self {
             Self::Space => "make space on that disk",
             Self::Files => "raise the node's limit on open files (LimitNOFILE of its service, or ulimit -n)",
-            Self::Memory => "give the node more memory",
+            Self::Memory => {
+                "give the node more memory, or raise its limit on threads (TasksMax or ulimit -u)"
+            }
             Self::Permission => {
                 "check that the node's user has permission to access that path, and that the disk is not \
                  mounted read-only"
