@@ -121,6 +121,10 @@ impl Activity for ProactiveRecovery {
                     node.stop();
                     return Ok(None);
                 }
+                if waits_for_second_rotation(node, began) {
+                    count("operator: proactive recovery interrupted after its rotation");
+                    return Ok(None);
+                }
                 let supervised = report(node)?;
                 if supervised.stage.is_none() && supervised.last.is_none() && request.is_finished() {
                     request = scope.spawn(|| request_recovery(node));
@@ -175,6 +179,14 @@ fn cut_off(world: &World, node: &Node) -> Result {
     let ends = ["moved the unusable ledger aside", "verified a part of the ledger"];
     wait_until(GIVE_UP_LIMIT, || ends.iter().any(|end| node.logged(end, began).is_some()));
     Ok(())
+}
+
+/// Checks whether a fault has made the recovery start over after its key rotation, so that it takes ten minutes.
+fn waits_for_second_rotation(node: &Node, began: Duration) -> bool {
+    node.logged("only once in ten minutes", began).is_some()
+        && [&[Fault::Crash, Fault::Exit], Fault::FAILED_CALLS, Fault::DAMAGE]
+            .iter()
+            .any(|faults| node.has_suffered(faults, began))
 }
 
 /// Runs `supervise --now`. Its failure does not matter, because the supervisor's report shows what has happened.
