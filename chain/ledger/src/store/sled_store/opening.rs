@@ -173,7 +173,7 @@ impl SledStore {
 
 /// Reports a refused thread as a resource shortage. Its own error has the kind `WouldBlock`, which stands for a held lock.
 fn no_threads(error: io::Error) -> Unopened {
-    let text = format!("cannot start a thread for the state store: {error}. Raise the limit on threads");
+    let text = format!("cannot start a thread for the state store: {error}");
     Unopened::Refused(io::Error::new(io::ErrorKind::OutOfMemory, text))
 }
 
