@@ -36,6 +36,8 @@ impl Kernel {
                 let relations: Vec<_> = fields.split(' ').skip(1).take(3).collect();
                 format!("{name}) S {}{}\n", relations.join(" "), " 0".repeat(46))
             }
+            // Linux refuses a mapping only if it does not overcommit.
+            ["sys", "vm", "overcommit_memory"] if self.host().shortage.memory => "2\n".to_owned(),
             ["meminfo"] => format!("MemTotal: {0} kB\nMemAvailable: {0} kB\n", MEMORY_BYTES / 1024),
             _ => return Err(Errno(libc::ENOENT)),
         };
