@@ -71,6 +71,7 @@ impl SledStore {
         }
         fs::write(directory.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
+        files::remove_unused_configuration(&path)?;
         let noted = Mutex::new(Rank::Store, note);
         // Fail now if the damage mark cannot be opened, because it would later appear to be absent.
         found(File::open(directory.join(DAMAGED)))?;
@@ -205,6 +206,17 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopen
 mod tests {
     use super::*;
     use quorate_journal::Lack;
+
+    #[test]
+    fn a_store_whose_creation_was_interrupted_is_not_damaged() {
+        let directory = tempfile::tempdir().unwrap();
+        let sled = directory.path().join(SLED);
+        fs::create_dir(&sled).unwrap();
+        fs::write(sled.join("conf"), "segment_size: 524288\nuse_compression: false\nversion: 0.34\n")
+            .unwrap();
+        SledStore::probe(directory.path(), 1 << 20).unwrap();
+        assert!(fs::metadata(sled.join("db")).unwrap().len() > 0);
+    }
 
     #[test]
     fn a_refused_thread_is_a_shortage_and_neither_damage_nor_a_lock() {
