@@ -311,7 +311,7 @@ impl Reader {
     /// rebuilds.
     #[must_use]
     pub fn is_store_damaged(&self) -> bool {
-        self.shared.failure().is_some() && self.shared.store.damaged().is_some()
+        self.shared.is_store_damaged()
     }
 }
 

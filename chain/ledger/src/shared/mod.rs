@@ -85,6 +85,9 @@ pub(super) struct Shared {
     /// The reason why the rebuild of a damaged index file has to wait, if one does.
     pub(super) index_obstacle: Mutex<Option<String>>,
     failure: OnceLock<String>,
+    /// Held from a failure of the store until the store is marked as damaged. It has no rank, because a failure can
+    /// come under any lock. Its holder takes only locks under which no other lock is taken.
+    marking: std::sync::Mutex<()>,
 }
 
 /// The in-memory data that each commit updates atomically.
@@ -155,6 +158,7 @@ impl Shared {
             repair: Mutex::new(Rank::Progress, RepairStatus::default()),
             index_obstacle: Mutex::new(Rank::Progress, None),
             failure: OnceLock::new(),
+            marking: std::sync::Mutex::new(()),
         }
     }
 
@@ -184,6 +188,7 @@ impl Shared {
     /// Stops the ledger because the store has failed. Unless a resource shortage is the cause, marks the store
     /// so that the next opening rebuilds it.
     pub(super) fn fail(&self, what: &str) {
+        let _marking = self.marking.lock();
         if self.stop(what) && self.store.refused().is_none() {
             tracing::error!("the state store will be rebuilt at the next start");
             if let Err(error) = self.store.mark_damaged(what) {
@@ -193,6 +198,14 @@ impl Shared {
                      next start, so that it is rebuilt"
                 );
             }
+        }
+    }
+
+    /// Returns whether the ledger has stopped with a damaged store. It waits for a thread that is still marking it.
+    pub(super) fn is_store_damaged(&self) -> bool {
+        self.failure().is_some() && {
+            let _marking = self.marking.lock();
+            self.store.damaged().is_some()
         }
     }
 

@@ -87,19 +87,18 @@ impl Run {
         self.fatal.stopping();
         self.running.send_replace(None);
         self.host.start_shutdown_deadline();
-        // The node may restart after a failure, and systemd kills a process that keeps running after it has
-        // reported that it is stopping.
-        self.host.notify(if failure.is_some() {
-            NotifyState::Status("closing the ledger")
+        let rebuilds =
+            tasks.reader.is_store_damaged() && rebuilt_at.is_none_or(|at| at.elapsed() > REBUILD_GRACE);
+        let restarts = failure.is_some() && (rebuilds || self.fatal.begins_anew());
+        // systemd kills a process that reports that it is stopping and then keeps running.
+        self.host.notify(if restarts {
+            NotifyState::Status("restarting to reopen the ledger")
         } else {
             NotifyState::Stopping
         });
         shutdown::stop(tasks, servers, failure.is_none(), &self.config, &self.host).await?;
-        // The thread that has found damage may still have been marking the store when the failure arrived.
-        let rebuilds =
-            view.reader.is_store_damaged() && rebuilt_at.is_none_or(|at| at.elapsed() > REBUILD_GRACE);
         match failure {
-            Some(EngineError::Stopped(reason)) if rebuilds || self.fatal.begins_anew() => {
+            Some(EngineError::Stopped(reason)) if restarts => {
                 match self.host.check_running().map(|()| self.host.restart(&reason)) {
                     Ok(EngineError::NotRunning) | Err(_) => Ok(()),
                     Ok(error) => Err(error),
