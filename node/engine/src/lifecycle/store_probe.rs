@@ -101,18 +101,20 @@ enum Ended {
 
 /// Checks whether the exit status of the process that test-opened the state store is evidence of a damaged
 /// store. It is not if the program could not be loaded, or if something else ended it, such as the out-of-memory
-/// killer or a service manager. If the system limits allocations (`rationed`), a lack of memory also explains a crash.
+/// killer or a service manager. If the system limits allocations (`rationed`), a lack of memory also explains
+/// a panic or an abort.
 fn is_telling(status: ExitStatus, rationed: bool) -> bool {
     /// The exit code of a Rust program that has panicked.
     const PANICKED: i32 = 101;
     /// The exit code of the dynamic loader if it fails.
     const NOT_LOADED: i32 = 127;
-    const CRASHES: [Signal; 5] = [Signal::ABORT, Signal::SEGV, Signal::BUS, Signal::ILL, Signal::FPE];
+    const CRASHES: [Signal; 4] = [Signal::SEGV, Signal::BUS, Signal::ILL, Signal::FPE];
     match status.code() {
         Some(0 | NOT_LOADED) => false,
         Some(PANICKED) => !rationed,
         Some(_) => true,
-        None => !rationed && CRASHES.iter().any(|crash| status.signal() == Some(crash.as_raw())),
+        None if status.signal() == Some(Signal::ABORT.as_raw()) => !rationed,
+        None => CRASHES.iter().any(|crash| status.signal() == Some(crash.as_raw())),
     }
 }
 
@@ -203,13 +205,11 @@ mod tests {
             ended => panic!("{ended:?}"),
         };
         assert!(!telling("exit 0", false) && telling("exit 1", true) && telling("exit 101", false));
-        assert!(telling("kill -SEGV $$", false) && telling("kill -ABRT $$", false));
+        assert!(telling("kill -SEGV $$", true) && telling("kill -ABRT $$", false));
         assert!(!telling("kill -KILL $$", false), "by who ends processes for want of memory");
         assert!(!telling("kill -TERM $$", false), "a service manager signals all processes of a service");
         assert!(!telling("exit 127", false), "the dynamic loader has failed");
-        assert!(
-            !telling("kill -ABRT $$", true) && !telling("kill -SEGV $$", true) && !telling("exit 101", true)
-        );
+        assert!(!telling("kill -ABRT $$", true) && !telling("exit 101", true));
     }
 
     #[test]
