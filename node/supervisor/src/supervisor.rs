@@ -18,10 +18,12 @@ use quorate_rpc_client::Client;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery, Supervised};
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{ChainId, PublicKey, TimestampMs};
+use rustix::process::Signal;
 use sd_notify::NotifyState;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::ffi::OsString;
+use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -229,7 +231,8 @@ impl Supervisor {
             Some(0..=2) => {
                 Ok(serde_json::from_slice(&answer).map_err(|_| SupervisorError::Invalid(why.to_owned()))?)
             }
-            _ => Err(Break::Damaged),
+            _ if matches!(chore, Chore::Mend(_)) && is_crash(status) => Err(Break::Damaged),
+            _ => Err(SupervisorError::Invalid(format!("a maintenance step ended with {status}")).into()),
         }
     }
 
@@ -300,5 +303,29 @@ impl Supervisor {
             &[doing].into_iter().chain(warning).collect::<Vec<_>>().join("; "),
         )]);
         Ok(self.shown.insert(notice).write(&self.folder.clean())?)
+    }
+}
+
+/// Checks whether a forged ledger can explain the abnormal end of a process. It can exhaust the memory, so only
+/// a request to stop and a failure of the dynamic loader are excluded.
+fn is_crash(status: ExitStatus) -> bool {
+    const NOT_LOADED: i32 = 127;
+    // A sandbox reports a signal as a shell does.
+    let is_by = |signal: &Signal| {
+        status.signal() == Some(signal.as_raw()) || status.code() == Some(128 + signal.as_raw())
+    };
+    status.code() != Some(NOT_LOADED) && ![Signal::TERM, Signal::INT, Signal::HUP].iter().any(is_by)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::process::Command;
+
+    #[test]
+    fn a_maintenance_step_that_was_stopped_or_never_ran_shows_no_damage() {
+        let crashes = |script| is_crash(Command::new("sh").args(["-c", script]).status().unwrap());
+        assert!(["exit 101", "kill -SEGV $$", "kill -KILL $$", "exit 134"].into_iter().all(crashes));
+        assert!(!["exit 127", "kill -TERM $$", "exit 143"].into_iter().any(crashes));
     }
 }
