@@ -37,6 +37,8 @@ const STOPPED: &str = "the ledger has stopped";
 const REBUILT: [&str; 2] = ["so it is being rebuilt", RESTARTED];
 /// The message of a process that replaces itself.
 const RESTARTED: &str = "restarting the node process";
+/// The time for which the old program keeps running after that message.
+const RESTART_PAUSE: Duration = Duration::from_millis(300);
 
 /// Whether a node may restart after an exit.
 #[derive(PartialEq, Eq)]
@@ -112,9 +114,10 @@ fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {
 fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
     let was_stopped = suffered(&[Fault::Stop]);
-    let executed = started.max(node.last_logged(RESTARTED));
+    let executed =
+        node.logged(RESTARTED, started).map_or(started, |_| node.last_logged(RESTARTED) + RESTART_PAUSE);
     let has_logged = |message: &str| node.logged(message, executed).is_some();
-    let is_young = now() - executed < STARTING;
+    let is_young = now() < executed + STARTING;
     // A slow disk or a freeze makes the start take longer.
     let is_starting = is_young || !has_logged(SERVING) || LAST_STEPS.into_iter().any(has_logged);
     match status.signal().and_then(Signal::from_named_raw) {
