@@ -91,7 +91,10 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
 /// Fails unless the exit of a supervised node, which its supervisor has logged in `line`, has a valid reason.
 pub(crate) fn judge_supervised(node: &Node, line: &str) {
     let started = node.last_logged(SUPERVISED_START);
-    let is_valid = |status| lacks_votes(node, status, started) || has_reason(node, status, started);
+    let lacks_key = node.has_ever_suffered(&[Fault::VoteLogDamage])
+        && node.logged("the file is empty", started).is_some();
+    let is_valid =
+        |status| lacks_key || lacks_votes(node, status, started) || has_reason(node, status, started);
     if !logged_status(line).is_some_and(is_valid) {
         fail("exit", format_args!("{}: {line}", node.name));
     }
