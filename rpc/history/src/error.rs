@@ -50,6 +50,9 @@ pub enum HistoryError {
     /// The state cannot be read.
     #[error("{0}")]
     State(String),
+    /// Pruning has overtaken every attempt of the query. A later one may succeed.
+    #[error("the node has pruned blocks during each attempt of the query")]
+    Overtaken,
 }
 
 pub(crate) type Result<T> = std::result::Result<T, HistoryError>;

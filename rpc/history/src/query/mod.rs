@@ -85,16 +85,16 @@ impl<'a> Query<'a> {
     /// begins at the oldest block, which is the next one to be pruned.
     ///
     /// # Errors
-    /// Returns the error of the last attempt.
+    /// Returns the query's error, or [`HistoryError::Overtaken`] if that happens in every attempt.
     pub fn retry_if_pruned<T>(&self, mut query: impl FnMut(&Self) -> Result<T>) -> Result<T> {
-        for _ in 1..ATTEMPTS_MAX {
+        for _ in 0..ATTEMPTS_MAX {
             let first_block = self.reader.first_block();
             match query(self) {
                 Err(HistoryError::Pruned { .. }) if self.reader.first_block() > first_block => {}
                 result => return result,
             }
         }
-        query(self)
+        Err(HistoryError::Overtaken)
     }
 
     /// Returns the index if it has reached `height`.

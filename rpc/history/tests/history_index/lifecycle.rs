@@ -204,6 +204,7 @@ fn a_query_is_repeated_only_if_pruning_has_overtaken_it() {
                 json!({ "cursor": oldest.previous().to_string(), "order": "asc", "limit": 1 }),
             ))
         });
+        assert!(matches!(result, Ok(_) | Err(HistoryError::Overtaken)));
         (result.is_ok(), attempts)
     };
     assert_eq!([0, 1, 3, 9].map(&mut read_oldest), [(true, 1), (true, 2), (true, 4), (false, 4)]);
