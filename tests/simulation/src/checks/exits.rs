@@ -117,8 +117,8 @@ fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {
 fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
     let was_stopped = suffered(&[Fault::Stop]);
-    let executed =
-        node.logged(RESTARTED, started).map_or(started, |_| node.last_logged(RESTARTED) + RESTART_PAUSE);
+    let restarted = node.last_logged(RESTARTED);
+    let executed = if restarted < started { started } else { restarted + RESTART_PAUSE };
     let has_logged = |message: &str| node.logged(message, executed).is_some();
     let is_young = now() < executed + STARTING;
     // A slow disk or a freeze makes the start take longer.

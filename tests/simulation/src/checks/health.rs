@@ -105,8 +105,7 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
 /// Checks that a warning about damage, a clock or a clone follows a fault of that kind.
 fn has_cause(world: &World, node: &Node, note: &str) -> bool {
     if DAMAGE_NOTES.iter().any(|text| note.contains(text)) {
-        // A failed read counts as an unreadable sector, and the previous release mistakes shortages for damage.
-        node.has_ever_suffered(Fault::DAMAGE) || node.has_ever_suffered(&[Fault::IoError, Fault::Previous])
+        node.may_report_damage()
     } else if note.contains("with NTP") {
         world.has_ever_suffered(&[Fault::Clock])
     } else if note.contains("running with the same key") {

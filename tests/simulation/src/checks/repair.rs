@@ -58,7 +58,7 @@ pub(super) fn check(world: &World) -> Result {
 
 /// Fails if a node reports damage although its disk has never failed. Crashes and shortages must damage nothing.
 fn check_reports(node: &Node) {
-    if node.has_ever_suffered(Fault::DAMAGE) || node.has_ever_suffered(&[Fault::IoError, Fault::Previous]) {
+    if node.may_report_damage() {
         return;
     }
     if let Some(line) = REPORTS.iter().find_map(|report| node.logged(report, Duration::ZERO)) {

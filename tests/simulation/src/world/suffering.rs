@@ -131,6 +131,12 @@ impl Node {
             && !self.has_suffered(&[Fault::Crash], since)
     }
 
+    /// Checks whether the node has a reason to report damage. A failed read counts as an unreadable sector, and the
+    /// previous release mistakes shortages for damage.
+    pub fn may_report_damage(&self) -> bool {
+        self.has_ever_suffered(Fault::DAMAGE) || self.has_ever_suffered(&[Fault::IoError, Fault::Previous])
+    }
+
     /// Returns the [time](now) at which the last of these faults ended, or zero if there was none.
     pub fn last_suffered(&self, faults: &[Fault]) -> Duration {
         self.collect_incidents();
