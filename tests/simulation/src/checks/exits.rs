@@ -20,6 +20,8 @@ const LAST_STEPS: [&str; 3] = ["cannot start the threads", "cannot open /dev/nul
 const SUPERVISED_START: &str = "started the node";
 /// The message of a node that refuses the format of its data directory.
 const OTHER_FORMAT: &str = "but this release uses data format";
+/// The advice of a node that cannot build more indexes from its damaged journal. The previous level follows it.
+const LOWER_INDEX: &str = "Start with index = ";
 /// The exit code of the dynamic loader if it cannot load a library.
 const LOADER_FAILED: i32 = 127;
 
@@ -78,6 +80,9 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         or_fail("deleting data/chain", fs::remove_file(node.home.join("data/chain")).map_err(Into::into));
         return Next::Continue;
     }
+    if has_failed && follows_index_advice(node, started) {
+        return Next::Continue;
+    }
     // A supervisor ends at any failed system call.
     let is_supervisor_failure =
         has_failed && node.launch().supervisor.is_some() && suffered(Fault::FAILED_CALLS);
@@ -95,7 +100,7 @@ pub(crate) fn judge_supervised(node: &Node, line: &str) {
         && node.logged("the file is empty", started).is_some();
     let is_valid =
         |status| lacks_key || lacks_votes(node, status, started) || has_reason(node, status, started);
-    if !logged_status(line).is_some_and(is_valid) {
+    if !follows_index_advice(node, started) && !logged_status(line).is_some_and(is_valid) {
         fail("exit", format_args!("{}: {line}", node.name));
     }
     count("node: exited under its supervisor");
@@ -107,6 +112,18 @@ fn logged_status(line: &str) -> Option<ExitStatus> {
     let number_after = |text| line.split_once(text)?.1.split(' ').next()?.parse::<i32>().ok();
     let exit = number_after("exit status: ").map(|code| code << 8);
     exit.or_else(|| number_after("signal: ")).map(ExitStatus::from_raw)
+}
+
+/// Restores the node's previous `index` if damage keeps it from raising it. Returns whether that was the case.
+fn follows_index_advice(node: &Node, started: Duration) -> bool {
+    let line = node.logged(LOWER_INDEX, started).filter(|_| node.has_ever_suffered(&[Fault::FileDamage]));
+    let Some(level) = line.as_deref().and_then(|line| line.split_once(LOWER_INDEX)?.1.split(',').next())
+    else {
+        return false;
+    };
+    count("node: could not raise its index");
+    or_fail("lowering the index", node.set("index", level.into()));
+    true
 }
 
 fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {
