@@ -10,6 +10,7 @@ use crate::world::{World, programs};
 use quorate_kernel::Random;
 use quorate_rpc_types::node::HealthStatus;
 use serde::{Deserialize, Serialize};
+use std::fs::File;
 use std::time::Duration;
 
 /// The time for which the operator waits for another step to release a node.
@@ -49,6 +50,10 @@ impl Activity for Upgrade {
     fn run(&self, world: &World) -> Result {
         let nodes = self.nodes.iter().map(|name| world.node(name)).collect::<Result<Vec<_>>>()?;
         let old: Vec<_> = nodes.into_iter().map(|node| (node, node.suffer(Fault::Previous))).collect();
+        // The previous release does not sync the name of a new data directory, so an early power loss would erase it.
+        for (node, _) in &old {
+            File::open(&node.home)?.sync_all()?;
+        }
         for (node, _is_old) in old {
             sleep_ms(self.pause_ms);
             let Some(_reservation) = node.reserve_within(RESERVE_LIMIT) else {
