@@ -15,6 +15,8 @@ pub(crate) const INTERVAL_MS: u64 = 200;
 const INSTANT: Duration = Duration::from_millis(20);
 /// The time in which a node must notice that a validator is down. A dead link takes up to 8 seconds.
 const NOTICE_LIMIT: Duration = Duration::from_secs(10);
+/// The reason that a node gives for every validator just after the validator set has changed.
+const UNCONFIRMED: &str = "it has not sent a signed message yet";
 /// The parts of the notes that report damage in the ledger or its indexes.
 const DAMAGE_NOTES: [&str; 5] = [
     "journal is damaged",
@@ -87,15 +89,18 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
     // On an idle chain, a validator stays absent until the next block, however old its fault is.
     let is_troubled = |node: &Node| !node.faults_since(Duration::ZERO).is_empty();
     let has_other_votes = node.has_ever_suffered(&[Fault::VoteLogDamage, Fault::Cloned]);
+    let recently = asked.saturating_sub(NOTICE_LIMIT);
+    let is_set_new = world.nodes().iter().any(|node| node.has_suffered(&[Fault::Reconfigured], recently));
     match health.status {
         HealthStatus::Halted => {
             has_other_votes
-                || node.has_suffered(Fault::FAILED_CALLS, asked.saturating_sub(NOTICE_LIMIT))
+                || node.has_suffered(Fault::FAILED_CALLS, recently)
                 || node.has_suffered(&[Fault::RemoteSigner], asked)
                 || node.has_ever_suffered(Fault::DAMAGE)
         }
         HealthStatus::RecordLost => has_other_votes,
         HealthStatus::NoQuorum => world.nodes().into_iter().any(is_troubled),
+        _ if is_set_new && health.reason.as_ref().is_some_and(|reason| reason.contains(UNCONFIRMED)) => true,
         // A faulty primary can keep a sound validator from voting.
         _ if is_troubled(node) || world.has_ever_suffered(&[Fault::Clock, Fault::Cloned]) => true,
         _ => health.absent.iter().all(|absent| world.node(&absent.name).is_ok_and(is_troubled)),
