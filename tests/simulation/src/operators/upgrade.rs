@@ -8,9 +8,9 @@ use crate::world::suffering::Fault;
 use crate::world::timeline::{count, sleep_ms, wait_until};
 use crate::world::{World, programs};
 use quorate_kernel::Random;
+use quorate_kernel::control::{Request, request};
 use quorate_rpc_types::node::HealthStatus;
 use serde::{Deserialize, Serialize};
-use std::fs::File;
 use std::time::Duration;
 
 /// The time for which the operator waits for another step to release a node.
@@ -52,7 +52,7 @@ impl Activity for Upgrade {
         let old: Vec<_> = nodes.into_iter().map(|node| (node, node.suffer(Fault::Previous))).collect();
         // The previous release does not sync the name of a new data directory, so an early power loss would erase it.
         for (node, _) in &old {
-            File::open(&node.home)?.sync_all()?;
+            request(&node.name, &Request::Sync)?;
         }
         for (node, _is_old) in old {
             sleep_ms(self.pause_ms);
