@@ -85,16 +85,23 @@ impl<'a> Query<'a> {
     /// begins at the oldest block, which is the next one to be pruned.
     ///
     /// # Errors
-    /// Returns the query's error, or [`HistoryError::Overtaken`] if that happens in every attempt.
+    /// Returns the query's error, or [`HistoryError::Overtaken`] if that happens in every attempt, or if the query's
+    /// own block has been pruned.
     pub fn retry_if_pruned<T>(&self, mut query: impl FnMut(&Self) -> Result<T>) -> Result<T> {
         for _ in 0..ATTEMPTS_MAX {
             let first_block = self.reader.first_block();
             match query(self) {
+                Err(HistoryError::Pruned { .. } | HistoryError::Behind { .. }) if self.is_outdated() => break,
                 Err(HistoryError::Pruned { .. }) if self.reader.first_block() > first_block => {}
                 result => return result,
             }
         }
         Err(HistoryError::Overtaken)
+    }
+
+    /// Checks whether the node has gone on and pruned the block of this query, so that only a new query can succeed.
+    fn is_outdated(&self) -> bool {
+        self.height < self.reader.first_block().min(self.reader.tip().height)
     }
 
     /// Returns the index if it has reached `height`.

@@ -221,6 +221,26 @@ fn a_query_is_repeated_only_if_pruning_has_overtaken_it() {
 }
 
 #[test]
+fn a_query_whose_own_block_is_pruned_is_overtaken() {
+    let mut chain = Chain::pruning(25);
+    chain.start_index(true);
+    chain.grow(5);
+    chain.query();
+    let (reader, history, height) = (chain.reader.clone(), chain.history(), chain.tip());
+    let before = Query::new(&reader, Some(&history), height, TimestampMs(START_MS));
+    while reader.first_block() <= height.next() {
+        chain.grow(1);
+        chain.query();
+    }
+    // The index of the first query has stayed at its height, and that of the second has gone on.
+    for query in [before, Query::new(&reader, Some(&history), height, TimestampMs(START_MS))] {
+        let chart =
+            query.retry_if_pruned(|query| query.balance_history(&request(json!({ "address": id(0) }))));
+        assert!(matches!(chart, Err(HistoryError::Overtaken)), "{chart:?}");
+    }
+}
+
+#[test]
 fn lists_are_complete_when_the_index_starts_from_a_snapshot() {
     let mut chain = Chain::pruning(24);
     chain.start_index(false);
