@@ -80,9 +80,12 @@ impl Network {
         self.queues.remove(&sender);
     }
 
-    /// Drops the packets on all routes that match.
-    pub(super) fn drop_routes(&mut self, matches: impl Fn(Route) -> bool) {
-        self.queues.retain(|_, queue| queue.front().is_some_and(|first| !matches(first.route)));
+    /// Drops the undelivered packets of a host. Its replies to `Open` stay, because an `Open` that has arrived is
+    /// not sent again as it would be in TCP.
+    pub(super) fn silence(&mut self, host: usize) {
+        for queue in self.queues.values_mut() {
+            queue.retain(|sent| sent.route.from != host || matches!(sent.packet, Packet::Accepted(_)));
+        }
     }
 }
 

@@ -95,7 +95,7 @@ impl Kernel {
         self.hosts[host].is_frozen = false;
         if crash != Crash::Kill {
             self.hosts[host].has_power = false;
-            self.network.drop_routes(|route| route.from == host);
+            self.network.silence(host);
         }
         for pid in self.processes_on(host) {
             self.send_signal(pid, libc::SIGKILL);

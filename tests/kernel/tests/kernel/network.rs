@@ -1,7 +1,7 @@
 //! TCP between two hosts.
 
 use crate::{change, create, simulated};
-use quorate_kernel::control::{FIRST_HOST, Link, Request, on_host};
+use quorate_kernel::control::{Crash, FIRST_HOST, Link, Request, on_host};
 use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::thread;
@@ -68,6 +68,20 @@ fn a_link_that_is_cut_one_way_holds_data_back_until_it_heals() {
         assert_eq!(second.unwrap_err().kind(), ErrorKind::TimedOut);
         set_link(Link::default());
         assert_eq!(server.read(&mut [0]).unwrap(), 1);
+    });
+}
+
+#[test]
+#[ignore = "needs root or user namespaces"]
+fn a_power_loss_does_not_leave_an_accepted_connection_opening() {
+    simulated(|| {
+        create("server", 2);
+        let _listener = on_host("server", || TcpListener::bind(SERVER)).unwrap().unwrap();
+        change("server", Request::Link(FIRST_HOST.to_owned(), Link { delay_ms: 200, ..Link::default() }));
+        let client = thread::spawn(|| TcpStream::connect(SERVER));
+        thread::sleep(Duration::from_millis(100));
+        change("server", Request::Crash(Crash::PowerLoss, 0));
+        client.join().unwrap().unwrap();
     });
 }
 
