@@ -95,6 +95,9 @@ impl Query<'_> {
             )));
         }
         let opening = from.map_or(Ok(self.floor(index)), |from| self.last_before(index, from.start()))?;
+        if opening > self.height {
+            return Err(HistoryError::Overtaken);
+        }
         let closing = to.map_or(Ok(self.height), |to| self.last_before(index, to.end()))?;
         let first_block = (from.is_none() && opening > Height::ZERO).then_some(opening.next());
         Ok(Period { opening, closing, first_block })

@@ -190,7 +190,8 @@ fn a_query_is_repeated_only_if_pruning_has_overtaken_it() {
     let mut chain = Chain::pruning(25);
     chain.grow(80);
     let reader = chain.reader.clone();
-    let query = Query::new(&reader, None, chain.tip(), TimestampMs(START_MS));
+    // Pruning never reaches the height of this query.
+    let query = Query::new(&reader, None, Height(1_000), TimestampMs(START_MS));
     // Reads the oldest block, which is pruned during the first `overtaken` attempts.
     let mut read_oldest = |overtaken: usize| {
         let mut attempts = 0;
@@ -236,7 +237,12 @@ fn a_query_whose_own_block_is_pruned_is_overtaken() {
     for query in [before, Query::new(&reader, Some(&history), height, TimestampMs(START_MS))] {
         let chart =
             query.retry_if_pruned(|query| query.balance_history(&request(json!({ "address": id(0) }))));
-        assert!(matches!(chart, Err(HistoryError::Overtaken)), "{chart:?}");
+        let blocks = query.retry_if_pruned(|query| query.list_blocks(&request(json!({}))));
+        let latest =
+            query.retry_if_pruned(|query| query.block_at(&request(json!({ "time": time(1_000, 0) }))));
+        for result in [chart.map(drop), blocks.map(drop), latest.map(drop)] {
+            assert!(matches!(result, Err(HistoryError::Overtaken)), "{result:?}");
+        }
     }
 }
 
