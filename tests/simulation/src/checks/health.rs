@@ -16,7 +16,7 @@ const INSTANT: Duration = Duration::from_millis(20);
 /// The time in which a node must notice that a validator is down. A dead link takes up to 8 seconds.
 const NOTICE_LIMIT: Duration = Duration::from_secs(10);
 /// The reason that a node gives for every validator just after the validator set has changed.
-const UNCONFIRMED: &str = "it has not sent a signed message yet";
+const UNCONFIRMED: &str = "is running but does not vote (it has not sent a signed message yet)";
 /// The parts of the notes that report damage in the ledger or its indexes.
 const DAMAGE_NOTES: [&str; 5] = [
     "journal is damaged",
@@ -100,10 +100,12 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
         }
         HealthStatus::RecordLost => has_other_votes,
         HealthStatus::NoQuorum => world.nodes().into_iter().any(is_troubled),
-        _ if is_set_new && health.reason.as_ref().is_some_and(|reason| reason.contains(UNCONFIRMED)) => true,
         // A faulty primary can keep a sound validator from voting.
         _ if is_troubled(node) || world.has_ever_suffered(&[Fault::Clock, Fault::Cloned]) => true,
-        _ => health.absent.iter().all(|absent| world.node(&absent.name).is_ok_and(is_troubled)),
+        _ => health.absent.iter().map(|absent| &absent.name).all(|name| {
+            world.node(name).is_ok_and(is_troubled)
+                || (is_set_new && describe(node, health).contains(&format!("({name}) {UNCONFIRMED}")))
+        }),
     }
 }
 
