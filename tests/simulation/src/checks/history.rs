@@ -24,6 +24,8 @@ const GAP_FAULTS: [Fault; 5] =
     [Fault::FileDamage, Fault::LedgerReplaced, Fault::Reindexed, Fault::Previous, Fault::Cloned];
 /// The time for which a failed system call may cause internal errors.
 const AFTERMATH: Duration = Duration::from_secs(5);
+/// The message of a request for a past state that finds damage in the index. Later requests fail with `behind`.
+const DAMAGED_RUN: &str = "cannot read the state: the run";
 
 /// The data that a node must have for a request.
 #[derive(Clone, Copy, Debug)]
@@ -86,6 +88,7 @@ pub fn check_refusal(node: &Node, request: impl Display, needs: Needs, error: &R
 pub fn may_fail_internally(node: &Node, asked: Duration) -> bool {
     node.has_suffered(Fault::FAILED_CALLS, asked.saturating_sub(AFTERMATH))
         || node.has_ever_suffered(&[Fault::StoreDamage])
+        || (node.has_ever_suffered(&[Fault::FileDamage]) && node.logged(DAMAGED_RUN, asked).is_some())
 }
 
 fn has_history(node: &Node) -> bool {
