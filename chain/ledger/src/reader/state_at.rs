@@ -160,12 +160,15 @@ impl Holdings for StateAt {
                 assets.extend(batch.index_range(&first, &last).filter_map(|((_, key), _)| asset(key)));
             }
         }
-        assets.extend(self.shared.inner().history.removed(self.tip.height, id));
         // Read extra rows, because each asset found so far may be absent from the store or at this height.
         let stored = self.shared.store.range(Table::Holdings, &first, &last, BALANCES_MAX + assets.len());
         let stored = stored.inspect_err(|error| self.shared.fail(&error.to_string()));
         let stored = stored.map_err(|error| StateError::Store(error.to_string()))?;
         assets.extend(stored.iter().filter_map(|(key, _)| asset(key)));
+        // This comes last, because a block may remove a balance from the store at any time before it is read.
+        let inner = self.shared.inner();
+        inner.history.at(self.tip.height)?;
+        assets.extend(inner.history.removed(self.tip.height, id));
         Ok(assets)
     }
 }

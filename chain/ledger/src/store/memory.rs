@@ -10,6 +10,12 @@ use std::sync::{Arc, MutexGuard};
 
 type Tables = BTreeMap<Table, BTreeMap<Vec<u8>, Vec<u8>>>;
 
+#[cfg(test)]
+thread_local! {
+    /// Runs before this thread's next range query, as another thread might.
+    pub(crate) static BEFORE_RANGE: std::cell::Cell<Option<Box<dyn FnOnce()>>> = const { std::cell::Cell::new(None) };
+}
+
 #[derive(Debug, Default)]
 struct Image {
     tables: Tables,
@@ -131,6 +137,10 @@ impl Store for MemoryStore {
     }
 
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
+        #[cfg(test)]
+        if let Some(interleaved) = BEFORE_RANGE.take() {
+            interleaved();
+        }
         let state = self.state();
         let Some(entries) = state.now.tables.get(&table) else { return Ok(Vec::new()) };
         entries

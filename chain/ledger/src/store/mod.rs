@@ -22,6 +22,8 @@ pub use injected_bugs::StoreBug;
 #[cfg(not(feature = "mistakes"))]
 pub(super) use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
+#[cfg(test)]
+pub(crate) use memory::BEFORE_RANGE;
 pub use memory::MemoryStore;
 pub use run_directory::RunDirectory;
 pub(super) use set_aside::make_room_for_store;

@@ -3,12 +3,15 @@
 
 use super::*;
 use crate::shared::{history, leaves};
+use crate::store::BEFORE_RANGE;
 use quorate_types::ids::TransactionId;
 use quorate_types::state::Changes;
 use quorate_types::state::StateReader;
 use quorate_types::state::tree::KeyHash;
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::rc::Rc;
 
 /// Every entry that the tests' blocks change, as a ledger reads it.
 fn entries(read: impl Fn(&StateKey) -> Option<StateValue>) -> Vec<Option<StateValue>> {
@@ -364,6 +367,54 @@ fn held_of(height: u64) -> Holding {
     Holding { amount: Amount(height.into()), frozen: false }
 }
 
+/// Commits a block without transactions that makes the given changes.
+fn commit_changes(ledger: &mut Ledger, changes: Changes) -> BlockResult {
+    let tip = ledger.tip().clone();
+    let mut block = block(tip.height.0 + 1, tip.block, &tip.result);
+    block.transactions = List::default();
+    block.header.transaction_count = 0;
+    block.header.transactions_root = transactions_root(&[]);
+    ledger.execute(&block).unwrap();
+    let leaves = leaves::Leaves { shared: &ledger.shared, height: None };
+    let version = ledger.version.child(&leaves, changes).unwrap();
+    let overlay = ledger.overlays.get_mut(&block.hash()).unwrap();
+    overlay.executed.result.state_root = version.root();
+    overlay.version = version;
+    let result = overlay.executed.result;
+    ledger.commit(block.hash(), List::default(), certify(&block, &result)).unwrap();
+    result
+}
+
+#[test]
+fn a_balance_that_is_removed_during_a_read_does_not_stop_the_ledger() {
+    let (owner, asset) = (AccountId([7; 32]), AssetId([1; 32]));
+    let set_balance = move |ledger: &mut Ledger, held: Option<Holding>| {
+        let account = Account { holdings: held.is_some().into(), ..Account::default() };
+        let changes = [
+            (StateKey::Balance(owner, asset), held.map(StateValue::Balance)),
+            (StateKey::Account(owner), Some(StateValue::Account(account))),
+        ];
+        commit_changes(ledger, changes.into_iter().collect());
+        ledger.checkpoint().unwrap();
+    };
+    for later_blocks in [1, 20] {
+        let options = LedgerOptions { retain_states: 4, ..manual() };
+        let mut opened = with(&MemDisk::new(62), &MemoryStore::default(), options).unwrap();
+        set_balance(&mut opened.ledger, Some(held_of(5)));
+        let (reader, ledger) = (opened.reader, Rc::new(RefCell::new(opened.ledger)));
+        let writer = Rc::clone(&ledger);
+        BEFORE_RANGE.set(Some(Box::new(move || {
+            (0..later_blocks).for_each(|_| set_balance(&mut writer.borrow_mut(), None));
+        })));
+        match reader.latest().unwrap().account(owner) {
+            Ok(Some(record)) if later_blocks == 1 => assert_eq!(record.balances, [(asset, held_of(5))]),
+            Err(LedgerError::Pruned { .. }) if later_blocks > 1 => {}
+            other => panic!("{other:?} after {later_blocks} blocks"),
+        }
+        assert_eq!(ledger.borrow().tip().height, Height(1 + later_blocks));
+    }
+}
+
 /// Blocks repeatedly add and delete entries of one leaf, and every retained height can still be proven.
 #[test]
 fn a_past_height_is_proven_though_its_leaf_was_split_and_joined() {
@@ -371,12 +422,6 @@ fn a_past_height_is_proven_though_its_leaf_was_split_and_joined() {
     let mut opened = with(&disk, &store, LedgerOptions { retain_states: 50, ..manual() }).unwrap();
     let (mut roots, mut there) = (Vec::new(), BTreeSet::new());
     for height in 1..=30u64 {
-        let tip = opened.ledger.tip().clone();
-        let mut block = block(height, tip.block, &tip.result);
-        block.transactions = List::default();
-        block.header.transaction_count = 0;
-        block.header.transactions_root = transactions_root(&[]);
-        opened.ledger.execute(&block).unwrap();
         // Add and remove entries directly, in a pattern that no instruction produces.
         let mut changes: Changes = (0..40u8)
             .filter(|i| (u64::from(*i) + height).is_multiple_of(3))
@@ -394,14 +439,7 @@ fn a_past_height_is_proven_though_its_leaf_was_split_and_joined() {
         }
         let owner = Account { holdings: there.len() as u32, ..Account::default() };
         changes.set(StateKey::Account(AccountId([7; 32])), Some(StateValue::Account(owner)));
-        let leaves = leaves::Leaves { shared: &opened.ledger.shared, height: None };
-        let version = opened.ledger.version.child(&leaves, changes).unwrap();
-        let overlay = opened.ledger.overlays.get_mut(&block.hash()).unwrap();
-        overlay.executed.result.state_root = version.root();
-        overlay.version = version;
-        let result = overlay.executed.result;
-        opened.ledger.commit(block.hash(), List::default(), certify(&block, &result)).unwrap();
-        roots.push(result.state_root.0);
+        roots.push(commit_changes(&mut opened.ledger, changes).state_root.0);
         opened.ledger.write_behind(11).unwrap();
     }
     for (root, height) in roots.iter().zip(1..) {
