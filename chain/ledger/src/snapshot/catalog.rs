@@ -317,6 +317,10 @@ impl Shelf {
                 let is_used = self.at(height).is_some() || (kind == Kind::Snapshot && begun == Some(height));
                 if kind == Kind::Sort || !is_used {
                     self.directory.remove(kind, height.0)?;
+                    // A note that outlives its snapshot would look like damage.
+                    if kind == Kind::Note {
+                        self.directory.sync()?;
+                    }
                 }
             }
         }

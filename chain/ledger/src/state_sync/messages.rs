@@ -92,7 +92,12 @@ impl Shelf {
                 let Some(snapshot) = self.at(height).filter(|snapshot| row < snapshot.id.ranges) else {
                     return Ok(None);
                 };
-                snapshot.judge(self.file(&snapshot).and_then(|file| match ask {
+                let file = self.file(&snapshot);
+                // The snapshot may have been trimmed meanwhile.
+                if self.at(height).is_none() {
+                    return Ok(None);
+                }
+                snapshot.judge(file.and_then(|file| match ask {
                     Ask::Range(..) => file.range(row).map(Some),
                     _ => Ok(file.table()?[row as usize..].chunks(PAGE_ROWS).next().and_then(page)),
                 }))

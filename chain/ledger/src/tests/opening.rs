@@ -21,6 +21,33 @@ fn closed(blocks: usize) -> (tempfile::TempDir, Summary) {
 }
 
 #[test]
+fn an_interrupted_rebuild_from_a_snapshot_is_not_damage() {
+    let (directory, whole) = closed(20);
+    let open = || Ledger::open(directory.path(), &genesis()).unwrap();
+    let opened = open();
+    let options = UpkeepOptions { distance_bytes: 8 * 1024, ..UpkeepOptions::default() };
+    let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
+    while upkeep.step(&mut || ControlFlow::Continue(())).unwrap() {}
+    let snapshot = opened.reader.shelf().good().pop().unwrap().id.height.0;
+    drop((upkeep, opened));
+
+    let mut progress = |stage, done, _| {
+        let stops = stage == Stage::Rebuild && done == snapshot;
+        if stops { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    };
+    let stopped = repair_index(directory.path(), &genesis(), &mut progress);
+    assert!(matches!(stopped, Err(ToolError::Interrupted)), "{stopped:?}");
+    let applied = directory.path().join("state/applied");
+    assert!(!applied.exists());
+    let again = open();
+    assert_eq!((summary(&again), &again.report.rebuilt), (whole, &None));
+    drop(again);
+
+    fs::remove_file(applied).unwrap();
+    assert!(open().report.rebuilt.is_some_and(|why| why.contains("`applied`")));
+}
+
+#[test]
 fn a_lost_note_of_the_checkpoint_is_said() {
     let (directory, whole) = closed(4);
     let applied = directory.path().join("state/applied");

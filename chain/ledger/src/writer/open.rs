@@ -8,6 +8,7 @@ use crate::consumers::{self, CloseOnDrop, Registry};
 use crate::data_directory::{self, journal_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
+use crate::file_errors::remove_directory;
 use crate::index_runs::legacy;
 use crate::journal_records::{read_body, starts_above};
 use crate::options::{IndexLevel, LedgerOptions};
@@ -196,11 +197,7 @@ pub(super) fn open_directory(
     expect_first_block(&journal, shelf.first());
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
-    // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
-    // aside.
-    if SledStore::noted_in(&directory).is_some_and(|applied| applied.height.next() < shelf.first()) {
-        std::fs::remove_dir_all(&directory).map_err(|source| io(&directory, source))?;
-    }
+    remove_obsolete_store(data, &directory, shelf.first())?;
     let cache_bytes = options.store_cache_bytes();
     let (records, first_block) = (journal.reader(), shelf.first());
     let make_room = || make_room_for_store(&FsDisk, &directory, &records, first_block);
@@ -388,7 +385,7 @@ fn bring_up(
     let found = match store.damaged() {
         Some(what) => Err(StoreError::Failed(what).into()),
         None => guarded(|| {
-            check_noted(store.as_ref())?;
+            check_noted(store.as_ref(), sources.shelf)?;
             legacy::migrate(store.as_ref())?;
             catch_up(sources, store.as_ref(), level, watch)
         }),
@@ -408,17 +405,31 @@ fn bring_up(
     }
 }
 
-/// Checks that a store with blocks has a checkpoint, because the first checkpoint precedes the first block.
-/// Otherwise a store that lost only its checkpoint file would be rebuilt silently.
-fn check_noted(store: &dyn Store) -> Result<(), StoreError> {
-    let heights = (0u64.to_be_bytes(), u64::MAX.to_be_bytes());
-    if store.applied().is_none() && !store.range(Table::Blocks, &heights.0, &heights.1, 1)?.is_empty() {
-        return Err(StoreError::Failed(
-            "the file `applied`, which records the last block in the state store, is damaged or missing"
-                .into(),
-        ));
+/// Reports a store that has lost its checkpoint file, which would otherwise be rebuilt silently. Before its
+/// first checkpoint, a store has no saved tree and no block above the snapshot from which it is built.
+fn check_noted(store: &dyn Store, shelf: &Shelf) -> Result<(), StoreError> {
+    if store.applied().is_some() {
+        return Ok(());
     }
-    Ok(())
+    let snapshot = shelf.snapshots().pop().filter(|_| store.saved_tree().is_none());
+    let first = snapshot.map_or(Height::ZERO, |snapshot| snapshot.id.height.next());
+    if store.range(Table::Blocks, &first.0.to_be_bytes(), &u64::MAX.to_be_bytes(), 1)?.is_empty() {
+        return Ok(());
+    }
+    Err(StoreError::Failed(
+        "the file `applied`, which records the last block in the state store, is damaged or missing".into(),
+    ))
+}
+
+/// Deletes the store if a state transfer has made it obsolete. It is renamed first, because a half-deleted store
+/// would look damaged.
+fn remove_obsolete_store(data: &Path, directory: &Path, first_block: Height) -> Result<(), LedgerError> {
+    let obsolete = directory.with_extension("obsolete");
+    if SledStore::noted_in(directory).is_some_and(|applied| applied.height.next() < first_block) {
+        std::fs::rename(directory, &obsolete).map_err(|source| io(directory, source))?;
+        FsDisk.sync_dir(data).map_err(|source| io(data, source))?;
+    }
+    remove_directory(&obsolete)
 }
 
 fn parameters(shared: &Shared, tip: &Tip) -> Result<Parameters, LedgerError> {
