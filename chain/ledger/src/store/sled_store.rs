@@ -236,6 +236,8 @@ impl Layers for SledStore {
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
         if layer == Layer::Pages && !self.noted.lock().is_paged {
             let note = Note { is_paged: true, ..self.noted.lock().clone() };
+            // The floor is invalid while the checkpoint file is replaced, so nothing may lie above it.
+            self.sync()?;
             self.note(note)?;
         }
         let unread = (layer == Layer::Pages).then(|| self.pages.write());
@@ -340,7 +342,12 @@ impl Store for SledStore {
         self.remove(APPLIED)?;
         *self.noted.lock() = Note::default();
         self.remove(TREE)?;
-        self.tables.values().try_for_each(|tree| tree.clear().map_err(|error| self.failed(error)))?;
+        for (name, tree) in &self.tables {
+            for key in tree.iter().keys() {
+                self.write(name, &key.map_err(|error| self.failed(error))?, None)?;
+                self.keep_floor()?;
+            }
+        }
         self.remove(DAMAGED)
     }
 
