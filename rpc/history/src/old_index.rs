@@ -42,11 +42,17 @@ pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
         return Ok(old);
     }
     fs::create_dir_all(&unfinished)?;
+    // The manifest goes first, because without its runs it would look like damage.
+    if directory.join("manifest").symlink_metadata().is_ok() {
+        fs::rename(directory.join("manifest"), unfinished.join("manifest"))?;
+        File::open(&unfinished)?.sync_all()?;
+        File::open(directory)?.sync_all()?;
+    }
     for entry in fs::read_dir(directory)? {
         let entry = entry?;
         let (name, path) = (entry.file_name(), entry.path());
         // Other files stay, because the directory may be a mount point.
-        if name == "manifest" || path.extension().is_some_and(|extension| extension == "run") {
+        if path.extension().is_some_and(|extension| extension == "run") {
             fs::rename(path, unfinished.join(name))?;
         }
     }

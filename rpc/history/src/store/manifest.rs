@@ -69,6 +69,14 @@ pub(super) fn write(disk: &dyn Disk, directory: &Path, coverage: Coverage, runs:
     Ok(disk.sync_dir(directory)?)
 }
 
+/// Removes the manifest, if there is one.
+pub(super) fn remove(disk: &dyn Disk, directory: &Path) -> Result<()> {
+    match disk.remove(&directory.join(NAME)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        removed => Ok(removed?),
+    }
+}
+
 /// Removes the runs (sorted index files) that are not in `keep`.
 pub(super) fn remove_runs(disk: &dyn Disk, directory: &Path, keep: &[RunId]) -> Result<()> {
     // R64: a killed process may have replaced the manifest without making that durable.

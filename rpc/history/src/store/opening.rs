@@ -78,6 +78,8 @@ impl Store {
         coverage: Coverage,
     ) -> Result<Self> {
         FsDisk.create_dir_all(directory)?;
+        // A manifest that outlives its runs would look like damage.
+        manifest::remove(&FsDisk, directory)?;
         manifest::remove_runs(&FsDisk, directory, &[])?;
         manifest::write(&FsDisk, directory, coverage, &[])?;
         Self::open(directory, reserve_bytes, memory_limit, Height::ZERO)

@@ -110,6 +110,20 @@ fn damage_is_reported_until_the_index_is_rebuilt() {
 }
 
 #[test]
+fn an_interrupted_replacement_of_the_index_leaves_no_manifest_without_runs() {
+    let mut chain = Chain::new(20);
+    chain.start_index(false);
+    let _ = chain.query();
+    chain.stop_index();
+    assert!(!runs(&chain).is_empty());
+    // The next manifest cannot be written.
+    fs::create_dir(chain.index_directory().join("manifest.new")).unwrap();
+    chain.start_index(true);
+    until("the old runs are deleted", || runs(&chain).is_empty());
+    assert!(!chain.index_directory().join("manifest").exists());
+}
+
+#[test]
 fn the_index_of_another_ledger_or_setting_is_replaced() {
     let (mut longer, mut chain) = (Chain::new(21), Chain::new(22));
     longer.start_index(false);
