@@ -95,7 +95,7 @@ impl Query<'_> {
             )));
         }
         let opening = from.map_or(Ok(self.floor(index)), |from| self.last_before(index, from.start()))?;
-        if opening > self.height {
+        if opening > self.height || self.is_outdated() {
             return Err(HistoryError::Overtaken);
         }
         let closing = to.map_or(Ok(self.height), |to| self.last_before(index, to.end()))?;

@@ -101,7 +101,7 @@ impl<'a> Query<'a> {
 
     /// Checks whether the node has gone on and pruned the block of this query, so that only a new query can succeed.
     fn is_outdated(&self) -> bool {
-        self.height < self.reader.first_block().min(self.reader.tip().height)
+        self.height.max(Height(1)) < self.reader.first_block().min(self.reader.tip().height)
     }
 
     /// Returns the index if it has reached `height`.

@@ -209,7 +209,12 @@ impl Query<'_> {
         }
         // The node may have pruned during the search. That matters only if the search came near the pruned blocks.
         if reverse && call.from.is_none() {
-            page.first_block = Some(self.floor(index)).filter(|floor| floor.0 > 0).map(|floor| floor.next());
+            let floor = self.floor(index);
+            // A merge may have dropped the rows between the pruned ones that were found.
+            if self.is_outdated() || page.items.last().is_some_and(|row| row.height <= floor) {
+                return Err(self.pruned(index));
+            }
+            page.first_block = (floor.0 > 0).then(|| floor.next());
         } else {
             self.check_kept(index, low.height().previous())?;
             page.first_block = period.first_block;
