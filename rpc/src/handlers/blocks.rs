@@ -147,8 +147,10 @@ pub(super) fn find<T>(
         // Height 0 is the genesis state, which no block made.
         return Err(not_found(reader, "block at height 0 (the genesis state has no block)".to_owned()));
     }
+    // The error names the latest height, so it is created before the lookup. It is then true at that height.
+    let missing = not_found(reader, format!("block at height {height}"));
     read(reader, height)?.ok_or_else(|| match reader.first_block() {
         first if height < first => ApiError::Pruned { first, last: reader.tip().height },
-        _ => not_found(reader, format!("block at height {height}")),
+        _ => missing,
     })
 }

@@ -214,11 +214,11 @@ impl Api {
             return Err(crate::Rejection::Busy.into());
         };
         let deadline = Instant::now() + self.check_timeout;
-        match timeout_at(deadline, committed.wait_for(|tip| *tip >= height)).await {
-            Ok(Ok(_)) => Ok(()),
-            Ok(Err(_)) => Err(ApiError::Stopping),
-            Err(_) => Err(ApiError::Behind { wanted: height, height: self.view.reader.tip().height }),
+        if let Ok(Err(_)) = timeout_at(deadline, committed.wait_for(|tip| *tip >= height)).await {
+            return Err(ApiError::Stopping);
         }
+        let reached = *committed.borrow();
+        if reached >= height { Ok(()) } else { Err(ApiError::Behind { wanted: height, height: reached }) }
     }
 }
 
