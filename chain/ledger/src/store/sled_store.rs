@@ -342,6 +342,8 @@ impl Store for SledStore {
         self.remove(APPLIED)?;
         *self.noted.lock() = Note::default();
         self.remove(TREE)?;
+        // The floor's checksum covers the checkpoint file.
+        self.sync()?;
         for (name, tree) in &self.tables {
             for key in tree.iter().keys() {
                 self.write(name, &key.map_err(|error| self.failed(error))?, None)?;

@@ -8,7 +8,6 @@ use crate::consumers::{self, CloseOnDrop, Registry};
 use crate::data_directory::{self, journal_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
-use crate::file_errors::remove_directory;
 use crate::index_runs::legacy;
 use crate::journal_records::{read_body, starts_above};
 use crate::options::{IndexLevel, LedgerOptions};
@@ -197,7 +196,11 @@ pub(super) fn open_directory(
     expect_first_block(&journal, shelf.first());
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
-    remove_obsolete_store(data, &directory, shelf.first())?;
+    // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
+    // aside.
+    if SledStore::noted_in(&directory).is_some_and(|applied| applied.height.next() < shelf.first()) {
+        SledStore::delete(&directory).map_err(|source| io(&directory, source))?;
+    }
     let cache_bytes = options.store_cache_bytes();
     let (records, first_block) = (journal.reader(), shelf.first());
     let make_room = || make_room_for_store(&FsDisk, &directory, &records, first_block);
@@ -419,17 +422,6 @@ fn check_noted(store: &dyn Store, shelf: &Shelf) -> Result<(), StoreError> {
     Err(StoreError::Failed(
         "the file `applied`, which records the last block in the state store, is damaged or missing".into(),
     ))
-}
-
-/// Deletes the store if a state transfer has made it obsolete. It is renamed first, because a half-deleted store
-/// would look damaged.
-fn remove_obsolete_store(data: &Path, directory: &Path, first_block: Height) -> Result<(), LedgerError> {
-    let obsolete = directory.with_extension("obsolete");
-    if SledStore::noted_in(directory).is_some_and(|applied| applied.height.next() < first_block) {
-        std::fs::rename(directory, &obsolete).map_err(|source| io(directory, source))?;
-        FsDisk.sync_dir(data).map_err(|source| io(data, source))?;
-    }
-    remove_directory(&obsolete)
 }
 
 fn parameters(shared: &Shared, tip: &Tip) -> Result<Parameters, LedgerError> {

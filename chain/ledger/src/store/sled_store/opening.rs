@@ -27,6 +27,13 @@ impl SledStore {
         Ok(found(fs::remove_file(directory.join(super::TREE)))?.is_some())
     }
 
+    /// Deletes a store that is not open. The database goes first, because it would look damaged without its checkpoint.
+    pub(crate) fn delete(directory: &Path) -> io::Result<()> {
+        found(fs::remove_dir_all(directory.join(SLED)))?;
+        File::open(directory)?.sync_all()?;
+        fs::remove_dir_all(directory)
+    }
+
     /// Opens or creates the store in `directory`.
     ///
     /// # Errors
