@@ -254,8 +254,13 @@ fn a_query_whose_own_block_is_pruned_is_overtaken() {
         let blocks = query.retry_if_pruned(|query| query.list_blocks(&request(json!({}))));
         let latest =
             query.retry_if_pruned(|query| query.block_at(&request(json!({ "time": time(1_000, 0) }))));
-        for result in [chart.map(drop), blocks.map(drop), latest.map(drop)] {
+        for result in [chart.map(drop), blocks.map(drop)] {
             assert!(matches!(result, Err(HistoryError::Overtaken)), "{result:?}");
+        }
+        // The index knows the block's time until its next merge.
+        match latest {
+            Ok(at) => assert_eq!(at.height, height),
+            Err(error) => assert!(matches!(error, HistoryError::Overtaken), "{error}"),
         }
     }
 }
