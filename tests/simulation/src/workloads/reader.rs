@@ -31,6 +31,9 @@ const HARMLESS: [Fault; 8] = [
     Fault::Previous,
 ];
 
+/// The number of fetched blocks that may share a sync of the journal.
+const FETCHED_UNSYNCED: u64 = 32;
+
 /// Asks a random node after each pause.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Reader {
@@ -72,7 +75,7 @@ impl Activity for Reader {
             let Ok(status) = node.client.status() else { continue };
             saw_hashes(&node.name, status.height, status.block_hash, status.state_root);
             if let Some((height, since)) = latest.insert(&node.name, (status.height, asked)) {
-                check_not_back(node, status.height, height, since);
+                check_not_back(world, node, status.height, height, since);
             }
             let highest = latest.values().map(|(height, _)| *height).max().unwrap_or_default();
             let past = Height(status.height.0 - random.below(status.height.0.min(40)));
@@ -84,7 +87,7 @@ impl Activity for Reader {
             match read(random, node, wanted) {
                 Ok(what) => count(format_args!("read: {what}")),
                 Err(ClientError::Rpc(error)) if error.reason() == "not_found" => {
-                    check_not_back(node, past.previous(), status.height, asked);
+                    check_not_back(world, node, past.previous(), status.height, asked);
                 }
                 Err(ClientError::Rpc(error)) => {
                     check_refusal(node, format_args!("{wanted:?}"), wanted.needs(), &error, asked)
@@ -97,15 +100,16 @@ impl Activity for Reader {
     }
 }
 
-fn check_not_back(node: &Node, height: Height, before: Height, since: Duration) {
+fn check_not_back(world: &World, node: &Node, height: Height, before: Height, since: Duration) {
     if height >= before
         || node.has_ever_suffered(Fault::DAMAGE)
         || node.has_suffered(&[Fault::Cloned, Fault::LedgerReplaced], since)
     {
         return;
     }
-    // The last block is visible before it is durable.
-    if height.next() < before || node.has_suffered_only(&HARMLESS, since) {
+    // The last block is visible before it is durable, and so are more if they were fetched from a peer.
+    let unsynced = if world.nodes().len() > 1 { FETCHED_UNSYNCED } else { 1 };
+    if height.0 + unsynced < before.0 || node.has_suffered_only(&HARMLESS, since) {
         fail(
             "read-went-back",
             format_args!("{} no longer has height {before}, which it has reported", node.name),
