@@ -7,7 +7,7 @@
 use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
 use crate::past_tree;
-use crate::store::Store;
+use crate::store::{MANIFEST, Store};
 use quorate_ledger::{Lack, Reader};
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::{ChainId, Height};
@@ -43,8 +43,8 @@ pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
     }
     fs::create_dir_all(&unfinished)?;
     // The manifest goes first, because without its runs it would look like damage.
-    if directory.join("manifest").symlink_metadata().is_ok() {
-        fs::rename(directory.join("manifest"), unfinished.join("manifest"))?;
+    if directory.join(MANIFEST).symlink_metadata().is_ok() {
+        fs::rename(directory.join(MANIFEST), unfinished.join(MANIFEST))?;
         File::open(&unfinished)?.sync_all()?;
         File::open(directory)?.sync_all()?;
     }

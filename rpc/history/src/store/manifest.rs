@@ -13,7 +13,7 @@ use std::path::Path;
 
 /// The version of the files and of `keys.rs`. An index with another version is rebuilt.
 const FORMAT: u32 = 3;
-const NAME: &str = "manifest";
+pub(crate) const NAME: &str = "manifest";
 
 /// The part of the chain that an index covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -67,14 +67,6 @@ pub(super) fn write(disk: &dyn Disk, directory: &Path, coverage: Coverage, runs:
     file.sync_all()?;
     disk.rename(&temporary, &directory.join(NAME))?;
     Ok(disk.sync_dir(directory)?)
-}
-
-/// Removes the manifest, if there is one.
-pub(super) fn remove(disk: &dyn Disk, directory: &Path) -> Result<()> {
-    match disk.remove(&directory.join(NAME)) {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        removed => Ok(removed?),
-    }
 }
 
 /// Removes the runs (sorted index files) that are not in `keep`.

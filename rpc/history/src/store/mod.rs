@@ -18,7 +18,7 @@ mod scrub;
 mod tests;
 mod values;
 
-pub(crate) use manifest::Coverage;
+pub(crate) use manifest::{Coverage, NAME as MANIFEST};
 pub(crate) use memtable::Batch;
 pub(crate) use scrub::Scrub;
 

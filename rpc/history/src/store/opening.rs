@@ -79,7 +79,7 @@ impl Store {
     ) -> Result<Self> {
         FsDisk.create_dir_all(directory)?;
         // A manifest that outlives its runs would look like damage.
-        manifest::remove(&FsDisk, directory)?;
+        remove_if_present(&FsDisk, &directory.join(manifest::NAME))?;
         manifest::remove_runs(&FsDisk, directory, &[])?;
         manifest::write(&FsDisk, directory, coverage, &[])?;
         Self::open(directory, reserve_bytes, memory_limit, Height::ZERO)
@@ -95,14 +95,18 @@ impl Store {
 
     /// Removes the file of a run, unless it is gone already.
     pub(super) fn remove_file(&self, run: &Run) -> io::Result<()> {
-        match self.disk.remove(&run.id.path(&self.directory)) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-            removed => removed,
-        }
+        remove_if_present(self.disk.as_ref(), &run.id.path(&self.directory))
     }
 
     /// Returns whether the disk has failed a read of a run. The damage that the read has reported may then pass.
     pub(crate) fn has_read_error(&self) -> bool {
         self.runs().iter().any(|run| run.has_read_error())
+    }
+}
+
+fn remove_if_present(disk: &dyn Disk, path: &Path) -> io::Result<()> {
+    match disk.remove(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        removed => removed,
     }
 }
