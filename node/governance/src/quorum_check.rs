@@ -8,9 +8,10 @@ use crate::error::GovernanceError;
 use quorate_consensus::roll_call::{Missing, Reply, roll_call};
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::node::NetInfo;
+use quorate_types::decision::APPROVAL_AHEAD_MS;
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;
-use quorate_types::{Instruction, PublicKey, ValidatorIndex, ValidatorSet};
+use quorate_types::{Instruction, PublicKey, TimestampMs, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The generation of the releases that can decode a validator set change. See
@@ -24,6 +25,8 @@ pub struct Reachability {
     programs: BTreeMap<PublicKey, String>,
     /// The identity keys of the validators that vote.
     voting: BTreeSet<PublicKey>,
+    /// The latest clock reading of each voting validator other than the queried node.
+    clocks: Vec<TimestampMs>,
     /// The network keys of all connected peers.
     pub peers: BTreeSet<PublicKey>,
 }
@@ -32,15 +35,20 @@ impl Reachability {
     /// Queries the node for its peers and their program versions.
     pub fn ask(chain: &ChainState) -> Result<Self, GovernanceError> {
         let (absent, peers) = (chain.node.health()?.absent, chain.node.ask(&NetInfo {})?.peers);
+        let report = |seat: &Validator| peers.iter().find(|peer| peer.network == seat.network)?.said.as_ref();
         let program = |(index, seat): (ValidatorIndex, &Validator)| {
-            let peer = peers.iter().find(|peer| peer.network == seat.network);
             let own = (chain.status.validator == Some(index)).then_some(&chain.status.version);
-            Some((seat.identity, own.or_else(|| Some(&peer?.said.as_ref()?.version))?.clone()))
+            Some((seat.identity, own.or_else(|| Some(&report(seat)?.version))?.clone()))
         };
-        let voting = chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
+        let voting =
+            || chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
+        let clocks = voting()
+            .filter_map(|(_, seat)| report(seat))
+            .map(|said| TimestampMs(said.at_ms.0.saturating_add_signed(said.clock_ahead_ms)));
         Ok(Self {
             programs: chain.set.seats().filter_map(program).collect(),
-            voting: voting.map(|(_, seat)| seat.identity).collect(),
+            voting: voting().map(|(_, seat)| seat.identity).collect(),
+            clocks: clocks.collect(),
             peers: peers.iter().map(|peer| peer.network).collect(),
         })
     }
@@ -118,6 +126,23 @@ impl Reachability {
             .map_err(|missing| why(present, "to commit the change", missing))
     }
 
+    /// Checks that a key rotation that is dated `time` would be valid now. Call it once a quorum is reachable.
+    ///
+    /// A rotation that is dated in the future survives the next one (R53). Anyone who has seen it could submit it at its
+    /// date, and so install keys that have been erased.
+    ///
+    /// # Errors
+    /// Fails if `time` is over a minute ahead of most validators' clocks.
+    pub fn check_clock(&self, time: TimestampMs) -> Result<(), String> {
+        let behind = self.clocks.iter().filter(|clock| time.0.saturating_sub(clock.0) > APPROVAL_AHEAD_MS);
+        if behind.count() <= self.clocks.len() / 2 {
+            return Ok(());
+        }
+        Err("this machine's clock is over a minute ahead of the other validators' clocks, so they would \
+             reject the key rotation. Synchronise the clocks with NTP"
+            .to_owned())
+    }
+
     /// Checks that the validators' releases support a governance proposal on a chain with the given protocol version.
     /// The validators whose identity keys are in `without` need not pass, if the others form a quorum.
     ///
@@ -191,7 +216,7 @@ mod tests {
     use quorate_types::decision::Decision;
     use quorate_types::instruction::fixture::change_seat;
     use quorate_types::validator::fixture::{card, identity_key, validator_set};
-    use quorate_types::{AccountId, ChainId, TimestampMs};
+    use quorate_types::{AccountId, ChainId};
 
     #[test]
     fn a_validator_that_is_connected_but_does_not_vote_counts_as_down() {
@@ -200,6 +225,7 @@ mod tests {
         let heard = Reachability {
             programs: identities().map(|identity| (identity, "0.4.0".to_owned())).collect(),
             voting: identities().filter(|identity| *identity != present.validators()[1].identity).collect(),
+            clocks: Vec::new(),
             peers: BTreeSet::new(),
         };
         let why = heard.check(&present, &validator_set(2), |seat| heard.reply(seat)).unwrap_err();
@@ -209,12 +235,29 @@ mod tests {
         );
     }
 
+    #[test]
+    fn only_a_majority_of_slower_clocks_prevents_a_key_rotation() {
+        let allows = |clocks: &[u64]| {
+            let clocks = clocks.iter().copied().map(TimestampMs).collect();
+            let heard = Reachability {
+                programs: BTreeMap::new(),
+                voting: BTreeSet::new(),
+                clocks,
+                peers: BTreeSet::new(),
+            };
+            heard.check_clock(TimestampMs(APPROVAL_AHEAD_MS + 1)).is_ok()
+        };
+        assert!(allows(&[]) && allows(&[0, 1]) && allows(&[0, 1, u64::MAX]));
+        assert!(!allows(&[0, 0]) && !allows(&[0, 0, u64::MAX]));
+    }
+
     /// Checks a proposal of the protocol version `rules` on a chain of version 2. An empty release is an unknown one.
     fn check_releases(releases: [&str; 4], rules: u16, without: &[usize]) -> Result<(), String> {
         let set = validator_set(4);
         let known = set.validators().iter().zip(releases).filter(|(_, release)| !release.is_empty());
         let programs = known.map(|(seat, release)| (seat.identity, release.to_owned())).collect();
-        let heard = Reachability { programs, voting: BTreeSet::new(), peers: BTreeSet::new() };
+        let heard =
+            Reachability { programs, voting: BTreeSet::new(), clocks: Vec::new(), peers: BTreeSet::new() };
         let approval = Decision::Admin(AccountId([1; 32])).approve(
             ChainId([1; 32]),
             ValidatorIndex(0),
@@ -263,7 +306,12 @@ mod tests {
         let check = |programs: [&str; 4]| {
             let programs = (0..).map(|i| card(i, i).validator.identity).zip(programs.map(str::to_owned));
             let voting = present.validators().iter().map(|seat| seat.identity).collect();
-            let heard = Reachability { programs: programs.collect(), voting, peers: BTreeSet::new() };
+            let heard = Reachability {
+                programs: programs.collect(),
+                voting,
+                clocks: Vec::new(),
+                peers: BTreeSet::new(),
+            };
             heard.check(&present, &validator_set(3), |seat| heard.reply(seat))
         };
         assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));

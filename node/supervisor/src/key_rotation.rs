@@ -31,6 +31,8 @@ const SEND_EVERY: Duration = Duration::from_secs(1);
 const OLD_KEY_PATIENCE: Duration = Duration::from_secs(3);
 /// The maximum pause between two attempts at a costly operation, such as a signature or a transaction.
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
+/// The text before each failure of a `--via` node.
+const VIA: &str = ". Through the --via node: ";
 
 /// The new keys of a key rotation, with the identity key's signatures for them.
 struct Renewal {
@@ -45,6 +47,14 @@ fn words(error: impl std::fmt::Display) -> String {
 
 fn usage(error: impl std::fmt::Display) -> SupervisorError {
     SupervisorError::Invalid(error.to_string())
+}
+
+/// Returns the validators that a node can reach, if they are a quorum.
+fn reached_quorum(node: &Client) -> Awaited<Reachability> {
+    let chain = ChainState::ask(node).map_err(words)?;
+    let heard = Reachability::ask(&chain).map_err(words)?;
+    heard.check(&chain.set, &chain.set, |seat| heard.reply(seat))?;
+    Ok(heard)
 }
 
 impl Supervisor {
@@ -118,10 +128,28 @@ impl Supervisor {
             validator: said.0,
             address: said.1,
         };
-        let time = now();
+        let time = self.wait(|this| this.confirmed_time())?;
         let signature =
             self.sign(Domain::Seat, self.chain, &(Some(card.validator.identity), Some(&card), time))?;
         Ok(Renewal { card, consensus, approved: (time, signature) })
+    }
+
+    /// Returns the current time, unless it is ahead of the other validators' clocks. The supervised node decides if it
+    /// reaches a quorum. Otherwise any `--via` node may confirm the time, so that none can block the recovery.
+    fn confirmed_time(&self) -> Awaited<TimestampMs> {
+        let time = now();
+        let confirm = |heard: Reachability| heard.check_clock(time).map(|()| time);
+        let mut failures = match reached_quorum(&self.orders.node) {
+            Ok(heard) => return confirm(heard),
+            Err(why) => vec![why],
+        };
+        for node in &self.orders.via {
+            match reached_quorum(node).and_then(confirm) {
+                Err(why) => failures.push(why),
+                confirmed => return confirmed,
+            }
+        }
+        Err(failures.join(VIA))
     }
 
     /// Requests one of the identity key's two signatures for a key rotation, and retries until it gets a
@@ -217,8 +245,7 @@ impl Supervisor {
                 let own = own
                     .err()
                     .unwrap_or_else(|| "the key rotation was submitted but is not committed yet".to_owned());
-                (sent, lacks) =
-                    (Some(Instant::now()), [vec![own], via].concat().join(". Through the --via node: "));
+                (sent, lacks) = (Some(Instant::now()), [vec![own], via].concat().join(VIA));
             }
             Err(lacks.clone())
         })

@@ -102,8 +102,8 @@ pub(super) struct Change<'a> {
     pub(super) next: &'a dyn Fn(&ChainState) -> Result<ValidatorSet, Error>,
     /// Returns whether a validator of the new set can be expected to vote, given the node's view of its peers.
     pub(super) reply: &'a dyn Fn(&Reachability, &Validator) -> Reply,
-    /// Builds the instruction with fresh signatures.
-    pub(super) sign: &'a dyn Fn(&ChainState) -> Result<Instruction, Error>,
+    /// Builds the instruction with fresh signatures, once a quorum is reachable.
+    pub(super) sign: &'a dyn Fn(&ChainState, &Reachability) -> Result<Instruction, Error>,
 }
 
 impl Change<'_> {
@@ -145,7 +145,7 @@ impl Change<'_> {
                     continue;
                 }
             }
-            let instruction = patiently(user, || (self.sign)(&chain))?;
+            let instruction = patiently(user, || (self.sign)(&chain, &heard))?;
             if let Err(error) =
                 tx::commit(session, key.public().into(), std::slice::from_ref(key), instruction)
             {
@@ -221,7 +221,7 @@ pub fn join(
             None if !excused.contains(&seat.identity) => Reply::Deaf,
             _ => heard.reply(seat),
         },
-        sign: &|chain| attended(Decided::of(chain, &files)?.complete()?, chain.id, &keys),
+        sign: &|chain, _| attended(Decided::of(chain, &files)?.complete()?, chain.id, &keys),
     };
     let changed = change.make(session, key, &chain)?;
     wait(&*session.user, || {
@@ -242,7 +242,7 @@ pub fn remove(session: &Session, key: &OpenKey, name: &str, approvals: &[PathBuf
         is_made: &|chain| chain.set.seat_of(leaver.identity).is_none(),
         next: &|chain| Ok(chain.after(removal)?),
         reply: &Reachability::reply,
-        sign: &|chain| Decided::of(chain, &files)?.complete(),
+        sign: &|chain, _| Decided::of(chain, &files)?.complete(),
     };
     change.make(session, key, &chain)
 }

@@ -156,7 +156,8 @@ pub fn renew(
     // The new keys are created once all checks have passed. Keys from an earlier attempt are never reused, because an intruder
     // may have seen them (R54).
     let new = OnceCell::<(HotKeys, Card)>::new();
-    let sign = |chain: &ChainState| -> Result<_, Error> {
+    let sign = |chain: &ChainState, heard: &Reachability| -> Result<_, Error> {
+        heard.check_clock(now()).or_else(reject)?;
         let (keys, card) = match new.get() {
             Some(new) => new,
             None => {
