@@ -60,4 +60,6 @@ pub enum NotVoting {
     MissesVotes,
     /// The validator has sent no signed message since it connected, or since the validator set changed.
     Unconfirmed,
+    /// The validator has left the current view without the others, and may vote only after the next view change.
+    AwaitsView,
 }

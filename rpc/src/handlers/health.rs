@@ -309,5 +309,6 @@ const fn not_voting(why: NotVoting) -> &'static str {
         NotVoting::Silent => "it sends no signed messages",
         NotVoting::Unconfirmed => "it has not sent a signed message yet",
         NotVoting::MissesVotes => "it has missed the latest proposals",
+        NotVoting::AwaitsView => "it waits for the next view change",
     }
 }

@@ -177,7 +177,11 @@ impl Tracked {
         let misses_view_change = self
             .changing
             .is_some_and(|(target, since)| is_stalled && seat.view_change < target && age(since) >= PATIENCE);
-        seat.doubt.or((misses_proposals || misses_view_change).then_some(NotVoting::MissesVotes))
+        // R26: a ViewChange cannot be withdrawn, although the requests that led to it can.
+        let has_left =
+            self.changing.is_none() && self.prepared.is_some_and(|(view, _)| seat.view_change == view.next());
+        let cause = if has_left { NotVoting::AwaitsView } else { NotVoting::MissesVotes };
+        seat.doubt.or((misses_proposals || misses_view_change).then_some(cause))
     }
 }
 
@@ -286,6 +290,18 @@ mod tests {
 
     fn verdicts(tracked: &Tracked, is_stalled: bool) -> [Option<NotVoting>; 3] {
         [1, 2, 3].map(|seat| tracked.verdict(ValidatorIndex(seat), is_stalled))
+    }
+
+    #[test]
+    fn a_validator_that_has_left_the_view_alone_awaits_the_next_one() {
+        let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        tracked.seats[3].view_change = View(1);
+        commit(&mut tracked, 1..=2);
+        assert_eq!(verdicts(&tracked, false), [None; 3]);
+        commit(&mut tracked, 3..=3);
+        assert_eq!(verdicts(&tracked, false), [None, None, Some(NotVoting::AwaitsView)]);
+        tracked.prepared = Some((View(1), Height(4)));
+        assert_eq!(verdicts(&tracked, false), [None, None, Some(NotVoting::MissesVotes)]);
     }
 
     #[test]

@@ -191,7 +191,9 @@ impl StatusTask {
         for (index, _) in snapshot.core.seats.iter() {
             let cause = diagnosis.not_voting.get(&index);
             if is_own_fault
-                || cause.is_some_and(|why| !matches!(why, NotVoting::Silent | NotVoting::MissesVotes))
+                || cause.is_some_and(|why| {
+                    !matches!(why, NotVoting::Silent | NotVoting::MissesVotes | NotVoting::AwaitsView)
+                })
             {
                 self.tracker.excuse(index);
             }

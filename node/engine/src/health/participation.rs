@@ -46,7 +46,7 @@ pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>, is_stalled: b
         let is_excused = match verdict {
             // A Byzantine primary can withhold its proposals from an honest validator, and then report itself as halted.
             // Missed proposals therefore prove the loss of the quorum only if the chain has really stalled.
-            Participation::NotVoting(NotVoting::MissesVotes) => {
+            Participation::NotVoting(NotVoting::MissesVotes | NotVoting::AwaitsView) => {
                 !is_stalled && one.clock_ahead_ms.is_some_and(|ahead| ahead.unsigned_abs() <= CLOCK_SKEW_MS)
             }
             // A restarted validator signs nothing until a quorum is connected (R47).

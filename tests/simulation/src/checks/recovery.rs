@@ -4,7 +4,7 @@ use super::chain::Chain;
 use super::health::{describe, is_ready};
 use super::observations;
 use crate::Result;
-use crate::operators::{new_keys, stranded_archive};
+use crate::operators::{new_keys, stranded_archive, stranded_validator};
 use crate::plan::ARCHIVE;
 use crate::world::genesis::key;
 use crate::world::node::Node;
@@ -68,8 +68,9 @@ pub(crate) fn check(world: &World) -> Result {
         match result {
             Ok(()) => break,
             Err(why) if now() > deadline => fail(check, format_args!("{limit:?} after the last step, {why}")),
-            Err(_) => sleep_ms(patience.as_millis() as u64 / 2),
+            Err(_) => stranded_validator::rescue(world),
         }
+        sleep_ms(patience.as_millis() as u64 / 2);
         patience = (patience + Duration::from_millis(250)).min(Duration::from_secs(2));
     }
     note("the chain commits, and all nodes are healthy");
@@ -106,6 +107,11 @@ fn require_all_healthy(world: &World, height: Height) -> Result {
     for node in nodes {
         if !is_ready(node)? {
             return Err(format!("{} is healthy, but /readyz fails", node.name).into());
+        }
+        // Health reports show this only after several blocks.
+        let status = node.client.status()?;
+        if status.validator.is_some() && !status.voting {
+            return Err(format!("{} is healthy, but does not vote", node.name).into());
         }
     }
     Ok(())

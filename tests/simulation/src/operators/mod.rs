@@ -15,6 +15,7 @@ mod rotation;
 mod state_sync;
 mod storage_settings;
 pub(crate) mod stranded_archive;
+pub(crate) mod stranded_validator;
 mod supervision;
 mod upgrade;
 mod vault_files;

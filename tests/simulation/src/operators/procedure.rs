@@ -1,5 +1,6 @@
 //! The parts that the procedures of the manual share.
 
+use super::stranded_validator;
 use crate::Result;
 use crate::checks::recovery;
 use crate::faults::any_crash;
@@ -51,6 +52,9 @@ pub(crate) fn persist<T>(world: &World, procedure: &str, mut attempt: impl FnMut
         if error != reported {
             note(error.lines().collect::<Vec<_>>().join(" "));
             reported = error;
+        }
+        if plan_time() > calm {
+            stranded_validator::rescue(world);
         }
         sleep_ms(REPEAT_MS);
     }
