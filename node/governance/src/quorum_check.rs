@@ -6,6 +6,7 @@ use crate::chain_state::{ChainState, validator_names};
 use crate::compatibility::can_decode;
 use crate::error::GovernanceError;
 use quorate_consensus::roll_call::{Missing, Reply, roll_call};
+use quorate_platform::clock::now;
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::node::NetInfo;
 use quorate_types::decision::APPROVAL_AHEAD_MS;
@@ -25,8 +26,10 @@ pub struct Reachability {
     programs: BTreeMap<PublicKey, String>,
     /// The identity keys of the validators that vote.
     voting: BTreeSet<PublicKey>,
-    /// The latest clock reading of each voting validator other than the queried node.
-    clocks: Vec<TimestampMs>,
+    /// The latest clock reading of each voting validator, by identity key.
+    clocks: BTreeMap<PublicKey, TimestampMs>,
+    /// This machine's time at the start of the query.
+    asked_at: TimestampMs,
     /// The network keys of all connected peers.
     pub peers: BTreeSet<PublicKey>,
 }
@@ -34,6 +37,7 @@ pub struct Reachability {
 impl Reachability {
     /// Queries the node for its peers and their program versions.
     pub fn ask(chain: &ChainState) -> Result<Self, GovernanceError> {
+        let asked_at = now();
         let (absent, peers) = (chain.node.health()?.absent, chain.node.ask(&NetInfo {})?.peers);
         let report = |seat: &Validator| peers.iter().find(|peer| peer.network == seat.network)?.said.as_ref();
         let program = |(index, seat): (ValidatorIndex, &Validator)| {
@@ -42,13 +46,20 @@ impl Reachability {
         };
         let voting =
             || chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
-        let clocks = voting()
-            .filter_map(|(_, seat)| report(seat))
-            .map(|said| TimestampMs(said.at_ms.0.saturating_add_signed(said.clock_ahead_ms)));
+        let clock = |(index, seat): (ValidatorIndex, &Validator)| {
+            let time = if chain.status.validator == Some(index) {
+                // The queried node has dated the arrival of each report.
+                peers.iter().flat_map(|peer| &peer.said).map(|said| said.at_ms).max()
+            } else {
+                report(seat).map(|said| TimestampMs(said.at_ms.0.saturating_add_signed(said.clock_ahead_ms)))
+            };
+            Some((seat.identity, time?))
+        };
         Ok(Self {
             programs: chain.set.seats().filter_map(program).collect(),
             voting: voting().map(|(_, seat)| seat.identity).collect(),
-            clocks: clocks.collect(),
+            clocks: voting().filter_map(clock).collect(),
+            asked_at,
             peers: peers.iter().map(|peer| peer.network).collect(),
         })
     }
@@ -126,17 +137,20 @@ impl Reachability {
             .map_err(|missing| why(present, "to commit the change", missing))
     }
 
-    /// Checks that a key rotation that is dated `time` would be valid now. Call it once a quorum is reachable.
+    /// Checks that this machine's clock may date a key rotation of the validator `own`, and returns the time that it has
+    /// checked. Call it once a quorum is reachable.
     ///
     /// A rotation that is dated in the future survives the next one (R53). Anyone who has seen it could submit it at its
     /// date, and so install keys that have been erased.
     ///
     /// # Errors
-    /// Fails if `time` is over a minute ahead of most validators' clocks.
-    pub fn check_clock(&self, time: TimestampMs) -> Result<(), String> {
-        let behind = self.clocks.iter().filter(|clock| time.0.saturating_sub(clock.0) > APPROVAL_AHEAD_MS);
-        if behind.count() <= self.clocks.len() / 2 {
-            return Ok(());
+    /// Fails if the clock is over a minute ahead of most other validators' clocks.
+    pub fn check_clock(&self, own: &Validator) -> Result<TimestampMs, String> {
+        let others = || self.clocks.iter().filter(|(identity, _)| **identity != own.identity);
+        let behind =
+            others().filter(|(_, clock)| self.asked_at.0.saturating_sub(clock.0) > APPROVAL_AHEAD_MS);
+        if behind.count() <= others().count() / 2 {
+            return Ok(self.asked_at);
         }
         Err("this machine's clock is over a minute ahead of the other validators' clocks, so they would \
              reject the key rotation. Synchronise the clocks with NTP"
@@ -218,6 +232,16 @@ mod tests {
     use quorate_types::validator::fixture::{card, identity_key, validator_set};
     use quorate_types::{AccountId, ChainId};
 
+    fn nobody() -> Reachability {
+        Reachability {
+            programs: BTreeMap::new(),
+            voting: BTreeSet::new(),
+            clocks: BTreeMap::new(),
+            asked_at: TimestampMs::ZERO,
+            peers: BTreeSet::new(),
+        }
+    }
+
     #[test]
     fn a_validator_that_is_connected_but_does_not_vote_counts_as_down() {
         let present = validator_set(3);
@@ -225,8 +249,7 @@ mod tests {
         let heard = Reachability {
             programs: identities().map(|identity| (identity, "0.4.0".to_owned())).collect(),
             voting: identities().filter(|identity| *identity != present.validators()[1].identity).collect(),
-            clocks: Vec::new(),
-            peers: BTreeSet::new(),
+            ..nobody()
         };
         let why = heard.check(&present, &validator_set(2), |seat| heard.reply(seat)).unwrap_err();
         assert!(
@@ -237,18 +260,15 @@ mod tests {
 
     #[test]
     fn only_a_majority_of_slower_clocks_prevents_a_key_rotation() {
-        let allows = |clocks: &[u64]| {
-            let clocks = clocks.iter().copied().map(TimestampMs).collect();
-            let heard = Reachability {
-                programs: BTreeMap::new(),
-                voting: BTreeSet::new(),
-                clocks,
-                peers: BTreeSet::new(),
-            };
-            heard.check_clock(TimestampMs(APPROVAL_AHEAD_MS + 1)).is_ok()
+        let set = validator_set(4);
+        let asked_at = TimestampMs(APPROVAL_AHEAD_MS + 1);
+        let allows = |others: &[u64]| {
+            let times = [asked_at].into_iter().chain(others.iter().copied().map(TimestampMs));
+            let clocks = set.validators().iter().map(|seat| seat.identity).zip(times).collect();
+            Reachability { clocks, asked_at, ..nobody() }.check_clock(&set.validators()[0]) == Ok(asked_at)
         };
         assert!(allows(&[]) && allows(&[0, 1]) && allows(&[0, 1, u64::MAX]));
-        assert!(!allows(&[0, 0]) && !allows(&[0, 0, u64::MAX]));
+        assert!(!allows(&[0]) && !allows(&[0, 0, u64::MAX]));
     }
 
     /// Checks a proposal of the protocol version `rules` on a chain of version 2. An empty release is an unknown one.
@@ -256,8 +276,7 @@ mod tests {
         let set = validator_set(4);
         let known = set.validators().iter().zip(releases).filter(|(_, release)| !release.is_empty());
         let programs = known.map(|(seat, release)| (seat.identity, release.to_owned())).collect();
-        let heard =
-            Reachability { programs, voting: BTreeSet::new(), clocks: Vec::new(), peers: BTreeSet::new() };
+        let heard = Reachability { programs, ..nobody() };
         let approval = Decision::Admin(AccountId([1; 32])).approve(
             ChainId([1; 32]),
             ValidatorIndex(0),
@@ -306,12 +325,7 @@ mod tests {
         let check = |programs: [&str; 4]| {
             let programs = (0..).map(|i| card(i, i).validator.identity).zip(programs.map(str::to_owned));
             let voting = present.validators().iter().map(|seat| seat.identity).collect();
-            let heard = Reachability {
-                programs: programs.collect(),
-                voting,
-                clocks: Vec::new(),
-                peers: BTreeSet::new(),
-            };
+            let heard = Reachability { programs: programs.collect(), voting, ..nobody() };
             heard.check(&present, &validator_set(3), |seat| heard.reply(seat))
         };
         assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));

@@ -137,8 +137,7 @@ impl Supervisor {
     /// Returns the current time, unless it is ahead of the other validators' clocks. The supervised node decides if it
     /// reaches a quorum. Otherwise any `--via` node may confirm the time, so that none can block the recovery.
     fn confirmed_time(&self) -> Awaited<TimestampMs> {
-        let time = now();
-        let confirm = |heard: Reachability| heard.check_clock(time).map(|()| time);
+        let confirm = |heard: Reachability| heard.check_clock(&self.memory.validator);
         let mut failures = match reached_quorum(&self.orders.node) {
             Ok(heard) => return confirm(heard),
             Err(why) => vec![why],

@@ -157,7 +157,7 @@ pub fn renew(
     // may have seen them (R54).
     let new = OnceCell::<(HotKeys, Card)>::new();
     let sign = |chain: &ChainState, heard: &Reachability| -> Result<_, Error> {
-        heard.check_clock(now()).or_else(reject)?;
+        heard.check_clock(old).or_else(reject)?;
         let (keys, card) = match new.get() {
             Some(new) => new,
             None => {
