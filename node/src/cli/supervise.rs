@@ -70,7 +70,8 @@ pub(crate) struct SuperviseArgs {
     #[arg(long, value_name = "DIR", required_unless_present = "node")]
     dir: Option<PathBuf>,
     /// The API address of another member's node, through which the key rotation is submitted if your own node
-    /// cannot connect to the network. It is trusted only to confirm that your clock is not ahead.
+    /// cannot connect to the network. It cannot change what is signed, but is trusted to confirm that your
+    /// clock is not ahead.
     #[arg(long, value_name = "URL")]
     via: Vec<String>,
     /// The API token for the nodes given with --via. The TLS options apply to them as well as to your own

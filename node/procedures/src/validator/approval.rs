@@ -16,7 +16,7 @@ use quorate_platform::ownership::OwnerGuard;
 use quorate_types::codec::List;
 use quorate_types::decision::{Approval, Decision};
 use quorate_types::validator::{Card, SeatChange, Validator};
-use quorate_types::{ChainId, Instruction, PublicKey};
+use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -121,11 +121,12 @@ impl Approved {
         chain: &ChainState,
         decision: Decision<'_>,
         identity: &KeyFile,
+        time: TimestampMs,
     ) -> Result<Self, Error> {
         let lost = "this member is no longer in the validator set, so it cannot sign the proposal";
         let (index, seat) =
             chain.set.seat_of(identity.public()).ok_or_else(|| Error::Usage(lost.to_owned()))?;
-        let instruction = with(decision, vec![decision.approve(chain.id, index, now(), identity.secret())])?;
+        let instruction = with(decision, vec![decision.approve(chain.id, index, time, identity.secret())])?;
         Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
     }
 
@@ -232,7 +233,7 @@ impl<'a> Member<'a> {
             start_with = chain.first_start()?;
             rows.push(("admitted", admit(card, self.home)?));
         }
-        let text = serde_json::to_string_pretty(&Approved::sign(chain, decision, &self.identity)?);
+        let text = serde_json::to_string_pretty(&Approved::sign(chain, decision, &self.identity, now())?);
         write_out(&file, (text.map_err(Error::other)? + "\n").as_bytes(), is_one)?;
         Ok(Signed { file, warnings, rows, start_with })
     }

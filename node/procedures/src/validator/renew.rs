@@ -157,7 +157,7 @@ pub fn renew(
     // may have seen them (R54).
     let new = OnceCell::<(HotKeys, Card)>::new();
     let sign = |chain: &ChainState, heard: &Reachability| -> Result<_, Error> {
-        heard.check_clock(old).or_else(reject)?;
+        let time = heard.check_clock(old).or_else(reject)?;
         let (keys, card) = match new.get() {
             Some(new) => new,
             None => {
@@ -168,7 +168,7 @@ pub fn renew(
             }
         };
         let rotation = Decision::Seat(SeatChange { leaves: Some(old.identity), card: Some(card) });
-        attended(Approved::sign(chain, rotation, &own.identity)?.instruction, chain.id, keys)
+        attended(Approved::sign(chain, rotation, &own.identity, time)?.instruction, chain.id, keys)
     };
     let is_stopped = |seat: &Validator| seat.identity == old.identity && !is_in_place;
     let change = Change {
