@@ -119,18 +119,17 @@ impl Change<'_> {
         let (began, mut looking) = (Instant::now(), Instant::now());
         let chain = loop {
             let asked = Instant::now();
-            let (heard, chain) = patiently(user, || {
+            let (heard, chain, next) = patiently(user, || {
                 let chain = ChainState::ask(node)?;
-                Ok((Reachability::ask(&chain)?, chain))
+                // This comes first, because it checks the keys' age, and a rotation has the date of the next query.
+                let next = (!(self.is_made)(&chain)).then(|| (self.next)(&chain)).transpose()?;
+                Ok((Reachability::ask(&chain)?, chain, next))
             })?;
             // A node that has restarted meanwhile needs time to connect again.
             if asked.elapsed() >= 5 * ASK_EVERY {
                 looking += asked.elapsed();
             }
-            if (self.is_made)(&chain) {
-                break chain;
-            }
-            let next = patiently(user, || (self.next)(&chain))?;
+            let Some(next) = next else { break chain };
             match heard.check(&chain.set, &next, |seat| (self.reply)(&heard, seat)) {
                 Ok(()) => {
                     let others =
