@@ -1,6 +1,6 @@
 // Runs the commands of docs/building/contracts.md and bond-escrow.md, and then tests the example contracts with ethers and viem.
 
-import "./asset-token.test.js";
+import "./system-contracts.test.js";
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -70,16 +70,34 @@ pub(crate) struct Database<'a> {
     loaded_code: B256Map<Bytecode>,
     /// The bytes of code that the call may still load, or `None` once it has loaded too much (C26).
     code_allowance: Option<u64>,
+    /// Whether the call goes on beyond that allowance, because its frames pay for further code (V17).
+    charges_for_code: bool,
 }
 
 impl<'a> Database<'a> {
-    pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64) -> Self {
+    pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64, charges_for_code: bool) -> Self {
         let code_allowance = Some(gas_limit.saturating_add(CODE_BYTES_MAX as u64));
-        Self { reads, accounts: AddressMap::default(), loaded_code: B256Map::default(), code_allowance }
+        Self {
+            reads,
+            accounts: AddressMap::default(),
+            loaded_code: B256Map::default(),
+            code_allowance,
+            charges_for_code,
+        }
+    }
+
+    pub(crate) const fn has_exceeded_code_allowance(&self) -> bool {
+        self.code_allowance.is_none()
     }
 
     pub(crate) const fn loaded_too_much_code(&self) -> bool {
-        self.code_allowance.is_none()
+        self.has_exceeded_code_allowance() && !self.charges_for_code
+    }
+
+    /// Returns the hash of an address's stored code, unless it has none or the call has already loaded it.
+    pub(crate) fn unloaded_code(&mut self, address: evm::Address) -> Result<Option<B256>, ReadFailed> {
+        let hash = self.account(address)?.code_hash.map(|hash| B256::from(hash.0));
+        Ok(hash.filter(|hash| *hash != KECCAK_EMPTY && !self.loaded_code.contains_key(hash)))
     }
 
     pub(crate) fn account(&mut self, address: evm::Address) -> Result<&mut EvmAccount, ReadFailed> {
@@ -115,7 +133,7 @@ impl revm::Database for Database<'_> {
         // Ethereum charges the same gas for code of any size, but large code takes three times as long to load.
         let bytes = code.original_byte_slice().len() as u64;
         self.code_allowance = self.code_allowance.and_then(|left| left.checked_sub(bytes));
-        self.code_allowance.map(|_| code).ok_or(ReadFailed)
+        if self.loaded_too_much_code() { Err(ReadFailed) } else { Ok(code) }
     }
 
     fn storage(&mut self, address: evm::Address, slot: U256) -> Result<U256, ReadFailed> {

@@ -22,6 +22,7 @@
 // Any change to a result is a change of consensus, and so is an update of revm that causes one (C29).
 
 mod code_cache;
+mod code_charges;
 mod conversions;
 mod database;
 mod effects;
@@ -37,7 +38,7 @@ use quorate_ledger::{BlockExecutor, ParentState};
 use quorate_types::Block;
 use quorate_types::contracts::AccessList;
 use quorate_types::execution::{
-    Call, ContractEngine, Environment, Executed, Run, RunResult, execute_block_with,
+    Call, ContractEngine, Environment, Executed, Run, RunResult, execute_block_with, simulate_registry_call,
 };
 use quorate_types::state::{StateError, StateReader};
 use revm::context::{BlockEnv, TxEnv};
@@ -87,6 +88,9 @@ impl EvmExecutor {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<(Run, AccessList), StateError> {
+        if let Some(run) = simulate_registry_call(state, environment, call)? {
+            return Ok((run, Vec::new()));
+        }
         let request = Request::new(environment, call);
         self.guarded(
             state,
@@ -168,6 +172,10 @@ impl ContractEngine for EvmExecutor {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<Run, StateError> {
+        // In a block, a call of the registry never reaches the engine.
+        if let Some(run) = simulate_registry_call(state, environment, call)? {
+            return Ok(run);
+        }
         self.guarded(state, Request::new(environment, call), effects::run_of, |run| run)
     }
 }

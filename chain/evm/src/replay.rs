@@ -4,7 +4,9 @@ use crate::trace::{Frame, Recorder, TRACE_BYTES_MAX};
 use crate::transact::Request;
 use crate::{EvmExecutor, effects};
 use quorate_types::codec::List;
-use quorate_types::execution::{Call, ContractEngine, Environment, Run, execute_block_with};
+use quorate_types::execution::{
+    Call, ContractEngine, Environment, Run, execute_block_with, simulate_registry_call,
+};
 use quorate_types::receipt::Receipt;
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{Block, TransactionId};
@@ -56,6 +58,13 @@ impl ContractEngine for Tracing<'_> {
         let (run, frames) = self.evm.record(state, environment, call, &mut self.recorder.borrow_mut())?;
         steps.push(frames);
         Ok(run)
+    }
+
+    fn note_registry_call(&self, call: &Call<'_>, run: &Run) {
+        let mut wanted = self.steps.borrow_mut();
+        if let Some(steps) = call.transaction.and_then(|id| wanted.get_mut(&id)) {
+            steps.push(self.recorder.borrow_mut().finish(call, run));
+        }
     }
 }
 
@@ -113,7 +122,10 @@ impl EvmExecutor {
         recorder: &mut Recorder,
     ) -> Result<(Run, Vec<Frame>), StateError> {
         let request = Request { recorder: Some(recorder), ..Request::new(environment, call) };
-        let run = self.guarded(state, request, effects::run_of, |run| run)?;
+        let run = match simulate_registry_call(state, environment, call)? {
+            Some(run) => run,
+            None => self.guarded(state, request, effects::run_of, |run| run)?,
+        };
         let frames = recorder.finish(call, &run);
         Ok((run, frames))
     }

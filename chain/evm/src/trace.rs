@@ -128,7 +128,9 @@ impl Recorder {
     /// Returns the EVM call frames of the transaction step (instruction) that has just run.
     pub(crate) fn finish(&mut self, call: &Call<'_>, run: &Run) -> Vec<Frame> {
         let refusal = match &run.result {
-            RunResult::Success(_) | RunResult::Reverted(_) => None,
+            RunResult::Success(_) => None,
+            RunResult::Reverted(_) => error(InstructionResult::Revert),
+            RunResult::Refused(cause) => Some(cause.to_string()),
             RunResult::Halted(reason) => Some(reason.clone()),
             RunResult::InsufficientBalance => error(InstructionResult::OutOfFunds),
             RunResult::NotPermitted => Some("the sender does not have the deployer role".into()),
@@ -136,7 +138,15 @@ impl Recorder {
         };
         if self.frames.is_empty() {
             let kind = if call.to.is_some() { FrameKind::Call } else { FrameKind::Create };
-            let frame = Frame::new(kind, call.sender, call.to, call.value, call.gas);
+            let mut frame = Frame::new(kind, call.sender, call.to, call.value, call.gas);
+            // Only the registry has such results without running the EVM.
+            match &run.result {
+                RunResult::Success(effects) => {
+                    frame.logs = effects.logs.iter().map(|log| (0, log.clone())).collect()
+                }
+                RunResult::Reverted(data) => frame.output.clone_from(data),
+                _ => {}
+            }
             self.start(frame, call.input.len(), || call.input.to_vec());
         }
         // These frames did not end, because the step was refused or aborted.

@@ -2,8 +2,8 @@
 
 use crate::database::{Database, ReadFailed, Reads};
 use crate::frames::PermissionedEvm;
-use crate::precompiles;
 use crate::trace::Recorder;
+use crate::{code_charges, precompiles};
 use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{Call, Environment, EvmAccount, RunResult};
 use quorate_types::state::Roles;
@@ -18,7 +18,7 @@ use revm::primitives::hardfork::SpecId;
 use revm::primitives::{Address, AddressMap, Bytes, TxKind, U256};
 use revm::state::EvmState;
 
-/// The Ethereum fork of protocol version 3.
+/// The Ethereum fork of protocol versions 3 and 4.
 pub(crate) const FORK: SpecId = SpecId::OSAKA;
 
 /// A transaction and its block in revm's types.
@@ -91,7 +91,7 @@ pub(crate) enum Aborted {
 /// Runs a transaction.
 pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, Aborted> {
     let Request { environment, block, transaction, nonce, recorder } = request;
-    let mut database = Database::new(reads, transaction.gas_limit);
+    let mut database = Database::new(reads, transaction.gas_limit, environment.charges_for_code);
     let sender = database.account(transaction.caller).map_err(|ReadFailed| Aborted::Fault)?;
     sender.nonce = nonce.unwrap_or(sender.nonce);
     let may_deploy = environment.mode == ContractMode::Open || sender.roles.has(Roles::DEPLOYER);
@@ -108,10 +108,14 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
     context.cfg.disable_nonce_check = true;
     context.cfg.disable_block_gas_limit = true;
     context.cfg.disable_eip3607 = true;
+    let mut instruction = EthInstructions::new_mainnet_with_spec(FORK);
+    if environment.charges_for_code {
+        code_charges::install(&mut instruction);
+    }
     let inner = Evm {
         ctx: context,
         inspector: Recorder::default(),
-        instruction: EthInstructions::new_mainnet_with_spec(FORK),
+        instruction,
         precompiles: precompiles::osaka(),
         frame_stack: FrameStack::new(),
     };

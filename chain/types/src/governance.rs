@@ -154,11 +154,7 @@ impl Decision<'_> {
     /// quorum of `set`.
     #[must_use]
     pub fn approvers(&self, set: &ValidatorSet) -> usize {
-        match self.own_seat(set) {
-            Some(_) => 1,
-            None if Mistake::FewApprovals.is_made() => set.quorum().one_honest(),
-            None => set.quorum().q(),
-        }
+        approvers(set, self.own_seat(set))
     }
 
     /// Returns the index of the validator whose keys the proposal rotates, or `None` if it is not a key
@@ -205,25 +201,46 @@ impl Decision<'_> {
         last: TimestampMs,
         at: TimestampMs,
     ) -> Result<(), DecisionError> {
-        let known = approvals.iter().all(|approval| set.get(approval.seat).is_some());
-        if !known || !approvals.is_sorted_by(|one, other| one.seat < other.seat) {
-            return Err(DecisionError::Seats);
-        }
-        if self.own_seat(set).is_some_and(|own| approvals.iter().any(|approval| approval.seat != own)) {
-            return Err(DecisionError::NotOwn);
-        }
-        let needed = self.approvers(set);
-        if approvals.len() < needed {
-            return Err(DecisionError::TooFew { found: approvals.len(), needed });
-        }
-        // Do the cheap checks before verifying signatures.
-        if let Some(approval) = approvals.iter().find(|approval| !approval.counts(last, at)) {
-            return Err(DecisionError::Time { seat: approval.seat });
-        }
-        match approvals.iter().find(|approval| !self.is_approved_by(approval, chain, set)) {
-            Some(approval) => Err(DecisionError::Signature { seat: approval.seat }),
-            None => Ok(()),
-        }
+        let is_signed = |approval: &Approval| self.is_approved_by(approval, chain, set);
+        check_approvals(approvals, set, self.own_seat(set), last, at, is_signed)
+    }
+}
+
+fn approvers(set: &ValidatorSet, own_seat: Option<ValidatorIndex>) -> usize {
+    match own_seat {
+        Some(_) => 1,
+        None if Mistake::FewApprovals.is_made() => set.quorum().one_honest(),
+        None => set.quorum().q(),
+    }
+}
+
+/// Checks approvals as [`Decision::check`] does, for any kind of signature. `own_seat` is the validator of a key rotation.
+pub(crate) fn check_approvals(
+    approvals: &[Approval],
+    set: &ValidatorSet,
+    own_seat: Option<ValidatorIndex>,
+    last: TimestampMs,
+    at: TimestampMs,
+    is_signed: impl Fn(&Approval) -> bool,
+) -> Result<(), DecisionError> {
+    let known = approvals.iter().all(|approval| set.get(approval.seat).is_some());
+    if !known || !approvals.is_sorted_by(|one, other| one.seat < other.seat) {
+        return Err(DecisionError::Seats);
+    }
+    if own_seat.is_some_and(|own| approvals.iter().any(|approval| approval.seat != own)) {
+        return Err(DecisionError::NotOwn);
+    }
+    let needed = approvers(set, own_seat);
+    if approvals.len() < needed {
+        return Err(DecisionError::TooFew { found: approvals.len(), needed });
+    }
+    // Do the cheap checks before verifying signatures.
+    if let Some(approval) = approvals.iter().find(|approval| !approval.counts(last, at)) {
+        return Err(DecisionError::Time { seat: approval.seat });
+    }
+    match approvals.iter().find(|approval| !is_signed(approval)) {
+        Some(approval) => Err(DecisionError::Signature { seat: approval.seat }),
+        None => Ok(()),
     }
 }
 

@@ -454,14 +454,15 @@ impl Instruction {
     }
 
     /// Returns the oldest generation of releases that can decode the instruction: 1 for all
-    /// releases, 2 and 3 for 0.4.0 and later, and 4 for 0.5.0 and later. Older releases treat it as
+    /// releases, 2 and 3 for 0.4.0 and later, 4 for 0.5.0 and later, and 5 for 0.6.0 and later. Older releases treat it as
     /// damaged data. This number counts format generations, so do not compare it with a protocol
     /// version.
     #[must_use]
     pub const fn readable_since(&self) -> u16 {
         match self {
             _ if self.protocol_version() >= 3 => 4,
-            Self::SetParameters { rules: 3.., .. } => 4,
+            Self::SetParameters { rules: 4.., .. } => 5,
+            Self::SetParameters { rules: 3, .. } => 4,
             Self::ChangeSeat { .. } => 3,
             Self::SetAccountOrganisation { .. } | Self::SetParameters { .. } | Self::NameAdmin { .. } => 2,
             _ => 1,

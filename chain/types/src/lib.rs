@@ -53,8 +53,8 @@
 //! - `random` enables the functions that need the operating system's random numbers: key generation,
 //!   randomised signing, batch verification of signatures, and block validation, which uses batch verification.
 //! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
-//! - `v0_5` adds protocol version 3: the modules `contracts` and `private`, ECDSA keys and passkeys, and new
-//!   variants of the released enums. Without it, data of that version fails to decode. Enable it on every Quorate crate that
+//! - `v0_5` adds protocol versions 3 and 4: the modules `contracts`, `private` and `registry`, ECDSA keys and passkeys, and new
+//!   variants of the released enums. Without it, data of those versions fails to decode. Enable it on every Quorate crate that
 //!   your program depends on.
 //! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
 //! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
@@ -90,6 +90,8 @@ pub mod private;
 pub mod proof;
 pub mod quorum;
 pub mod receipt;
+#[cfg(feature = "v0_5")]
+pub mod registry;
 pub mod rejection;
 #[cfg(feature = "schema")]
 mod schema;

@@ -59,7 +59,7 @@ pub enum ExecutionError {
          sign"
     )]
     Unauthorised = 6,
-    /// The actor lacks the required role, or does not manage the account or asset.
+    /// The actor lacks the required role, or does not manage the account or asset, or the receiver is not an approved holder.
     #[error("the account lacks the permission for this instruction")]
     NotPermitted = 7,
     /// An account that the instruction names does not exist.
@@ -90,8 +90,8 @@ pub enum ExecutionError {
          threshold above 0"
     )]
     BadKeys = 15,
-    /// The account cannot be closed, because it still holds assets.
-    #[error("cannot close the account, because it still holds assets")]
+    /// The account cannot be closed, because it still holds assets or an issuer's office, or is a party to a hold.
+    #[error("cannot close the account, because it still holds assets or an office, or is a party to a hold")]
     HoldsAssets = 16,
     /// The asset does not exist.
     #[error("the asset does not exist")]
@@ -105,8 +105,10 @@ pub enum ExecutionError {
     /// The asset's supply would exceed its maximum.
     #[error("the asset's supply would exceed its maximum")]
     SupplyExceeded = 20,
-    /// The asset is not mintable, burnable or freezable as the instruction requires.
-    #[error("the asset was not created as mintable, burnable or freezable, as this instruction requires")]
+    /// The asset is not mintable, burnable or freezable as the instruction requires, or is paused.
+    #[error(
+        "the asset was not created as mintable, burnable or freezable, as this instruction requires, or is paused"
+    )]
     AgainstRules = 21,
     /// The asset's issuer has frozen the account that would send or receive the asset.
     #[error("the asset's issuer has frozen the sender's or the recipient's balance")]

@@ -3,18 +3,18 @@ pragma solidity 0.8.39;
 
 /// @title The ERC-20 code of every linked native asset (C21)
 /// @notice The node presents the asset's native state as this contract's storage. Its compiled form, `asset_token.bin`, is a
-/// constant of protocol version 3. `tests/ethereum/asset-token.test.js` has the compiler settings and checks that both agree.
+/// constant of protocol version 3. `tests/ethereum/system-contracts.test.js` has the compiler settings and checks that both agree.
 contract AssetToken {
     // Each prefix is followed by a holder's address, or by the number of a field.
-    uint256 private constant BALANCE = uint256(bytes32("quorate/bal/"));
-    uint256 private constant STATUS = uint256(bytes32("quorate/sts/"));
-    uint256 private constant FIELD = uint256(bytes32("quorate/ast/"));
+    uint256 internal constant BALANCE = uint256(bytes32("quorate/bal/"));
+    uint256 internal constant STATUS = uint256(bytes32("quorate/sts/"));
+    uint256 internal constant FIELD = uint256(bytes32("quorate/ast/"));
 
     // The bits of a status, which describes the holder as it was before the step.
-    uint256 private constant FROZEN = 1;
-    uint256 private constant CANNOT_SEND = 2;
-    uint256 private constant CANNOT_RECEIVE = 4;
-    uint256 private constant UNKNOWN = 8;
+    uint256 internal constant FROZEN = 1;
+    uint256 internal constant CANNOT_SEND = 2;
+    uint256 internal constant CANNOT_RECEIVE = 4;
+    uint256 internal constant UNKNOWN = 8;
 
     mapping(address owner => mapping(address spender => uint256)) public allowance;
 
@@ -73,7 +73,7 @@ contract AssetToken {
         return true;
     }
 
-    function transferFrom(address from, address to, uint256 value) external returns (bool) {
+    function transferFrom(address from, address to, uint256 value) public virtual returns (bool) {
         uint256 allowed = allowance[from][msg.sender];
         if (allowed != type(uint256).max) {
             require(allowed >= value, ERC20InsufficientAllowance(msg.sender, allowed, value));
@@ -87,7 +87,7 @@ contract AssetToken {
     }
 
     /// The statuses are read last. Each takes the node several reads, which the gas for the other steps pays for (C26).
-    function move(address from, address to, uint256 value) private {
+    function move(address from, address to, uint256 value) internal virtual {
         require(from != address(0), ERC20InvalidSender(from));
         require(to != address(0), ERC20InvalidReceiver(to));
         uint256 held = balanceOf(from);
@@ -109,20 +109,20 @@ contract AssetToken {
 
     /// Whether the owner has called this contract as a contract during this step. A frozen contract cannot, because its calls
     /// are static. So this is an active contract, or one that the step has created.
-    function hasRun(address owner) private view returns (bool approved) {
+    function hasRun(address owner) internal view returns (bool approved) {
         assembly ("memory-safe") {
             approved := gt(tload(owner), 0)
         }
         return approved || (owner == msg.sender && owner != tx.origin);
     }
 
-    function load(uint256 slot) private view returns (uint256 value) {
+    function load(uint256 slot) internal view returns (uint256 value) {
         assembly ("memory-safe") {
             value := sload(slot)
         }
     }
 
-    function store(uint256 slot, uint256 value) private {
+    function store(uint256 slot, uint256 value) internal {
         assembly ("memory-safe") {
             sstore(slot, value)
         }

@@ -16,6 +16,7 @@ pub const TRANSFER_TOPIC: Word =
 
 const BALANCE: &[u8; 12] = b"quorate/bal/";
 const STATUS: &[u8; 12] = b"quorate/sts/";
+const ROLES: &[u8; 12] = b"quorate/rol/";
 const FIELD: &[u8; 12] = b"quorate/ast/";
 
 /// A storage slot of an asset's ERC-20 contract that shows the ledger's own data, such as a balance. All
@@ -23,16 +24,18 @@ const FIELD: &[u8; 12] = b"quorate/ast/";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum AssetSlot {
-    /// A holder's balance. It is the only one of these slots that the ERC-20 code writes.
+    /// A holder's balance, which the ERC-20 code writes.
     Balance(Address),
     /// The flags that determine whether a holder may send and receive the asset.
     Status(Address),
-    /// The asset's supply.
+    /// The asset's supply, which only the code of a controlled asset writes.
     Supply,
     /// The asset's symbol, which starts at the slot's first byte. The last byte holds the symbol's length.
     Symbol,
     /// The asset's decimals.
     Decimals,
+    /// The flags 1 for an account with the role `issuer`, and 2 for a chain admin.
+    Roles(Address),
 }
 
 impl AssetSlot {
@@ -44,6 +47,7 @@ impl AssetSlot {
         match slot.0.first_chunk()? {
             BALANCE => Some(Self::Balance(holder)),
             STATUS => Some(Self::Status(holder)),
+            ROLES => Some(Self::Roles(holder)),
             _ => [Self::Supply, Self::Symbol, Self::Decimals].into_iter().find(|field| field.word() == slot),
         }
     }
@@ -54,6 +58,7 @@ impl AssetSlot {
         let (prefix, mut word) = match self {
             Self::Balance(holder) => (BALANCE, Word::from(holder)),
             Self::Status(holder) => (STATUS, Word::from(holder)),
+            Self::Roles(account) => (ROLES, Word::from(account)),
             Self::Supply => (FIELD, Word::ZERO),
             Self::Symbol => (FIELD, Word::from(1)),
             Self::Decimals => (FIELD, Word::from(2)),

@@ -12,6 +12,8 @@ mod ethereum_transaction;
 mod events;
 mod rejection;
 mod settings;
+pub(crate) mod solidity;
+pub(crate) mod system;
 
 pub use addresses::{CREATE2_FACTORY, LinkKind, MULTICALL3, PREINSTALLED, account_address, asset_address};
 pub use asset_token::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot, TRANSFER_TOPIC};
@@ -19,6 +21,8 @@ pub use ethereum_transaction::{AccessList, EthereumTransaction, sign_ethereum_tr
 pub use events::{BalanceChange, Log};
 pub use rejection::ContractRejection;
 pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_MAX};
+pub use solidity::{Arguments, encode_call, selector};
+pub use system::{ESCROW, REGISTRY, system_abi};
 
 /// The gas that every Ethereum transaction costs before its data and its execution.
 pub const BASE_GAS: u64 = 21_000;

@@ -1,10 +1,11 @@
 //! Executes the instructions that manage organisations and accounts.
 
 use super::admins::{self, is_chain_admin};
+use super::consent::set_agreed;
 use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{Act, Case, Who, acting, living, may, may_organise, permitted};
 use super::quota::Limits;
-use super::wallets::{check_name, is_contract, with_effective_keys};
+use super::wallets::{check_name, is_contract, is_wallet, with_effective_keys};
 use crate::codec::{List, Text};
 use crate::crypto::check_registrable;
 use crate::ids::{AccountId, OrganisationId, PublicKey};
@@ -47,13 +48,14 @@ pub(super) fn set_organisation_status<R: StateReader>(
     Ok(())
 }
 
+/// Registers an account. `is_signed` tells whether its key has signed the registration, which is its consent.
 pub(super) fn register<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     id: AccountId,
     organisation: Option<OrganisationId>,
     roles: Roles,
-    transaction: &Transaction,
+    is_signed: bool,
 ) -> Outcome {
     let (acting, account) = (acting(draft, actor)?, Account::new(organisation, roles));
     let plain = draft.parameters.open && organisation.is_none() && roles == Roles::MEMBER;
@@ -64,15 +66,43 @@ pub(super) fn register<R: StateReader>(
     let issues = !roles.has_restricted() || permitted(Act::SetIssuer, |who| case.is(who));
     let managed = permitted(Act::Register, |who| case.is(who)) && issues;
     ensure(plain || managed, ExecutionError::NotPermitted)?;
+    // An organisation could otherwise lock the money that a stranger's address receives (V7).
+    let locks = draft.explicit_consent && draft.parameters.open && !roles.transact();
+    ensure(!locks || is_signed || is_chain_admin(&acting), ExecutionError::NotPermitted)?;
     open_organisation(draft, organisation)?;
-    ensure(draft.account_entry(id)?.is_none(), ExecutionError::AccountExists)?;
     let admin = is_chain_admin(&account);
-    make(draft, actor, id, account)?;
+    match draft.account_entry(id)? {
+        None => make(draft, actor, id, account)?,
+        Some(existing) => {
+            ensure(managed && is_adoptable(draft, id, &existing)?, ExecutionError::AccountExists)?;
+            adopt(draft, id, Account { organisation, roles, ..existing })?;
+        }
+    }
     let records_consent = draft.rules.switches().organisation_consent;
-    if records_consent && organisation.is_some() && transaction.signers().any(|key| key.0 == id.0) {
-        agree(draft, id)?;
+    if records_consent && organisation.is_some() && is_signed {
+        set_agreed(draft, id, true)?;
     }
     if admin && draft.rules.switches().protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
+}
+
+/// Returns whether an account is a wallet that exists only because it has received a payment (V8).
+fn is_adoptable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId, account: &Account) -> Outcome<bool> {
+    let switches = draft.rules.switches();
+    let is_unused = account.nonce.0 == 0 && account.roles == Roles::NONE && account.organisation.is_none();
+    Ok(switches.adopt_wallets
+        && is_wallet(switches, id)
+        && is_unused
+        && account.status == AccountStatus::Active
+        && !is_contract(draft, id)?)
+}
+
+fn adopt<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, account: Account) -> Outcome {
+    check_name(draft.rules.switches(), PublicKey(id.0))?;
+    let Account { organisation, roles, .. } = account;
+    if let Some(organisation) = organisation {
+        draft.charge_organisation(organisation, account.quota.state_bytes)?;
+    }
+    put_managed(draft, id, account, Event::AccountRegistered { account: id, organisation, roles })
 }
 
 /// Fails if the organisation does not exist or is closed. Succeeds if no organisation is given.
@@ -80,13 +110,6 @@ fn open_organisation<R: StateReader>(draft: &Draft<'_, R>, organisation: Option<
     let Some(organisation) = organisation else { return Ok(()) };
     let entry = draft.organisation_entry(organisation)?.ok_or(ExecutionError::UnknownOrganisation)?;
     ensure(entry.status != AccountStatus::Closed, ExecutionError::OrganisationClosed)
-}
-
-/// Records that an account has agreed to be managed by its organisation, which it does by signing another
-/// account's transaction.
-pub(super) fn agree<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Outcome {
-    let standing = draft.standing(id)?;
-    if standing.agreed { Ok(()) } else { Ok(draft.put_standing(id, Standing { agreed: true, ..standing })?) }
 }
 
 /// Creates an account, and charges its size to the storage quota of `payer`.
@@ -129,11 +152,41 @@ pub(super) fn set_organisation<R: StateReader>(
     draft.put_account(id, account)?;
     draft.charge_organisation(organisation, bytes)?;
     if agreed {
-        agree(draft, id)?;
+        set_agreed(draft, id, true)?;
     }
     draft.authority_changed = true;
     draft.emit(Event::AccountOrganisationSet { account: id, organisation });
     Ok(())
+}
+
+/// Moves an account to another organisation or to none, once all parties have agreed (V9).
+#[cfg(feature = "v0_5")]
+pub(super) fn set_membership<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    id: AccountId,
+    to: Option<OrganisationId>,
+) -> Outcome {
+    admins::ensure_another(draft, id, id)?;
+    let mut account = living(draft, id)?;
+    // Without an organisation, an admin would be a chain admin.
+    if account.roles.has(Roles::ADMIN) {
+        account.roles = account.roles.differing(Roles::ADMIN) | Roles::MEMBER;
+        draft.emit(Event::AccountRolesSet { account: id, roles: account.roles });
+    }
+    let bytes = account.quota.state_bytes;
+    if let Some(from) = account.organisation
+        && let Some(mut organisation) = draft.organisation_entry(from)?
+    {
+        organisation.quota.state_bytes = organisation.quota.state_bytes.saturating_sub(bytes);
+        draft.put_organisation(from, organisation)?;
+    }
+    if let Some(organisation) = to {
+        draft.charge_organisation(organisation, bytes)?;
+        draft.emit(Event::AccountOrganisationSet { account: id, organisation });
+    }
+    draft.put_account(id, Account { organisation: to, ..account })?;
+    draft.authority_changed = true;
+    set_agreed(draft, id, to.is_some())
 }
 
 pub(super) fn set_keys<R: StateReader>(
@@ -193,6 +246,8 @@ pub(super) fn set_status<R: StateReader>(
     may(draft, act, actor, id, &account)?;
     if status == AccountStatus::Closed {
         ensure(account.balance.0 == 0 && account.holdings == 0, ExecutionError::HoldsAssets)?;
+        #[cfg(feature = "v0_5")]
+        super::controls::check_closable(draft, id)?;
     }
     if status != AccountStatus::Active {
         admins::ensure_another(draft, actor, id)?;

@@ -2,9 +2,11 @@
 
 use super::accounts::make;
 use super::admins::is_chain_admin;
+#[cfg(feature = "v0_5")]
+use super::controls;
 use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{Act, Who, acting, living, not_closed, permitted};
-use super::wallets::{is_contract, is_zero_address};
+use super::wallets::{is_contract, is_system, is_zero_address};
 use crate::ids::{AccountId, Amount, AssetId};
 use crate::instruction::DECIMALS_MAX;
 use crate::receipt::{Event, ExecutionError};
@@ -55,7 +57,7 @@ pub(super) fn mint<R: StateReader>(
     to: AccountId,
     amount: Amount,
 ) -> Outcome {
-    let mut asset = issued_by(draft, actor, id)?;
+    let mut asset = may_mint(draft, actor, id, amount)?;
     ensure(asset.rules.mint, ExecutionError::AgainstRules)?;
     ensure(amount.0 > 0, ExecutionError::ZeroAmount)?;
     let bound = asset.supply_max.unwrap_or(Amount(u128::MAX));
@@ -67,6 +69,22 @@ pub(super) fn mint<R: StateReader>(
     Ok(())
 }
 
+/// Returns an asset, or fails unless the actor is its issuer or has the power to mint this amount of it.
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+fn may_mint<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    id: AssetId,
+    amount: Amount,
+) -> Outcome<Asset> {
+    #[cfg(feature = "v0_5")]
+    if let Some(controls) = controls::of(draft, id)? {
+        controls::use_mint_power(draft, &controls, actor, amount)?;
+        return Ok(draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?);
+    }
+    issued_by(draft, actor, id)
+}
+
 pub(super) fn burn<R: StateReader>(
     draft: &mut Draft<'_, R>,
     from: AccountId,
@@ -75,6 +93,8 @@ pub(super) fn burn<R: StateReader>(
 ) -> Outcome {
     let mut asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     ensure(asset.rules.burn, ExecutionError::AgainstRules)?;
+    #[cfg(feature = "v0_5")]
+    ensure(controls::of(draft, id)?.is_none_or(|controls| !controls.paused), ExecutionError::AgainstRules)?;
     take(draft, from, id, amount)?;
     asset.supply = Amount(asset.supply.0.checked_sub(amount.0).ok_or(ExecutionError::SupplyExceeded)?);
     draft.put_asset(id, asset)?;
@@ -96,20 +116,25 @@ pub(super) fn freeze_holder<R: StateReader>(
         actor
     };
     living(draft, holder)?;
+    ensure(!frozen || !is_system(draft.rules.switches(), holder), ExecutionError::NotPermitted)?;
     let holding = draft.holding(holder, id)?;
     put_holding(draft, payer, holder, id, Holding { frozen, ..holding })?;
     draft.emit(Event::HolderFrozen { asset: id, holder, frozen });
     Ok(())
 }
 
-/// Fails unless the acting account may freeze or unfreeze holders of an asset. Returns the issuer, whose
+/// Fails unless the acting account may freeze or unfreeze holders of an asset. Returns the account whose
 /// quota pays for the entries that this stores.
 fn may_freeze<R: StateReader>(
-    draft: &Draft<'_, R>,
+    draft: &mut Draft<'_, R>,
     actor: AccountId,
     id: AssetId,
     frozen: bool,
 ) -> Outcome<AccountId> {
+    #[cfg(feature = "v0_5")]
+    if let Some(controls) = controls::of(draft, id)? {
+        return controls::check_freeze(draft, &controls, actor, frozen).map(|()| actor);
+    }
     let asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     let acting = acting(draft, actor)?;
     let issues = asset.issuer == Some(actor) && acting.roles.has(Roles::ISSUER);
@@ -134,7 +159,11 @@ pub(super) fn require_balance<R: StateReader>(
 }
 
 /// Returns an asset, or fails unless the actor is its issuer and still has the `issuer` role.
-fn issued_by<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId, id: AssetId) -> Outcome<Asset> {
+pub(super) fn issued_by<R: StateReader>(
+    draft: &Draft<'_, R>,
+    actor: AccountId,
+    id: AssetId,
+) -> Outcome<Asset> {
     let asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     let issues = asset.issuer == Some(actor) && acting(draft, actor)?.roles.has(Roles::ISSUER);
     ensure(issues, ExecutionError::NotPermitted)?;
@@ -168,6 +197,11 @@ fn give<R: StateReader>(
         asset == AssetId::NATIVE || !is_zero_address(draft.rules.switches(), to),
         ExecutionError::NotPermitted,
     )?;
+    ensure(!is_system(draft.rules.switches(), to), ExecutionError::NotPermitted)?;
+    #[cfg(feature = "v0_5")]
+    if let Some(controls) = controls::of(draft, asset)? {
+        controls::admit_receiver(draft, &controls, payer, to, asset)?;
+    }
     let more = |held: u128| held.checked_add(amount.0).ok_or(ExecutionError::BalanceOverflow);
     change(draft, payer, to, asset, more)
 }

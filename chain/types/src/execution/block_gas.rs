@@ -36,7 +36,7 @@ impl BlockGas {
         let signed_for =
             transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.chain_id);
         Err(InvalidTransaction::Contract(match signed_for {
-            _ if !settings.is_enabled() => ContractRejection::Disabled,
+            _ if !settings.is_enabled() && rules.needs_contracts(transaction) => ContractRejection::Disabled,
             Some(found) if found != expected => ContractRejection::ChainId { expected, found },
             _ if work > max => ContractRejection::Work { work, max },
             _ if self.reserved + transaction.gas_limit() > BLOCK_GAS_MAX => ContractRejection::BlockGas,

@@ -1,24 +1,27 @@
-//! Executes the instructions that enable contracts, call them, and link accounts and assets to Ethereum
-//! addresses.
+//! Executes the instructions that enable contracts and call them.
 
 use super::engine::{Call, Effects, Environment, Run, RunResult};
 use super::gas::{gas_work, minimum_work};
-use super::pending_state::{Draft, Outcome, Stop, ensure};
+use super::links::put_link;
+use super::pending_state::{Draft, Outcome, Stop};
 use super::protocol_versions::Rules;
-use super::write_back::{preinstalled_entries, write_back};
+use super::registry_calls;
+use super::write_back::{install_system_contracts, preinstalled_entries, write_back};
 use crate::block::Header;
 use crate::codec::{Bytes, List};
 use crate::contracts::{
-    CREATE2_FACTORY, ContractSettings, ContractsEntry, EthereumTransaction, LinkKind, REVERT_BYTES_MAX,
-    account_address, asset_address,
+    CREATE2_FACTORY, ContractSettings, ContractsEntry, EthereumTransaction, REGISTRY, REVERT_BYTES_MAX,
+    account_address,
 };
-use crate::ids::{AccountId, Address, AssetId, Digest, Height, TimestampMs, TransactionId};
+use crate::ids::{AccountId, Digest, Height, TimestampMs};
 use crate::instruction::Instruction;
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
 use crate::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
+use crate::transaction::Transaction;
 
-/// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18).
+/// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18). The first
+/// block of protocol version 4 also installs the system contracts.
 pub(super) fn begin_block<R: StateReader>(
     draft: &mut Draft<'_, R>,
     header: &Header,
@@ -26,13 +29,17 @@ pub(super) fn begin_block<R: StateReader>(
     if !draft.rules.switches().contracts {
         return Ok(());
     }
+    if draft.rules.switches().system_contracts && draft.code_hash(REGISTRY)?.is_none() {
+        install_system_contracts(draft)?;
+    }
     let entry = draft.contracts_entry()?;
     if !entry.settings.is_enabled() {
         return Ok(());
     }
     let Header { height, timestamp_ms, parent, parent_result, .. } = *header;
-    draft.contracts.environment =
-        Some(Environment::new(&entry, draft.parameters, height, timestamp_ms, parent_result));
+    draft.contracts.environment = Some(
+        Environment::new(&entry, draft.parameters, height, timestamp_ms, parent_result).under(header.version),
+    );
     let number = entry.number(height.previous());
     draft.put(StateKey::RecentBlock(number.to_le_bytes()[0]), Some(StateValue::RecentBlock(number, parent)))
 }
@@ -65,51 +72,13 @@ pub(super) fn set_contracts<R: StateReader>(draft: &mut Draft<'_, R>, settings: 
     Ok(())
 }
 
-/// Executes the instruction `link_address`, which binds an account or asset to its reserved Ethereum address
-/// (C11).
-pub(super) fn link<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    kind: LinkKind,
-    id: Digest,
-) -> Outcome {
-    let address = match kind {
-        LinkKind::Account => {
-            let account = AccountId(id.0);
-            ensure(account.wallet_address().is_none(), ExecutionError::NotPermitted)?;
-            ensure(draft.account(account)?.is_some(), ExecutionError::UnknownAccount)?;
-            account_address(account)
-        }
-        LinkKind::Asset => {
-            let asset = draft.asset(AssetId(id.0))?.ok_or(ExecutionError::UnknownAsset)?;
-            ensure(asset.issuer == Some(actor), ExecutionError::NotPermitted)?;
-            asset_address(AssetId(id.0))
-        }
-    };
-    put_link(draft, actor, address, id)
-}
-
-fn put_link<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    payer: AccountId,
-    address: Address,
-    id: Digest,
-) -> Outcome {
-    if let Some(owner) = draft.link(address)? {
-        return ensure(owner == id, ExecutionError::AddressTaken);
-    }
-    draft.put_paid(StateKey::Link(address), Some(StateValue::Link(id)), payer, None)?;
-    draft.emit(Event::AddressLinked { address, id });
-    Ok(())
-}
-
 /// Executes a transaction step that runs the EVM, which is an `ethereum` or `call_contract` instruction (C15,
 /// C25).
 pub(super) fn run<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     instruction: &Instruction,
-    transaction: TransactionId,
+    transaction: &Transaction,
 ) -> Outcome {
     let (mut gas_used, mut revert_data) = (0, Vec::new());
     let outcome = start(draft, actor, instruction, transaction).and_then(|run| {
@@ -125,6 +94,7 @@ pub(super) fn run<R: StateReader>(
             RunResult::Halted(_) => ExecutionError::Halted,
             RunResult::InsufficientBalance => ExecutionError::InsufficientBalance,
             RunResult::NotPermitted => ExecutionError::NotPermitted,
+            RunResult::Refused(error) => error,
             RunResult::Fault => ExecutionError::EngineFault,
         }))
     });
@@ -135,23 +105,15 @@ pub(super) fn run<R: StateReader>(
     outcome
 }
 
-/// Runs a contract instruction on the EVM. If the acting account has no Ethereum address of its own, it is
-/// first linked to its reserved one.
+/// Runs a contract instruction in the registry or on the EVM. For the EVM, an acting account without an Ethereum address of its
+/// own is first linked to its reserved one.
 fn start<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     instruction: &Instruction,
-    transaction: TransactionId,
+    transaction: &Transaction,
 ) -> Outcome<Run> {
-    let Some(engine) = draft.contracts.engine else {
-        let problem =
-            "the block calls a contract, but its executor has no EVM. Use the executor of quorate-evm";
-        return Err(StateError::Store(problem.into()).into());
-    };
     let sender = account_address(actor);
-    if actor.wallet_address().is_none() {
-        put_link(draft, actor, sender, Digest(actor.0))?;
-    }
     let call = match instruction {
         Instruction::CallContract { address, value, gas, input } => {
             Call::new(sender, Some(*address), value.0.into(), *gas, input)
@@ -163,9 +125,36 @@ fn start<R: StateReader>(
         }
         _ => return Err(ExecutionError::Halted.into()),
     };
+    let call = Call { transaction: Some(transaction.id()), ..call };
+    if call.to == Some(REGISTRY) && draft.rules.switches().system_contracts {
+        let run = registry_calls::run(draft, actor, &call, &callers(transaction, call.input))?;
+        if let Some(engine) = draft.contracts.engine {
+            engine.note_registry_call(&call, &run);
+        }
+        return Ok(run);
+    }
+    let Some(engine) = draft.contracts.engine else {
+        let problem =
+            "the block calls a contract, but its executor has no EVM. Use the executor of quorate-evm";
+        return Err(StateError::Store(problem.into()).into());
+    };
+    if actor.wallet_address().is_none() {
+        put_link(draft, actor, sender, Digest(actor.0))?;
+    }
     // Only a simulation gets here while contracts are off, because such a block is invalid.
     let environment = draft.contracts.environment.as_ref().ok_or(ExecutionError::NotPermitted)?;
-    Ok(engine.run(draft, environment, &Call { transaction: Some(transaction), ..call })?)
+    Ok(engine.run(draft, environment, &call)?)
+}
+
+/// Returns the actors of a transaction's steps that call the registry with this input.
+fn callers(transaction: &Transaction, wanted: &[u8]) -> Vec<AccountId> {
+    let body = transaction.body();
+    let steps = body.instructions.iter().filter(|step| match &step.instruction {
+        Instruction::CallContract { address: REGISTRY, input, .. } => input[..] == *wanted,
+        // An Ethereum transaction has only the step that is running.
+        other => matches!(other, Instruction::Ethereum { .. }),
+    });
+    steps.map(|step| body.actor(step)).collect()
 }
 
 fn succeed<R: StateReader>(
@@ -198,7 +187,7 @@ pub fn check_effects<R: StateReader>(
     actor: AccountId,
     effects: &Effects,
 ) -> Result<Option<ExecutionError>, StateError> {
-    let mut draft = Draft::new(state, Rules::after(state)?, parameters, Height::ZERO, TimestampMs::ZERO, 1);
+    let mut draft = Draft::new(state, Rules::after(state)?, parameters, Height::ZERO, TimestampMs::ZERO, 1)?;
     match write_back(&mut draft, actor, &effects.accounts) {
         Ok(_) => Ok(None),
         Err(Stop::Failed(error)) => Ok(Some(error)),

@@ -2,7 +2,7 @@
 //! hashes.
 
 use super::pending_state::{Draft, Outcome, ensure};
-use super::permission::{Act, Case, Who, acting, living, permitted};
+use super::permission::{Act, Case, Who, acting, living, permitted, standing_for};
 use crate::codec::Bytes;
 use crate::ids::{AccountId, Digest};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
@@ -64,8 +64,12 @@ fn may<R: StateReader>(
         _ => return Err(ExecutionError::NotDataOwner.into()),
     };
     let actor_entry = acting(draft, actor)?;
-    let case =
-        Case { actor: &actor_entry, itself: false, account: &closed, standing: draft.standing(owner)? };
+    let case = Case {
+        actor: &actor_entry,
+        itself: false,
+        account: &closed,
+        standing: standing_for(draft, act, owner, &closed)?,
+    };
     let is = |who| match who {
         Who::NamespaceOfClosed => actor == namespace,
         Who::AdminOfClosed => case.is(Who::OrganisationAdmin) || case.is(Who::ChainAdmin),

@@ -3,7 +3,7 @@
 use super::pending_state::{Draft, Outcome, ensure};
 use super::{accounts, assets, data, governance_proposals};
 #[cfg(feature = "v0_5")]
-use super::{contract_steps, private_steps};
+use super::{contract_steps, links, private_steps};
 use crate::ids::AccountId;
 use crate::instruction::Instruction;
 use crate::receipt::{Event, ExecutionError};
@@ -27,7 +27,8 @@ pub(super) fn execute_step<R: StateReader>(
             accounts::set_organisation_status(draft, actor, *organisation, *status)
         }
         Instruction::RegisterAccount { account, organisation, roles } => {
-            accounts::register(draft, actor, *account, *organisation, *roles, transaction)
+            let is_signed = transaction.signers().any(|key| key.0 == account.0);
+            accounts::register(draft, actor, *account, *organisation, *roles, is_signed)
         }
         Instruction::SetAccountKeys { account, keys, threshold } => {
             accounts::set_keys(draft, actor, *account, keys, *threshold)
@@ -99,10 +100,10 @@ pub(super) fn execute_step<R: StateReader>(
             contract_steps::set_contracts(draft, *settings)
         }
         #[cfg(feature = "v0_5")]
-        Instruction::LinkAddress { kind, id } => contract_steps::link(draft, actor, *kind, *id),
+        Instruction::LinkAddress { kind, id } => links::link(draft, actor, *kind, *id),
         #[cfg(feature = "v0_5")]
         Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
-            contract_steps::run(draft, actor, instruction, transaction.id())
+            contract_steps::run(draft, actor, instruction, transaction)
         }
         #[cfg(feature = "v0_5")]
         Instruction::RequirePrivate { .. }

@@ -3,10 +3,12 @@
 //! The engine only reads the state and reports what a call would change. This crate applies those changes, with
 //! quotas and the check that no money was created.
 
+use super::switches::Switches;
 use crate::contracts::{AccessList, BLOCK_GAS_MAX, ContractMode, ContractsEntry, GAS_PER_WORK, Log};
-use crate::ids::{Address, Amount, Height, ResultHash, TimestampMs, TransactionId, Word};
+use crate::ids::{Address, Amount, AssetId, Height, ResultHash, TimestampMs, TransactionId, Word};
 use crate::parameters::Parameters;
-use crate::receipt::Event;
+use crate::receipt::{Event, ExecutionError};
+use crate::registry::Setting;
 use crate::state::{StateError, StateReader};
 
 /// An Ethereum Virtual Machine. The crate `quorate-evm` implements it.
@@ -21,6 +23,9 @@ pub trait ContractEngine {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<Run, StateError>;
+
+    /// Learns of a call that the registry has handled in place of the EVM. An engine that traces calls needs this.
+    fn note_registry_call(&self, _call: &Call<'_>, _run: &Run) {}
 }
 
 /// The block in which a contract runs (C16, C17).
@@ -42,11 +47,13 @@ pub struct Environment {
     /// The chain parameter `open`, which allows accounts to be created without an admin. If it is false,
     /// value cannot be sent to an unknown address.
     pub open: bool,
+    /// Whether code beyond a call's allowance costs gas, instead of failing the call (V17).
+    pub charges_for_code: bool,
 }
 
 impl Environment {
     /// Creates the EVM environment of the block with the given height, time and hash of its parent's
-    /// execution result.
+    /// execution result, under protocol version 3.
     #[must_use]
     pub fn new(
         contracts: &ContractsEntry,
@@ -63,7 +70,15 @@ impl Environment {
             gas_limit: parameters.block_work_max.saturating_mul(GAS_PER_WORK).min(BLOCK_GAS_MAX),
             prevrandao: Word(parent_result.0),
             open: parameters.open,
+            charges_for_code: false,
         }
+    }
+
+    /// Returns this environment under another protocol version.
+    #[must_use]
+    pub const fn under(mut self, version: u16) -> Self {
+        self.charges_for_code = Switches::of(version).charge_for_code;
+        self
     }
 }
 
@@ -133,6 +148,8 @@ pub enum RunResult {
     NotPermitted,
     /// The EVM implementation crashed (C29).
     Fault,
+    /// The registry refused the call with this error (V5).
+    Refused(ExecutionError),
 }
 
 /// The effects of a successful EVM transaction.
@@ -178,4 +195,8 @@ pub(super) struct BlockContext<'a> {
     /// The `contract_failed` event of the contract call that failed, which the receipt keeps despite the
     /// rollback.
     pub(super) failure: Option<Event>,
+    /// The last setting that a call in this block has changed. Its transaction may have failed afterwards.
+    pub(super) setting: Option<Setting>,
+    /// The last asset that was found to have no controls, which saves a lookup in most transfers.
+    pub(super) uncontrolled: Option<AssetId>,
 }

@@ -1,7 +1,12 @@
 //! Presents the ledger's accounts to the EVM (C10, C11, C19, C20).
 
+use crate::contracts::system::CONTROLLED_CODE_HASH;
 use crate::ids::{AccountId, Address, Amount, Word};
-use crate::state::{AccountStatus, ContractReader, Roles, StateError, StateReader};
+use crate::state::membership::is_stopped_by_organisation;
+use crate::state::{
+    Account, AccountStatus, ContractReader, Controls, Roles, StateError, StateKey, StateReader,
+    explicit_consent,
+};
 
 /// An address as the EVM sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -46,8 +51,12 @@ impl EvmAccount {
 /// Fails if the state cannot be read.
 pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Result<EvmAccount, StateError> {
     let owner = state.address_owner(address)?;
-    let Some(account) = owner.map(|id| state.account_entry(id)).transpose()?.flatten() else {
-        let code_hash = if address.is_asset() { state.code_hash(address)? } else { None };
+    let Some((id, account)) = owner.zip(owner.map(|id| state.account_entry(id)).transpose()?.flatten())
+    else {
+        let mut code_hash = if address.is_asset() { state.code_hash(address)? } else { None };
+        if code_hash.is_some() && Controls::read(state, address)?.is_some() {
+            code_hash = Some(CONTROLLED_CODE_HASH);
+        }
         return Ok(EvmAccount {
             owner,
             nonce: address.is_reserved().into(),
@@ -56,11 +65,9 @@ pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Resu
         });
     };
     // Creating a contract would remove the account from its organisation. Only the nonce 0 permits that.
-    let organisation =
-        account.organisation.filter(|_| account.nonce.0 == 0).map(|id| state.organisation_entry(id));
     let is_blocked = address.is_reserved()
-        || account.status != AccountStatus::Active
-        || organisation.transpose()?.flatten().is_some_and(|it| it.status != AccountStatus::Active);
+        || (account.status != AccountStatus::Active && !is_frozen_without_consent(state, id, &account)?)
+        || (account.nonce.0 == 0 && is_stopped_by_organisation(state, id, &account)?);
     // A contract never has a role (C13), which saves one read for every account that can transact.
     let may_be_contract = account.roles == Roles::NONE && !address.is_reserved();
     Ok(EvmAccount {
@@ -71,4 +78,19 @@ pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Resu
         nonce: account.nonce.0.max(is_blocked.into()),
         code_hash: if may_be_contract { state.code_hash(address)? } else { None },
     })
+}
+
+/// Returns whether an organisation has frozen an unused account that never consented. It can do that to the address of anybody's
+/// future contract, so the freeze must not block the creation (V8).
+fn is_frozen_without_consent<R: StateReader + ?Sized>(
+    state: &R,
+    id: AccountId,
+    account: &Account,
+) -> Result<bool, StateError> {
+    let is_unused = account.nonce.0 == 0 && account.organisation.is_some();
+    // A standing would record either the consent or a chain admin's freeze.
+    Ok(is_unused
+        && account.status == AccountStatus::Frozen
+        && explicit_consent(state)?
+        && state.get(&StateKey::Standing(id))?.is_none())
 }

@@ -22,8 +22,11 @@ mod assets;
 mod block_gas;
 #[cfg(feature = "random")]
 mod block_validation;
+mod consent;
 #[cfg(feature = "v0_5")]
 mod contract_steps;
+#[cfg(feature = "v0_5")]
+mod controls;
 mod data;
 mod dispatch;
 #[cfg(feature = "v0_5")]
@@ -35,6 +38,8 @@ pub mod fixture;
 mod gas;
 mod governance_proposals;
 mod invalid_transaction;
+#[cfg(feature = "v0_5")]
+mod links;
 mod parameter_bounds;
 mod pending_state;
 mod permission;
@@ -43,6 +48,10 @@ mod policy;
 mod private_steps;
 mod protocol_versions;
 mod quota;
+#[cfg(feature = "v0_5")]
+mod registry_calls;
+#[cfg(feature = "v0_5")]
+mod slots;
 mod switches;
 mod transaction_validation;
 mod wallets;
@@ -67,6 +76,8 @@ pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, earliest_block_time};
 pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
+#[cfg(feature = "v0_5")]
+pub use registry_calls::simulate_registry_call;
 pub use transaction_validation::{Admission, check_form};
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 #[cfg(feature = "v0_5")]
@@ -97,7 +108,7 @@ pub struct Executed {
 /// # Errors
 /// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
 /// failed transaction is not an error, and is reported in its receipt. This function has no EVM, so it also fails
-/// for a block that calls a contract. Use `execute_block_with` for those. Steps for private data need a state that
+/// for a block that calls a contract. Use `execute_block_with` for those. Steps for private data and settings need a state that
 /// implements [`StateReader::chain_id`].
 pub fn execute_block<R: StateReader>(
     parent_state: &R,
@@ -130,7 +141,7 @@ fn draft_of<'a, R: StateReader>(
 ) -> Result<Draft<'a, R>, StateError> {
     let (header, count) = (&block.header, block.transactions.len());
     let rules = Rules::known(header.version)?;
-    Ok(Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count))
+    Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)
 }
 
 fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Result<Executed, StateError> {
@@ -140,6 +151,8 @@ fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Resu
     for transaction in block.transactions.iter() {
         receipts.push(execute_transaction(&mut draft, transaction)?);
     }
+    #[cfg(feature = "v0_5")]
+    registry_calls::end_block(&mut draft)?;
     Ok(Executed { changes: draft.into_changes(), receipts })
 }
 
@@ -148,6 +161,9 @@ fn execute_transaction<R: StateReader>(
     transaction: &Transaction,
 ) -> Result<Receipt, StateError> {
     let body = transaction.body();
+    if draft.explicit_consent && body.nonce.0 == 0 {
+        consent::mark(draft, body.account)?;
+    }
     if let Some(account) = draft.account_mut(body.account)? {
         account.nonce = body.nonce.next();
     }
@@ -248,7 +264,7 @@ fn execute_steps<R: StateReader>(
 
 /// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also
 /// records that account's consent to being managed by its organisation, which it gives by acting in another
-/// account's transaction.
+/// account's transaction unless the chain requires explicit consent.
 fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, account: AccountId) -> Outcome {
     let switches = draft.rules.switches();
     if switches.recheck_actor_before_each_step
@@ -260,7 +276,7 @@ fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, accoun
     let new = switches.organisation_consent
         && actor != account
         && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
-    if new { accounts::agree(draft, actor) } else { Ok(()) }
+    if new { consent::note_first_step(draft, actor) } else { Ok(()) }
 }
 
 #[cfg(test)]

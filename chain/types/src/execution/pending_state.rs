@@ -7,6 +7,7 @@ use crate::codec::encode;
 use crate::ids::{AccountId, Amount, AssetId, ChainId, Height, OrganisationId, TimestampMs};
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
+use crate::state::membership::{explicit_consent, has_consented, is_independent};
 use crate::state::{
     Account, Asset, Changes, Holding, HoldingNote, Organisation, RulesEntry, Standing, StateError, StateKey,
     StateReader, StateValue,
@@ -76,6 +77,8 @@ pub(super) struct Draft<'a, R> {
     /// authorisation of later transactions is checked again, because it was validated against the
     /// parent's state.
     pub(super) authority_changed: bool,
+    /// The setting `explicit_consent`, which changes only between blocks.
+    pub(super) explicit_consent: bool,
     #[cfg(feature = "v0_5")]
     pub(super) contracts: super::engine::BlockContext<'a>,
 }
@@ -101,8 +104,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         height: Height,
         timestamp_ms: TimestampMs,
         transactions: usize,
-    ) -> Self {
-        Self {
+    ) -> Result<Self, StateError> {
+        Ok(Self {
             parent,
             rules,
             parameters,
@@ -115,9 +118,19 @@ impl<'a, R: StateReader> Draft<'a, R> {
             undo: Vec::new(),
             events: Vec::new(),
             authority_changed: false,
+            explicit_consent: rules.switches().system_contracts && explicit_consent(parent)?,
             #[cfg(feature = "v0_5")]
             contracts: super::engine::BlockContext::default(),
-        }
+        })
+    }
+
+    /// Returns the chain id that signatures in steps cover. If the state does not provide it, execution must abort instead of
+    /// producing a receipt.
+    #[cfg(feature = "v0_5")]
+    pub(super) fn required_chain_id(&self) -> Result<ChainId, StateError> {
+        let problem =
+            "the block has a step for private data or a setting, but its state does not provide the chain id";
+        self.chain_id().ok_or_else(|| StateError::Store(problem.into()))
     }
 
     fn place(&self, hash: u64, key: &StateKey) -> Option<usize> {
@@ -264,6 +277,21 @@ impl<'a, R: StateReader> Draft<'a, R> {
         self.put(StateKey::Standing(id), value)
     }
 
+    /// Stores a number in one of the registry's slots, for which no quota is charged (V5).
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+    pub(super) fn put_registry_value(&mut self, slot: [u8; 32], number: u128) -> Result<(), StateError> {
+        #[cfg(feature = "v0_5")]
+        if self.rules.switches().system_contracts {
+            use crate::contracts::REGISTRY;
+            let key = StateKey::Slot(REGISTRY, crate::ids::Word(slot));
+            let value = (number != 0).then(|| StateValue::Slot(number.into(), REGISTRY.account()));
+            if self.get(&key)? != value {
+                self.put(key, value)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Records the time at which a governance proposal was applied, which invalidates the validators' earlier
     /// approvals of all proposals except validator set changes.
     pub(super) fn put_decided(&mut self) -> Result<(), StateError> {
@@ -291,12 +319,21 @@ impl<'a, R: StateReader> Draft<'a, R> {
         let Some(account) = self.account_mut(id)? else { return Ok(()) };
         Limits::of_account(parameters).charge(&mut account.quota, at, work);
         if let Some(key) = account.organisation
+            && self.shares_work_quota(id)?
             && let Some(mut organisation) = self.organisation_entry(key)?
         {
             Limits::of_organisation(parameters).charge(&mut organisation.quota, at, work);
             self.put_organisation(key, organisation)?;
         }
         Ok(())
+    }
+
+    /// Returns whether an account's organisation pays for its work, which it does unless the account is independent (V7).
+    fn shares_work_quota(&self, id: AccountId) -> Result<bool, StateError> {
+        if !(self.explicit_consent && self.parameters.open) {
+            return Ok(true);
+        }
+        self.account_entry(id)?.map_or(Ok(true), |account| has_consented(self, id, &account))
     }
 
     /// Stores an entry and charges its size to the storage quota of `payer`. The size of the entry
@@ -361,7 +398,11 @@ impl<'a, R: StateReader> Draft<'a, R> {
         if let Some(key) = account.organisation
             && let Some(mut organisation) = self.organisation_entry(key)?
         {
-            let limits = Limits::of_organisation(self.parameters);
+            let mut limits = Limits::of_organisation(self.parameters);
+            if change(organisation.quota.state_bytes, limits).is_none() && is_independent(self, id, &account)?
+            {
+                limits.state_bytes = u64::MAX;
+            }
             let Some(held) = change(organisation.quota.state_bytes, limits) else { return Ok(false) };
             organisation.quota.state_bytes = held;
             self.put_organisation(key, organisation)?;

@@ -6,9 +6,10 @@
 
 use super::admins::{self, is_chain_admin};
 use super::pending_state::{Draft, Outcome, ensure};
-use super::wallets::{is_contract, is_wallet};
+use super::wallets::{is_contract, is_system, is_wallet};
 use crate::ids::{AccountId, OrganisationId};
 use crate::receipt::ExecutionError;
+use crate::state::membership::{has_consented, has_inactive_organisation, is_marked};
 use crate::state::{Account, AccountStatus, Roles, Standing, StateReader};
 
 /// An operation that requires a permission.
@@ -165,9 +166,32 @@ pub(super) fn permitted(act: Act, is: impl Fn(Who) -> bool) -> bool {
 }
 
 /// Returns the account for which an instruction acts. It always exists, because validation rejects unknown
-/// actors.
+/// actors. An independent account can act while its organisation is not active, but lacks the role `admin` then (V7).
 pub(super) fn acting<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId) -> Outcome<Account> {
-    draft.account_entry(actor)?.ok_or_else(|| ExecutionError::UnknownAccount.into())
+    let mut account = draft.account_entry(actor)?.ok_or(ExecutionError::UnknownAccount)?;
+    if draft.explicit_consent
+        && account.roles.has(Roles::ADMIN)
+        && has_inactive_organisation(draft, &account)?
+    {
+        account.roles = account.roles.differing(Roles::ADMIN);
+    }
+    Ok(account)
+}
+
+/// Returns an account's standing, in which `agreed` tells whether its organisation may perform an operation on it (V7, V8).
+pub(super) fn standing_for<R: StateReader>(
+    draft: &Draft<'_, R>,
+    act: Act,
+    id: AccountId,
+    account: &Account,
+) -> Outcome<Standing> {
+    let needs_no_consent = match act {
+        _ if draft.parameters.open => false,
+        Act::SetKeys => false,
+        Act::Freeze | Act::Thaw if draft.explicit_consent => true,
+        _ => account.nonce.0 > 0 || is_marked(draft, id)?,
+    };
+    Ok(Standing { agreed: needs_no_consent || has_consented(draft, id, account)?, ..draft.standing(id)? })
 }
 
 /// Returns an account, or fails if it does not exist or is closed.
@@ -188,13 +212,13 @@ pub(super) struct Case<'a> {
     /// Whether the acting account is the affected account itself.
     pub(super) itself: bool,
     pub(super) account: &'a Account,
+    /// The result of [`standing_for`].
     pub(super) standing: Standing,
 }
 
 impl Case<'_> {
     pub(super) fn is(&self, who: Who) -> bool {
-        let agreed = self.account.nonce.0 > 0 || self.standing.agreed;
-        let organisation = is_admin_of(self.actor, self.account.organisation) && agreed;
+        let organisation = is_admin_of(self.actor, self.account.organisation) && self.standing.agreed;
         match who {
             Who::Itself => self.itself,
             Who::ChainAdmin => is_chain_admin(self.actor),
@@ -222,10 +246,15 @@ pub(super) fn may<R: StateReader>(
         );
     }
     if is_wallet(draft.rules.switches(), id) {
-        let is_freeze = matches!(act, Act::Freeze | Act::Thaw);
+        let is_freeze = matches!(act, Act::Freeze | Act::Thaw) && !is_system(draft.rules.switches(), id);
         ensure(is_freeze || (act != Act::SetKeys && !is_contract(draft, id)?), ExecutionError::NotPermitted)?;
     }
-    let case = Case { actor: &acting, itself: actor == id, account, standing: draft.standing(id)? };
+    let case = Case {
+        actor: &acting,
+        itself: actor == id,
+        account,
+        standing: standing_for(draft, act, id, account)?,
+    };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;
     let records_admin = draft.rules.switches().protect_last_admin && is_chain_admin(&acting);
     if records_admin { admins::seen(draft, actor) } else { Ok(()) }
@@ -255,6 +284,6 @@ pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: Acco
     if draft.rules.switches().protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
-fn is_admin_of(actor: &Account, organisation: Option<OrganisationId>) -> bool {
+pub(super) fn is_admin_of(actor: &Account, organisation: Option<OrganisationId>) -> bool {
     actor.roles.has(Roles::ADMIN) && actor.organisation.is_some() && actor.organisation == organisation
 }

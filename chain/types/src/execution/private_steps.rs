@@ -45,13 +45,6 @@ pub(super) fn execute<R: StateReader>(
     }
 }
 
-/// Returns the chain id that signatures cover. If the state does not provide it, execution must
-/// abort instead of producing a receipt.
-fn chain<R: StateReader>(draft: &Draft<'_, R>) -> Result<ChainId, StateError> {
-    let problem = "the block has a step for private data, but its state does not provide the chain id";
-    draft.chain_id().ok_or_else(|| StateError::Store(problem.into()))
-}
-
 fn terms_of<R: StateReader>(draft: &Draft<'_, R>, collection: CollectionId) -> Outcome<Terms> {
     Ok(draft.collection_entry(collection)?.ok_or(Failure::UnknownCollection)?.terms)
 }
@@ -95,7 +88,7 @@ fn set_vaults<R: StateReader>(
     ensure(descriptor.vaults.iter().all(|vault| check_registrable(vault.key).is_ok()), Failure::WeakKey)?;
     let stored = draft.vaults_entry(organisation)?.map_or(0, |entry| entry.descriptor.serial);
     ensure(descriptor.serial > stored, Failure::StaleVersion)?;
-    ensure(descriptor.verify(chain(draft)?, &signature), Failure::BadSignature)?;
+    ensure(descriptor.verify(draft.required_chain_id()?, &signature), Failure::BadSignature)?;
     let entry = Box::new(VaultsEntry { descriptor: descriptor.clone(), signature });
     draft.put(StateKey::Vaults(organisation), Some(StateValue::Vaults(entry)))?;
     draft.emit(Event::VaultsSet { organisation });
@@ -119,7 +112,7 @@ fn set_collection<R: StateReader>(
     ensure(terms.version > 1 || terms.id() == collection, Failure::BadTerms)?;
     ensure(terms.version - 1 == previous.map_or(0, |terms| terms.version), Failure::StaleVersion)?;
     ensure(draft.timestamp_ms <= terms.until_ms, Failure::SignaturesExpired)?;
-    check_terms_signatures(chain(draft)?, collection, terms, previous, signatures)?;
+    check_terms_signatures(draft.required_chain_id()?, collection, terms, previous, signatures)?;
 
     let entry =
         Box::new(CollectionEntry { terms: terms.clone(), signatures: signatures.clone(), payer: actor });
@@ -166,7 +159,7 @@ fn check_vault_signatures<R: StateReader>(
     statement: &impl VaultStatement,
     signatures: &[VaultSignature],
 ) -> Outcome {
-    let chain = chain(draft)?;
+    let chain = draft.required_chain_id()?;
     for signed in signatures {
         ensure(terms.member(signed.organisation).is_some(), Failure::BadSignature)?;
         let vaults = draft.vaults_entry(signed.organisation)?.ok_or(Failure::BadSignature)?;

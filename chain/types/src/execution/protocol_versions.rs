@@ -12,7 +12,8 @@ use crate::parameters::{ParameterError, Parameters};
 use crate::state::{StateError, StateReader};
 use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
 
-/// The latest protocol version that this release supports. It is 3 with the feature `v0_5`.
+/// The latest protocol version with which a chain can start. It is 3 with the feature `v0_5`, which also supports a vote for
+/// version 4. [`Rules::of`] tells whether a version is supported.
 pub const RULES_LATEST: u16 = if cfg!(feature = "v0_5") { 3 } else { 2 };
 
 /// A protocol version, which determines how blocks are validated and executed.
@@ -61,6 +62,9 @@ static SECOND: Rules = Rules {
 
 #[cfg(feature = "v0_5")]
 static THIRD: Rules = Rules { version: 3, costs: Costs { ..SECOND.costs } };
+
+#[cfg(feature = "v0_5")]
+static FOURTH: Rules = Rules { version: 4, costs: Costs { ..SECOND.costs } };
 
 // The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
 const _: () = assert!(
@@ -115,6 +119,8 @@ impl Rules {
             2 => Some(&SECOND),
             #[cfg(feature = "v0_5")]
             3 => Some(&THIRD),
+            #[cfg(feature = "v0_5")]
+            4 => Some(&FOURTH),
             _ => None,
         }
     }
@@ -145,6 +151,19 @@ impl Rules {
     #[must_use]
     pub const fn transaction_bytes_max(&self) -> usize {
         if self.version >= 3 { TRANSACTION_BYTES_MAX } else { TRANSACTION_BYTES_BEFORE_V3 }
+    }
+
+    /// Returns whether a transaction has a call that the contract mode `off` rejects.
+    // Protocol rules C2, V5.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn needs_contracts(&self, transaction: &Transaction) -> bool {
+        transaction.body().instructions.iter().any(|step| match step.instruction {
+            Instruction::CallContract { address: crate::contracts::REGISTRY, .. } => {
+                !self.switches().system_contracts
+            }
+            _ => step.instruction.gas_limit().is_some(),
+        })
     }
 
     /// Returns a transaction's cost in work units. The cost depends only on the transaction's contents. For a

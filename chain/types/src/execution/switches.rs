@@ -70,6 +70,13 @@ pub(super) struct Switches {
     /// approval is applied twice. When off, only honest primaries wait for that time.
     #[cfg_attr(not(feature = "random"), allow(dead_code))]
     pub(super) approvals_apply_once: bool,
+    /// The chain has the registry, the escrow and controlled assets (V5 to V14).
+    pub(super) system_contracts: bool,
+    /// An admin's registration adopts a wallet account that has only received payments (V8).
+    pub(super) adopt_wallets: bool,
+    /// Code beyond a step's allowance costs gas. When off, it fails the step (V17).
+    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
+    pub(super) charge_for_code: bool,
 }
 
 const VERSION_1: Switches = Switches {
@@ -93,6 +100,9 @@ const VERSION_1: Switches = Switches {
     count_debits_by_others: false,
     parameter_bounds: false,
     approvals_apply_once: false,
+    system_contracts: false,
+    adopt_wallets: false,
+    charge_for_code: false,
 };
 
 const VERSION_2: Switches = Switches {
@@ -116,6 +126,9 @@ const VERSION_2: Switches = Switches {
     count_debits_by_others: false,
     parameter_bounds: false,
     approvals_apply_once: false,
+    system_contracts: false,
+    adopt_wallets: false,
+    charge_for_code: false,
 };
 
 const VERSION_3: Switches = Switches {
@@ -127,6 +140,9 @@ const VERSION_3: Switches = Switches {
     ..VERSION_2
 };
 
+const VERSION_4: Switches =
+    Switches { system_contracts: true, adopt_wallets: true, charge_for_code: true, ..VERSION_3 };
+
 impl Switches {
     /// Returns the table of behaviour switches of a protocol version.
     ///
@@ -136,7 +152,8 @@ impl Switches {
         match version {
             ..=1 => &VERSION_1,
             2 => &VERSION_2,
-            3.. => &VERSION_3,
+            3 => &VERSION_3,
+            4.. => &VERSION_4,
         }
     }
 }

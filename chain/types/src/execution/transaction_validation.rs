@@ -9,6 +9,7 @@ use super::wallets::with_effective_keys;
 use crate::ids::{AccountId, ChainId, Height, Nonce, OrganisationId, PublicKey, TimestampMs};
 use crate::instruction::Instruction;
 use crate::parameters::Parameters;
+use crate::state::membership::is_independent;
 use crate::state::{Account, AccountStatus, Organisation, StateError, StateReader};
 use crate::transaction::{ChainTag, Transaction};
 use hashbrown::HashMap;
@@ -257,18 +258,22 @@ impl<'a, R: StateReader> Admission<'a, R> {
     }
 }
 
-/// Returns an account and its organisation, or fails if the account cannot send transactions.
+/// Returns an account and its organisation, or fails if the account cannot send transactions. An independent account is
+/// returned without its organisation (V7).
 fn active<R: StateReader>(
     state: &R,
     switches: &Switches,
     id: AccountId,
 ) -> Result<(Account, Option<Organisation>), InvalidTransaction> {
-    let account = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
+    let mut account = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
     if account.status != AccountStatus::Active {
         return Err(InvalidTransaction::Inactive(id));
     }
     if !account.roles.transact() {
         return Err(InvalidTransaction::NoRole(id));
+    }
+    if switches.system_contracts && account.organisation.is_some() && is_independent(state, id, &account)? {
+        account.organisation = None;
     }
     let organisation = match account.organisation {
         Some(key) => match state.organisation_entry(key)? {

@@ -25,6 +25,16 @@ pub(super) fn is_zero_address(switches: &Switches, id: AccountId) -> bool {
     is_wallet(switches, id) && id.0.ends_with(&[0; 20])
 }
 
+/// Returns whether the account is the registry or the escrow (V5).
+#[inline]
+pub(super) fn is_system(switches: &Switches, id: AccountId) -> bool {
+    #[cfg(feature = "v0_5")]
+    return switches.system_contracts
+        && matches!(id.wallet_address(), Some(crate::contracts::REGISTRY | crate::contracts::ESCROW));
+    #[cfg(not(feature = "v0_5"))]
+    false
+}
+
 /// Returns whether the account is a contract.
 pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
     #[cfg(feature = "v0_5")]

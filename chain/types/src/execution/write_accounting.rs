@@ -59,8 +59,9 @@ const SEATS: u64 =
     entry(14 + VALIDATORS_MAX as u64 * (4 + NAME_BYTES_MAX as u64 + 129)) + entry(340) + entry(42);
 /// The bytes written to disk for the state entry that links a reserved Ethereum address to its account or
 /// asset.
-#[cfg(feature = "v0_5")]
 const LINK: u64 = entry(21 + 33);
+/// The bytes written to disk for a contract's storage slot.
+const SLOT: u64 = entry(53 + 65);
 /// The bytes written to disk for the state entry that marks the end of a private data collection's list of
 /// records.
 #[cfg(feature = "v0_5")]
@@ -237,7 +238,10 @@ fn by_step<E: Entries>(
             holdings + entries.payer(actor)? + entries.account(*to)?
         }
         Instruction::CreateAsset { .. } => ASSET + HOLDING + entries.payer(actor)?,
-        Instruction::Mint { to, .. } => ASSET + HOLDING + entries.payer(actor)? + entries.account(*to)?,
+        // A controlled asset links its receiver, and its minter may have a limit. A transfer's two holdings leave room for the link.
+        Instruction::Mint { to, .. } => {
+            ASSET + HOLDING + LINK + SLOT + entries.payer(actor)? + entries.account(*to)?
+        }
         Instruction::Burn { .. } => ASSET + HOLDING + entries.payer(actor)?,
         Instruction::FreezeHolder { holder, .. } => {
             HOLDING + entries.payer(actor)? + entries.account(*holder)?

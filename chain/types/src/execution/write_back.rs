@@ -3,17 +3,19 @@
 //! The result does not depend on the order of the changes. Only the calling account's storage quota or a
 //! fault of the EVM can fail this stage, so a callee cannot fail its caller here.
 
-use super::asset_changes::asset_changes;
+use super::asset_changes::{self, HoldingChange, sum};
 use super::assets::put_holding;
 use super::engine::AccountChange;
 use super::evm_accounts::{EvmAccount, evm_account};
 use super::pending_state::{Draft, Outcome, entry_bytes};
 use super::quota::Limits;
+use super::slots::write_slot;
 use crate::codec::Bytes;
+use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, SYSTEM_CODE};
 use crate::contracts::{AssetSlot, BalanceChange, PREINSTALLED};
 use crate::ids::{AccountId, Address, Amount, AssetId, Nonce, Word};
 use crate::receipt::ExecutionError;
-use crate::state::{Account, Holding, Roles, StateKey, StateReader, StateValue};
+use crate::state::{Account, Holding, Roles, StateError, StateKey, StateReader, StateValue};
 
 /// Writes an EVM transaction's changes to the ledger's state, and returns the balances that changed in
 /// ascending order of account and asset.
@@ -29,7 +31,7 @@ pub(super) fn write_back<R: StateReader>(
     for (change, before) in changes.iter().zip(&accounts) {
         let is_asset = change.address.is_asset();
         if is_asset {
-            holdings.extend(asset_changes(draft, change)?);
+            holdings.extend(asset_changes::apply(draft, change)?);
         } else {
             let Some(owner) = before.owner.filter(|_| !before.rejects_value()) else { continue };
             if change.balance != before.balance {
@@ -43,15 +45,17 @@ pub(super) fn write_back<R: StateReader>(
             new_bytes += write_slot(draft, actor, StateKey::Slot(change.address, *slot), *value)?;
         }
     }
-    // Only a balance that rises can need a new entry, so this order makes all refunds before the first charge.
-    holdings.sort_unstable_by_key(|change| change.after > change.before);
+    // Only a balance that rises or is frozen can need a new entry, so this order makes the refunds before the charges.
+    holdings.sort_unstable_by_key(|HoldingChange { balance, frozen }| {
+        (balance.after > balance.before, *frozen, balance.account, balance.asset)
+    });
     for change in &holdings {
         write_holding(draft, actor, change)?;
     }
     if new_bytes > 0 {
         draft.charge_state(actor, 0, new_bytes)?;
     }
-    balances.extend(holdings);
+    balances.extend(holdings.iter().map(|holding| holding.balance));
     balances.sort_unstable_by_key(|change| (change.account, change.asset));
     Ok(balances)
 }
@@ -60,13 +64,13 @@ pub(super) fn write_back<R: StateReader>(
 fn write_holding<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
-    change: &BalanceChange,
+    &HoldingChange { balance: change, frozen }: &HoldingChange,
 ) -> Outcome {
     if draft.account(change.account)?.is_none() {
         let account = StateValue::Account(new_account(draft));
         draft.put_paid(StateKey::Account(change.account), Some(account), actor, None)?;
     }
-    put_holding(draft, actor, change.account, change.asset, Holding { amount: change.after, frozen: false })
+    put_holding(draft, actor, change.account, change.asset, Holding { amount: change.after, frozen })
 }
 
 /// Returns the new account to create when an EVM transaction changes an address that has none.
@@ -98,10 +102,6 @@ fn burn_lost_value<R: StateReader>(
         draft.put_asset(AssetId::NATIVE, native)?;
     }
     Ok(())
-}
-
-fn sum(mut amounts: impl Iterator<Item = Amount>) -> Result<u128, ExecutionError> {
-    amounts.try_fold(0u128, |sum, amount| sum.checked_add(amount.0)).ok_or(ExecutionError::EngineFault)
 }
 
 /// Writes an account and its new code. Returns the size of the new entries, in bytes.
@@ -142,27 +142,6 @@ fn write_account<R: StateReader>(
     Ok(new_bytes)
 }
 
-/// Writes or clears a storage slot. Returns its size in bytes if it is new, and otherwise 0.
-fn write_slot<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    key: StateKey,
-    value: Word,
-) -> Outcome<u64> {
-    let payer = match draft.load(key.clone())? {
-        Some(StateValue::Slot(_, payer)) => Some(*payer),
-        _ => None,
-    };
-    if value == Word::ZERO {
-        draft.put_paid(key, None, actor, payer)?;
-        return Ok(0);
-    }
-    let entry = StateValue::Slot(value, payer.unwrap_or(actor));
-    let new_bytes = if payer.is_none() { entry_bytes(&key, &entry) } else { 0 };
-    draft.put(key, Some(entry))?;
-    Ok(new_bytes)
-}
-
 /// Returns the entries that make an address a contract, or `None` if the code is too large.
 fn code_entries(address: Address, hash: Word, code: &[u8]) -> Option<[(StateKey, StateValue); 2]> {
     let code = StateValue::Code(Bytes::new(code.to_vec()).ok()?);
@@ -177,8 +156,24 @@ fn code_entries(address: Address, hash: Word, code: &[u8]) -> Option<[(StateKey,
 pub fn preinstalled_entries<E>(
     existing: impl Fn(AccountId) -> Result<Option<Account>, E>,
 ) -> Result<Vec<(StateKey, StateValue)>, E> {
+    installed_entries(PREINSTALLED, existing)
+}
+
+/// Installs the registry and the escrow, and stores the code of controlled assets (V5).
+pub(super) fn install_system_contracts<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
+    for (key, value) in installed_entries(SYSTEM_CODE, |id| draft.account_entry(id))? {
+        draft.put(key, Some(value))?;
+    }
+    let code = Bytes::new(CONTROLLED_CODE.to_vec()).map_err(|error| StateError::Store(error.0))?;
+    draft.put(StateKey::Code(CONTROLLED_CODE_HASH), Some(StateValue::Code(code)))
+}
+
+fn installed_entries<E>(
+    contracts: [(Address, &[u8]); 2],
+    existing: impl Fn(AccountId) -> Result<Option<Account>, E>,
+) -> Result<Vec<(StateKey, StateValue)>, E> {
     let mut entries = Vec::new();
-    for (address, code) in PREINSTALLED {
+    for (address, code) in contracts {
         let Account { balance, holdings, .. } = existing(address.account())?.unwrap_or_default();
         let account = Account { nonce: Nonce(1), balance, holdings, ..Account::new(None, Roles::NONE) };
         entries.push((StateKey::Account(address.account()), StateValue::Account(account)));

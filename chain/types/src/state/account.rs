@@ -206,8 +206,8 @@ pub struct Account {
     pub nonce: Nonce,
     /// The account's balance of the native asset. Balances of other assets are separate state entries.
     pub balance: Amount,
-    /// The organisation to which the account belongs, if any. No instruction changes it once it is set, but
-    /// creating a contract at the account's address clears it.
+    /// The organisation to which the account belongs, if any. Once it is set, only the registry of protocol
+    /// version 4 changes it. Creating a contract at the account's address clears it.
     pub organisation: Option<OrganisationId>,
     /// The account's keys in ascending order. If the list is empty, the only key is the account's address,
     /// with weight 1.

@@ -2,6 +2,7 @@
 
 use super::account::{Account, AccountStatus, Roles};
 use super::entry::{StateKey, StateValue};
+use super::membership::is_stopped_by_organisation;
 use super::version::{StateError, StateReader};
 use crate::contracts::AssetSlot;
 use crate::ids::{AccountId, Address, AssetId, Digest, Word};
@@ -54,6 +55,12 @@ pub(super) fn read<R: StateReader + ?Sized>(
             }
         }
         AssetSlot::Status(holder) => status(state, id, holder)?.into(),
+        AssetSlot::Roles(address) => {
+            let account = owner(state, address)?.map(|id| state.account_entry(id)).transpose()?.flatten();
+            let Account { roles, organisation, .. } = account.unwrap_or_default();
+            let is_chain_admin = roles.has(Roles::ADMIN) && organisation.is_none();
+            (u128::from(roles.has(Roles::ISSUER)) | u128::from(is_chain_admin) << 1).into()
+        }
         AssetSlot::Supply => asset()?.supply.0.into(),
         AssetSlot::Decimals => u128::from(asset()?.decimals).into(),
         AssetSlot::Symbol => {
@@ -73,7 +80,7 @@ fn status<R: StateReader + ?Sized>(state: &R, asset: AssetId, holder: Address) -
     };
     let bit = |is_set: bool, bit: u128| if is_set { bit } else { 0 };
     Ok(bit(is_frozen(state, owner, asset)?, FROZEN)
-        | bit(!can_send(state, holder, &account)?, CANNOT_SEND)
+        | bit(!can_send(state, holder, owner, &account)?, CANNOT_SEND)
         | bit(account.status == AccountStatus::Closed, CANNOT_RECEIVE))
 }
 
@@ -93,6 +100,7 @@ fn is_frozen<R: StateReader + ?Sized>(
 fn can_send<R: StateReader + ?Sized>(
     state: &R,
     address: Address,
+    id: AccountId,
     account: &Account,
 ) -> Result<bool, StateError> {
     if account.status != AccountStatus::Active {
@@ -101,8 +109,5 @@ fn can_send<R: StateReader + ?Sized>(
     if account.roles == Roles::NONE {
         return Ok(state.get(&StateKey::Contract(address))?.is_some());
     }
-    let Some(organisation) = account.organisation else { return Ok(account.roles.transact()) };
-    let is_active =
-        state.organisation_entry(organisation)?.is_some_and(|it| it.status == AccountStatus::Active);
-    Ok(account.roles.transact() && is_active)
+    Ok(!is_stopped_by_organisation(state, id, account)? && account.roles.transact())
 }

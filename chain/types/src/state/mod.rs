@@ -13,8 +13,13 @@ mod asset_storage;
 mod changes;
 #[cfg(feature = "v0_5")]
 mod contract_reads;
+#[cfg(feature = "v0_5")]
+pub(crate) mod controls;
 mod entry;
 mod holdings;
+#[cfg(feature = "v0_5")]
+mod holds;
+pub(crate) mod membership;
 #[cfg(feature = "v0_5")]
 mod private_reads;
 pub mod tree;
@@ -27,11 +32,17 @@ pub use asset::{Asset, AssetRules, Holding, asset_id};
 pub use changes::{Changes, Entry};
 #[cfg(feature = "v0_5")]
 pub use contract_reads::ContractReader;
+#[cfg(feature = "v0_5")]
+pub use controls::{Controls, Grant, Power, Powers};
 pub use entry::{
     ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, RulesEntry, SeatEntry, Standing, StateKey,
     StateValue, value_hash,
 };
 pub use holdings::{BALANCES_MAX, Holdings, balances};
+#[cfg(feature = "v0_5")]
+pub use holds::{Hold, HoldState};
+#[cfg(feature = "v0_5")]
+pub use membership::{explicit_consent, has_consented, is_independent};
 #[cfg(feature = "v0_5")]
 pub use private_reads::PrivateReader;
 pub use version::{StateError, StateReader, Version};

@@ -82,6 +82,8 @@ impl Execution {
             None => self.opened.insert(self.setup.open(&self.directory, &self.genesis)?),
         };
         let ledger = &mut opened.ledger;
+        // A protocol version that this release lacks is no damage.
+        ledger.rules().map_err(LedgerError::from)?;
         let done = ledger
             .execute(block)
             .and_then(|_| ledger.commit(block.hash(), commit.path.clone(), commit.certificate.clone()));

@@ -48,7 +48,7 @@ fn r51_a_quorum_of_the_validators_moves_a_chain_to_the_next_rules() {
 
 #[test]
 fn r51_what_this_program_does_not_know_it_does_not_execute() {
-    let unknown = crate::execution::RULES_LATEST + 1;
+    let unknown = (1..).find(|version| crate::execution::Rules::of(*version).is_none()).unwrap();
     let mut chain = Chain::new(unknown);
     let block = chain.block(vec![]);
     assert_eq!(

@@ -1,0 +1,54 @@
+//! Charges gas for the code that a call loads beyond its allowance (V17).
+//!
+//! Within the allowance, the instructions are Ethereum's own, so that every call of protocol version 3 that succeeds has the same
+//! result in version 4.
+
+use crate::database::{Database, ReadFailed};
+use quorate_types::contracts::CODE_BYTES_MAX;
+use revm::Database as _;
+use revm::bytecode::opcode::{CALL, CALLCODE, DELEGATECALL, EXTCODECOPY, EXTCODESIZE, STATICCALL};
+use revm::handler::MainnetContext;
+use revm::handler::instructions::EthInstructions;
+use revm::interpreter::instructions::{contract, host};
+use revm::interpreter::interpreter::EthInterpreter;
+use revm::interpreter::{Host, Instruction, InstructionContext, InstructionExecResult, InstructionResult};
+use revm::primitives::Address;
+
+type Context<'a> = MainnetContext<Database<'a>>;
+type Running<'a, 'b> = InstructionContext<'b, Context<'a>, EthInterpreter>;
+
+/// Replaces the instructions that load code with ones that pay for it first.
+pub(crate) fn install(instructions: &mut EthInstructions<EthInterpreter, Context<'_>>) {
+    let table = instructions.instruction_table_mut();
+    table[usize::from(EXTCODESIZE)] = Instruction::new(|running| host::extcodesize(charge(running, 0)?));
+    table[usize::from(EXTCODECOPY)] = Instruction::new(|running| host::extcodecopy(charge(running, 0)?));
+    table[usize::from(CALL)] = Instruction::new(call::<CALL>);
+    table[usize::from(CALLCODE)] = Instruction::new(call::<CALLCODE>);
+    table[usize::from(DELEGATECALL)] = Instruction::new(call::<DELEGATECALL>);
+    table[usize::from(STATICCALL)] = Instruction::new(call::<STATICCALL>);
+}
+
+fn call<const KIND: u8>(running: Running<'_, '_>) -> InstructionExecResult {
+    contract::call::<KIND, _, _>(charge(running, 1)?)
+}
+
+/// Charges the running frame for the code of the address at this depth of its stack.
+fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 'b>, InstructionResult> {
+    if !running.host.journaled_state.database.has_exceeded_code_allowance() {
+        return Ok(running);
+    }
+    let address = Address::from_word(running.interpreter.stack.peek(depth)?.into());
+    let gas = &mut running.interpreter.gas;
+    if gas.remaining() < running.host.gas_params().cold_account_additional_cost() {
+        // This fails for a cold account, before the read that the frame cannot pay for.
+        running.host.load_account_info_skip_cold_load(address, false, true)?;
+    }
+    let database = &mut running.host.journaled_state.database;
+    let fatal = |ReadFailed| InstructionResult::FatalExternalError;
+    let Some(hash) = database.unloaded_code(address).map_err(fatal)? else { return Ok(running) };
+    if gas.remaining() < CODE_BYTES_MAX as u64 {
+        return Err(InstructionResult::OutOfGas);
+    }
+    let bytes = database.code_by_hash(hash).map_err(fatal)?.original_byte_slice().len();
+    if gas.record_regular_cost(bytes as u64) { Ok(running) } else { Err(InstructionResult::OutOfGas) }
+}

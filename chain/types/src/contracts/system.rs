@@ -1,0 +1,38 @@
+//! The system addresses and the code that protocol version 4 installs (V5).
+
+use super::addresses::literal;
+use crate::ids::{Address, Word};
+
+/// The address of the registry, which handles membership and settings from protocol version 4. `Registry.sol` has its
+/// interface.
+pub const REGISTRY: Address = Address(literal(b"51756f7261746500000000000000000000000001"));
+/// The address of the escrow, which keeps holds from protocol version 4. Its source is `Escrow.sol`.
+pub const ESCROW: Address = Address(literal(b"51756f7261746500000000000000000000000002"));
+
+/// The code at the system addresses. That of the registry only reverts, because contracts cannot use it.
+pub(crate) static SYSTEM_CODE: [(Address, &[u8]); 2] =
+    [(REGISTRY, &[0x5f, 0x5f, 0xfd]), (ESCROW, include_bytes!("escrow.bin"))];
+
+/// The bytecode of every controlled asset. Its source is `ControlledToken.sol`.
+pub(crate) static CONTROLLED_CODE: &[u8] = include_bytes!("controlled_token.bin");
+pub(crate) const CONTROLLED_CODE_HASH: Word =
+    Word(literal(b"88f143e9b31c9b5c33c742076150eb3f9b1dc20892c8da1878b7106c49db1b5a"));
+
+/// Returns the JSON ABI of the registry or the escrow. For an asset's address, it returns the ABI of a controlled asset,
+/// which includes that of every other linked asset.
+#[must_use]
+pub const fn system_abi(address: Address) -> Option<&'static str> {
+    match address {
+        REGISTRY => Some(include_str!("registry.abi.json")),
+        ESCROW => Some(include_str!("escrow.abi.json")),
+        _ if address.is_asset() => Some(include_str!("controlled_token.abi.json")),
+        _ => None,
+    }
+}
+
+#[test]
+fn the_code_has_its_hashes() {
+    assert_eq!(Word::keccak(CONTROLLED_CODE), CONTROLLED_CODE_HASH);
+    let escrow = Word::keccak(SYSTEM_CODE[1].1).to_string();
+    assert_eq!(escrow, "0xada56ff567475a87c8bb60dc6bf809ac1dbc99748f47ccb13beeb529c23c6540");
+}

@@ -1,0 +1,34 @@
+//! Records an account's consent to its organisation, or that it has acted without consent (V7).
+
+use super::pending_state::{Draft, Outcome};
+use crate::ids::AccountId;
+use crate::state::membership::{has_consented, is_marked, mark_slot};
+use crate::state::{Standing, StateError, StateReader};
+
+/// Records whether an account has agreed to being managed by its organisation, and removes its mark.
+pub(super) fn set_agreed<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, agreed: bool) -> Outcome {
+    let standing = draft.standing(id)?;
+    if standing.agreed != agreed {
+        draft.put_standing(id, Standing { agreed, ..standing })?;
+    }
+    Ok(draft.put_registry_value(mark_slot(id), 0)?)
+}
+
+/// Marks an account that is about to act, unless it has consented. Its nonce would otherwise count as consent.
+pub(super) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Result<(), StateError> {
+    match draft.account_entry(id)? {
+        Some(account) if account.organisation.is_some() && !has_consented(draft, id, &account)? => {
+            draft.put_registry_value(mark_slot(id), 1)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Records that an account which has sent no transaction acts in another account's.
+pub(super) fn note_first_step<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Outcome {
+    if draft.explicit_consent || is_marked(draft, id)? {
+        Ok(mark(draft, id)?)
+    } else {
+        set_agreed(draft, id, true)
+    }
+}

@@ -1,0 +1,101 @@
+//! Reads an account's consent to its organisation, and the registry's other slots (V5, V7).
+//!
+//! The registry has no slots before protocol version 4, so these functions need no version.
+#![cfg_attr(not(feature = "v0_5"), allow(unreachable_pub))]
+
+use super::account::{Account, AccountStatus};
+use super::entry::{StateKey, StateValue};
+use super::version::{StateError, StateReader};
+use crate::ids::AccountId;
+
+/// The name of the setting that ends consent by a first transaction, which is also its slot.
+pub(crate) const EXPLICIT_CONSENT: [u8; 32] = *b"explicit_consent\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
+
+/// Returns the slot that marks an account which has acted without consent.
+pub(crate) fn mark_slot(account: AccountId) -> [u8; 32] {
+    account_slot(b"quorate/unconsented/1\0", account)
+}
+
+/// Returns the slot that counts the controlled assets whose office an account holds.
+#[cfg(feature = "v0_5")]
+pub(crate) fn offices_slot(account: AccountId) -> [u8; 32] {
+    account_slot(b"quorate/offices/1\0", account)
+}
+
+fn account_slot(tag: &[u8], account: AccountId) -> [u8; 32] {
+    blake3::hash(&[tag, &account.0].concat()).into()
+}
+
+/// Returns the number in one of the registry's slots.
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+pub(crate) fn registry_value<R: StateReader + ?Sized>(state: &R, slot: [u8; 32]) -> Result<u128, StateError> {
+    #[cfg(feature = "v0_5")]
+    if let Some(StateValue::Slot(value, _)) =
+        state.get(&StateKey::Slot(crate::contracts::REGISTRY, crate::ids::Word(slot)))?
+    {
+        return Ok(value.to_u128().unwrap_or(u128::MAX));
+    }
+    Ok(0)
+}
+
+/// Returns whether the setting `explicit_consent` is on, so that an account's first transaction is not consent.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn explicit_consent<R: StateReader + ?Sized>(state: &R) -> Result<bool, StateError> {
+    Ok(registry_value(state, EXPLICIT_CONSENT)? != 0)
+}
+
+pub(crate) fn is_marked<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Result<bool, StateError> {
+    Ok(registry_value(state, mark_slot(id))? != 0)
+}
+
+/// Returns whether an account has an organisation, and has consented to being managed by it.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn has_consented<R: StateReader + ?Sized>(
+    state: &R,
+    id: AccountId,
+    account: &Account,
+) -> Result<bool, StateError> {
+    if account.organisation.is_none() {
+        return Ok(false);
+    }
+    if account.nonce.0 > 0 {
+        return Ok(!is_marked(state, id)?);
+    }
+    Ok(matches!(state.get(&StateKey::Standing(id))?, Some(StateValue::Standing(standing)) if standing.agreed))
+}
+
+/// Returns whether no organisation's status and quotas limit an account, because it has not consented on an open chain with
+/// `explicit_consent`.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn is_independent<R: StateReader + ?Sized>(
+    state: &R,
+    id: AccountId,
+    account: &Account,
+) -> Result<bool, StateError> {
+    Ok(explicit_consent(state)? && !has_consented(state, id, account)? && state.parameters()?.open)
+}
+
+/// Returns whether an account's organisation is frozen or closed.
+pub(crate) fn has_inactive_organisation<R: StateReader + ?Sized>(
+    state: &R,
+    account: &Account,
+) -> Result<bool, StateError> {
+    let Some(organisation) = account.organisation else { return Ok(false) };
+    Ok(state.organisation_entry(organisation)?.is_none_or(|found| found.status != AccountStatus::Active))
+}
+
+/// Returns whether the status of an account's organisation prevents it from transacting.
+#[cfg(feature = "v0_5")]
+pub(crate) fn is_stopped_by_organisation<R: StateReader + ?Sized>(
+    state: &R,
+    id: AccountId,
+    account: &Account,
+) -> Result<bool, StateError> {
+    Ok(has_inactive_organisation(state, account)? && !is_independent(state, id, account)?)
+}
