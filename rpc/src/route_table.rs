@@ -42,6 +42,8 @@ use quorate_rpc_types::submit::{
 };
 use quorate_rpc_types::sync::{Search, SyncOf};
 #[cfg(feature = "v0_5")]
+use quorate_rpc_types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
+#[cfg(feature = "v0_5")]
 use quorate_rpc_types::traces::TraceTx;
 use schemars::generate::{SchemaGenerator, SchemaSettings};
 use schemars::{JsonSchema, Schema};
@@ -247,6 +249,16 @@ impl Growing {
         self.read("/collections/{collection}/records", Never, |api, call: CollectionRecords| api.much_state(call));
         #[cfg(feature = "v0_5")]
         self.read("/collections/{collection}/records/{commitment}", Never, |api, call: CollectionRecord| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/registry_settings", Never, |api, call: RegistrySettings| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/accounts/{address}/membership", Never, |api, call: Membership| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/accounts/{address}/holds", Never, |api, call: HoldsOf| api.much_state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/assets/{id}/controls", Never, |api, call: AssetControls| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/holds/{id}", Never, |api, call: HoldOf| api.state(call));
         self.read("/validators", Never, |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));

@@ -20,7 +20,8 @@ pub(crate) fn balance(chain: &Chain, address: Address, id: BlockId) -> Result<Bi
 
 pub(crate) fn code(chain: &Chain, address: Address, id: BlockId) -> Result<Data> {
     chain.with_state(id, |view| {
-        let code = view.state.code_hash(address)?.map(|hash| view.state.code(hash)).transpose()?;
+        let code =
+            evm_account(view.state, address)?.code_hash.map(|hash| view.state.code(hash)).transpose()?;
         Ok(Data(code.unwrap_or_default()))
     })
 }

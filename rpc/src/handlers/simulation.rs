@@ -102,11 +102,11 @@ const fn calls_contracts(_: &Transaction) -> bool {
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
     use quorate_types::contracts::ContractRejection;
     use quorate_types::state::ContractReader;
-    let rules = Rules::after(state).map_err(LedgerError::from)?.version;
-    if transaction.protocol_version() > rules.max(2) {
-        return Err(Rejection::NotYet { rules }.into());
+    let rules = Rules::after(state).map_err(LedgerError::from)?;
+    if transaction.protocol_version() > rules.version.max(2) {
+        return Err(Rejection::NotYet { rules: rules.version }.into());
     }
-    if calls_contracts(transaction)
+    if rules.needs_contracts(transaction)
         && !state.contracts_entry().map_err(LedgerError::from)?.settings.is_enabled()
     {
         return Err(Rejection::Contract(ContractRejection::Disabled).into());

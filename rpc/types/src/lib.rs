@@ -76,6 +76,8 @@ pub mod lists;
 pub mod movements;
 pub mod node;
 #[cfg(feature = "v0_5")]
+pub mod operations;
+#[cfg(feature = "v0_5")]
 pub mod private;
 pub mod proven;
 #[cfg(feature = "v0_5")]
@@ -91,6 +93,8 @@ pub mod steps;
 pub mod submit;
 mod symbols;
 pub mod sync;
+#[cfg(feature = "v0_5")]
+pub mod system_state;
 mod time;
 #[cfg(feature = "v0_5")]
 pub mod traces;

@@ -2,7 +2,6 @@
 //!
 //! They run on low-priority threads. The gas limit bounds the time and memory of one run.
 
-mod asset_errors;
 mod overlay;
 mod request;
 pub(crate) mod revert_reason;

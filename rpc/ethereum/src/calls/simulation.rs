@@ -2,7 +2,7 @@
 
 use super::overlay::Overlay;
 use super::request::CallRequest;
-use super::{asset_errors, revert_reason};
+use super::revert_reason;
 use crate::chain::StateView;
 use crate::context::Context;
 use crate::error::{Error, Result};
@@ -11,8 +11,10 @@ use crate::submission::{check_input, insufficient_funds, not_a_deployer, wrong_c
 use crate::workers::Deadline;
 use quorate_evm::{EvmExecutor, Frame};
 use quorate_ledger::Reader;
+use quorate_rpc_types::operations::explain_system_error;
 use quorate_types::contracts::{
     AccessList, BASE_GAS, CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, TRANSACTION_GAS_MAX,
+    system_abi,
 };
 use quorate_types::execution::{
     Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects, evm_account,
@@ -119,13 +121,13 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Explains revert data if it stems from the built-in ERC-20 code of a ledger asset. This runs the call
+    /// Explains revert data if it stems from the token of a ledger asset or a system address. This runs the call
     /// again.
-    fn asset_refusal(&self, data: &[u8]) -> Option<String> {
-        let explanation = asset_errors::explain(data)?;
+    fn system_refusal(&self, data: &[u8]) -> Option<String> {
+        let explanation = explain_system_error(data)?;
         let (_, frames) = self.evm.trace_call(&self.state, &self.environment, &self.call).ok()?;
         let source = frames.iter().rfind(|frame| frame.error.is_some() && frame.output == data)?;
-        source.to?.is_asset().then_some(explanation)
+        system_abi(source.to?).map(|_| explanation)
     }
 
     /// Returns the effects of a run, or the error with which its transaction would fail.
@@ -138,7 +140,7 @@ impl<'a> Simulation<'a> {
             },
             RunResult::Reverted(data) if data.is_empty() => Error::reverted(self.refusal()?, &data),
             RunResult::Reverted(data) => {
-                Error::reverted(revert_reason::decode(&data).or_else(|| self.asset_refusal(&data)), &data)
+                Error::reverted(revert_reason::decode(&data).or_else(|| self.system_refusal(&data)), &data)
             }
             RunResult::Halted(reason) => Error::rejected(self.exception(reason)),
             RunResult::InsufficientBalance => insufficient_funds(
@@ -146,6 +148,7 @@ impl<'a> Simulation<'a> {
                 self.in_time(evm_account(&self.state, sender))?.balance,
                 self.call.value,
             ),
+            RunResult::Refused(error) => Error::reverted(Some(error.to_string()), &[]),
             RunResult::NotPermitted => not_a_deployer(sender),
             _ => Error::internal("the EVM crashed during a call"),
         })
@@ -258,5 +261,5 @@ fn environment(
     environment.timestamp = overrides.time.map_or(environment.timestamp, |time| time.0);
     environment.gas_limit = overrides.gas_limit.map_or(environment.gas_limit, |gas| gas.0);
     environment.prevrandao = overrides.prev_randao.map_or(environment.prevrandao, |word| word.0);
-    Ok(environment)
+    Ok(environment.under(view.state.rules_entry()?.version))
 }

@@ -46,7 +46,8 @@ fn run(
     }
     let parent_result = replayer.chain.parent_result(view)?;
     let mut environment =
-        Environment::new(&entry, &view.state.parameters()?, view.height, view.timestamp_ms, parent_result);
+        Environment::new(&entry, &view.state.parameters()?, view.height, view.timestamp_ms, parent_result)
+            .under(view.state.rules_entry()?.version);
     // Nothing is deployed, so running init code needs no role.
     if request.address.is_none() {
         environment.mode = ContractMode::Open;
@@ -63,6 +64,7 @@ fn run(
             (Some(format!("execution reverted{reason}")), data)
         }
         RunResult::Halted(reason) => (Some(reason), Vec::new()),
+        RunResult::Refused(error) => (Some(error.to_string()), Vec::new()),
         RunResult::InsufficientBalance => {
             (Some("the caller's balance is less than the value".to_owned()), Vec::new())
         }
