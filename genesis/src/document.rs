@@ -205,7 +205,7 @@ impl Genesis {
         let found = VERSIONS.iter().find(|(_, known)| *known == rules && rules <= RULES_LATEST);
         let (version, _) = *found.ok_or_else(|| GenesisError::NotExact {
             place: "rules".to_owned(),
-            what: format!("a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}"),
+            what: format!("a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}. A running chain reaches version 4 with `quorate validator upgrade`"),
         })?;
         Self::check(self.document.with_version(version))
     }

@@ -24,7 +24,7 @@ pub struct Predecessor {
     /// The number of state entries after the last block.
     pub entries: u64,
     /// The protocol version after the old chain's last block, with which the new chain starts after disaster
-    /// recovery.
+    /// recovery. It is 3 for any later version too, which only the state names.
     pub rules: u16,
     /// The names of the old chain's validators that signed a statement of their last block for disaster
     /// recovery. If the last block changed the validator set, these are from whichever of the two sets is

@@ -63,7 +63,8 @@ impl Genesis {
         self.check_executable()?;
         let Inheritance { root, mut entries, .. } = inheritance;
         let rules = match entries.get(&StateKey::Rules) {
-            Some(StateValue::Rules(rules)) => rules.version,
+            // No document names a later version, which nodes take from the state (V3).
+            Some(StateValue::Rules(rules)) => rules.version.min(RULES_LATEST),
             _ => 1,
         };
         if self.predecessor().is_none_or(|old| (old.result.state_root, old.rules) != (root, rules)) {

@@ -2,6 +2,7 @@
 
 use crate::error::DevnetError;
 use crate::options::Options;
+use crate::upgrade::VOTED_VERSION;
 use quorate_genesis::Genesis;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::execution::RULES_LATEST;
@@ -28,9 +29,9 @@ impl ChainSettings {
     /// Other devnets keep a constant height while they are idle, which scripts and benchmarks rely on.
     pub(crate) fn new(options: &Options, serves_ethereum: bool) -> Result<Self, DevnetError> {
         let protocol_version = options.protocol_version.unwrap_or(RULES_LATEST);
-        if !(1..=RULES_LATEST).contains(&protocol_version) {
+        if !(1..=VOTED_VERSION).contains(&protocol_version) {
             return Err(DevnetError::Invalid(format!(
-                "--protocol-version must be between 1 and {RULES_LATEST}"
+                "--protocol-version must be between 1 and {VOTED_VERSION}"
             )));
         }
         if protocol_version < 3 && options.contracts.is_some() {
@@ -46,7 +47,7 @@ impl ChainSettings {
         let max_idle_ms =
             options.max_idle_ms.unwrap_or(if serves_ethereum || options.private { IDLE_MS } else { 0 });
         Ok(Self {
-            protocol_version,
+            protocol_version: protocol_version.min(RULES_LATEST),
             contracts,
             parameters: Parameters { max_idle_ms, ..Parameters::default() },
         })
@@ -57,15 +58,16 @@ impl ChainSettings {
 pub(crate) fn check_unchanged(options: &Options, genesis: &Genesis) -> Result<(), DevnetError> {
     let mode = genesis.contracts().unwrap_or_default().mode;
     let (version, idle_ms) = (genesis.rules(), genesis.parameters().max_idle_ms);
-    let (option, value) = if options.protocol_version.is_some_and(|wanted| wanted != version) {
-        ("--protocol-version", version.to_string())
-    } else if options.contracts.is_some_and(|wanted| wanted != mode) {
-        ("--contracts", mode.to_string())
-    } else if options.max_idle_ms.is_some_and(|wanted| wanted != idle_ms) {
-        ("--max-idle-ms", idle_ms.to_string())
-    } else {
-        return Ok(());
-    };
+    let (option, value) =
+        if options.protocol_version.is_some_and(|wanted| wanted != version && wanted != VOTED_VERSION) {
+            ("--protocol-version", version.to_string())
+        } else if options.contracts.is_some_and(|wanted| wanted != mode) {
+            ("--contracts", mode.to_string())
+        } else if options.max_idle_ms.is_some_and(|wanted| wanted != idle_ms) {
+            ("--max-idle-ms", idle_ms.to_string())
+        } else {
+            return Ok(());
+        };
     Err(DevnetError::State(format!(
         "the existing devnet in {} was created with {option} {value}. Omit {option} to resume it, or pass --fresh to delete it \
          and start over. To change the running chain, use `quorate validator approve`",

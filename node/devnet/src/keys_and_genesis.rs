@@ -19,7 +19,7 @@ use quorate_types::state::Roles;
 use std::path::Path;
 
 /// The names of the demo accounts.
-const ACCOUNTS: [&str; 2] = ["demo-1", "demo-2"];
+pub(crate) const ACCOUNTS: [&str; 2] = ["demo-1", "demo-2"];
 /// The roles of the demo accounts. The first has all roles except `deployer`, which it gets only if the
 /// contract mode requires that role.
 const ROLES: [Roles; 2] = [Roles::ALL, Roles::MEMBER];

@@ -30,6 +30,7 @@ mod private_start;
 mod readiness;
 mod ready_message;
 mod topology;
+mod upgrade;
 mod validator_changes;
 mod validator_process;
 mod wallets;
@@ -88,6 +89,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
             links.start().await?;
             links.describe().lines().for_each(|line| output.progress(line));
         }
-        Box::pin(Supervisor::start(&folder, plan, links, output)?.run()).await
+        let votes = options.protocol_version == Some(upgrade::VOTED_VERSION);
+        Box::pin(Supervisor::start(&folder, plan, links, output)?.run(votes)).await
     })
 }

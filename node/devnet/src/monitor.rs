@@ -91,19 +91,20 @@ impl<'a> Supervisor<'a> {
     }
 
     /// Monitors the validators until a stop signal arrives or too few of them start. All have exited when it
-    /// returns.
-    pub(crate) async fn run(mut self) -> Result<(), DevnetError> {
-        let watched = self.watch().await;
+    /// returns. If `votes` is set, the devnet is ready only after its vote for protocol version 4.
+    pub(crate) async fn run(mut self, votes: bool) -> Result<(), DevnetError> {
+        let watched = self.watch(votes).await;
         control_socket::close(self.folder.absolute());
         self.stop().await;
         watched
     }
 
-    async fn watch(&mut self) -> Result<(), DevnetError> {
+    async fn watch(&mut self, votes: bool) -> Result<(), DevnetError> {
         let mut stop = std::pin::pin!(stop_signals()?.received());
         let private = self.private.clone().map(|setup| PrivateStart::new(setup, self.genesis.chain_id()));
-        let mut reports =
-            readiness::watch(self.plan, private).map_err(DevnetError::system("cannot start a thread"))?;
+        let to_upgrade = votes.then(|| self.folder.absolute().to_owned());
+        let mut reports = readiness::watch(self.plan, to_upgrade, private)
+            .map_err(DevnetError::system("cannot start a thread"))?;
         loop {
             tokio::select! {
                 () = &mut stop => return Ok(()),
@@ -126,6 +127,9 @@ impl<'a> Supervisor<'a> {
                     "waiting for a quorum: {ready} of {all} validators are ready, and {quorum} are needed"
                 ));
                 Ok(())
+            }
+            Report::NotUpgraded(cause) => {
+                Err(DevnetError::State(format!("cannot vote for protocol version 4: {cause}")))
             }
             Report::Private(Progress::Waiting(condition)) => {
                 self.output.progress(&format!("waiting for {condition}"));

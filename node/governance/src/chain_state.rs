@@ -9,10 +9,12 @@ use quorate_rpc_client::types::node::{NetInfo, Status};
 use quorate_rpc_client::types::state::{
     ConsensusParams, QueryState, Rules, RulesView, SeatOf, SeatView, Validators,
 };
+use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::contracts::ContractSettings;
 use quorate_types::decision::Decision;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::{Hexed, Pin};
+use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
@@ -101,6 +103,11 @@ impl ChainState {
             Some(Hexed(StateValue::Contracts(entry))) => entry.settings,
             _ => ContractSettings::default(),
         })
+    }
+
+    /// Requests the setting `explicit_consent`, which is off before protocol version 4.
+    pub fn explicit_consent(&self) -> Result<bool, GovernanceError> {
+        Ok(self.rules.version >= 4 && self.node.ask(&RegistrySettings::new())?.value.explicit_consent)
     }
 
     /// Requests the genesis document from the node.
@@ -198,7 +205,12 @@ impl ChainState {
             }
             Some(Decision::Seat(change)) => self.seat_changes(change)?,
             Some(Decision::Contracts(settings)) => contract_changes(self.contracts()?, settings),
-            None => Vec::new(),
+            None => match RegistryCall::of(instruction) {
+                Some(RegistryCall::SetSetting(Setting::ExplicitConsent(is_on), _)) => {
+                    vec![("setting", format!("explicit_consent becomes {is_on}"))]
+                }
+                _ => Vec::new(),
+            },
         })
     }
 

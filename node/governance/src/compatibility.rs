@@ -8,7 +8,8 @@ pub fn can_decode(program: &str, since: u16) -> bool {
         0 | 1 => return true,
         2 => [0, 2, 0],
         3 => [0, 3, 0],
-        _ => [0, 5, 0],
+        4 => [0, 5, 0],
+        _ => [0, 6, 0],
     };
     let numbers = program.split('.').map(|part| part.parse::<u64>().ok());
     numbers.collect::<Option<Vec<_>>>().is_some_and(|version| *version >= first[..])

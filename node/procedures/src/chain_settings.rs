@@ -60,12 +60,17 @@ pub(crate) fn slow_blocks(parameters: &Parameters) -> Option<String> {
     })
 }
 
+/// Derives an EVM chain id from a random number.
+pub(crate) const fn evm_chain_id_from(seed: u64) -> u64 {
+    // Public networks mostly have small ids, and some tools store the id in a signed 32-bit integer.
+    1_000_000_000 + seed % 1_000_000_000
+}
+
 /// Returns the error for a missing EVM chain id, which suggests a random one.
 ///
 /// The command does not choose the id itself, because all members must arrive at the same proposal or genesis document.
 pub(crate) fn missing_chain_id() -> Error {
-    // Public networks mostly have small ids, and some tools store the id in a signed 32-bit integer.
-    let suggestion = 1_000_000_000 + RandomState::new().hash_one(()) % 1_000_000_000;
+    let suggestion = evm_chain_id_from(RandomState::new().hash_one(()));
     Error::Usage(format!(
         "contracts need an EVM chain id that no other chain uses, and this chain has none yet. To use a random one, add \
          --evm-chain-id {suggestion}"

@@ -195,7 +195,8 @@ mod tests {
         assert!(can_decode("0.1.0", 1) && can_decode("anything", 1));
         assert!(can_decode("0.3.0", 3) && !can_decode("0.2.9", 3));
         assert!(can_decode("0.5.0", 4) && !can_decode("0.4.9", 4));
-        assert!(can_decode(env!("CARGO_PKG_VERSION"), 4), "this one");
+        assert!(!can_decode("0.5.0", 5));
+        assert!(can_decode(env!("CARGO_PKG_VERSION"), 5), "this one");
     }
 
     #[tokio::test]

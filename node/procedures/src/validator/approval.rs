@@ -1,6 +1,7 @@
 //! Approval files, each of which holds a governance proposal with the signature of one member's identity key.
 
 use super::review::review;
+use super::subject::Subject;
 use crate::error::{Error, reject};
 use crate::session::User;
 use quorate_config::newcomers_folder;
@@ -13,7 +14,6 @@ use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, read_json, replace, write_out};
 use quorate_platform::output::quoted;
 use quorate_platform::ownership::OwnerGuard;
-use quorate_types::codec::List;
 use quorate_types::decision::{Approval, Decision};
 use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs};
@@ -32,7 +32,7 @@ pub(super) struct Approved {
 
 fn read(path: &Path, chain: &ChainState) -> Result<Approved, Error> {
     let read: Approved = read_json(path, FileKind::APPROVAL)?;
-    if read.instruction.decision().is_none() {
+    if Subject::of(&read.instruction).is_none() {
         return Err(Error::in_file(
             path,
             "instruction: this is not a governance proposal, so the file is not an approval",
@@ -57,25 +57,9 @@ fn is_one(text: &str) -> bool {
     json::parse::<Approved>(text, FileKind::APPROVAL).is_ok()
 }
 
-/// Returns the instruction of a governance proposal with these approvals and no other signature.
-pub(super) fn with(decision: Decision<'_>, approvals: Vec<Approval>) -> Result<Instruction, Error> {
-    let approvals = List::new(approvals)
-        .map_err(|error| Error::Usage(format!("invalid list of approvals: {}", error.0)))?;
-    Ok(match decision {
-        Decision::Parameters(parameters, rules) => {
-            Instruction::SetParameters { parameters: Box::new(parameters.clone()), rules, approvals }
-        }
-        Decision::Admin(account) => Instruction::NameAdmin { account, approvals },
-        Decision::Contracts(settings) => Instruction::SetContracts { settings, approvals },
-        Decision::Seat(SeatChange { leaves, card }) => {
-            Instruction::ChangeSeat { leaves, card: card.cloned().map(Box::new), approvals, presence: None }
-        }
-    })
-}
-
 /// Returns the instruction of a governance proposal that nobody has signed yet.
-pub fn proposal(decision: Decision<'_>) -> Result<Instruction, Error> {
-    with(decision, vec![Approval::default()])
+pub fn proposal<'a>(subject: impl Into<Subject<'a>>) -> Result<Instruction, Error> {
+    subject.into().with(vec![Approval::default()])
 }
 
 /// Reads the proposal in another member's approval file, or proposes to add the validator in a descriptor. `leaves` is the
@@ -119,25 +103,25 @@ pub(super) fn attended(
 impl Approved {
     pub(super) fn sign(
         chain: &ChainState,
-        decision: Decision<'_>,
+        subject: Subject<'_>,
         identity: &KeyFile,
         time: TimestampMs,
     ) -> Result<Self, Error> {
         let lost = "this member is no longer in the validator set, so it cannot sign the proposal";
         let (index, seat) =
             chain.set.seat_of(identity.public()).ok_or_else(|| Error::Usage(lost.to_owned()))?;
-        let instruction = with(decision, vec![decision.approve(chain.id, index, time, identity.secret())])?;
+        let instruction = subject.with(vec![subject.approve(chain, index, time, identity.secret())])?;
         Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
     }
 
     /// Returns the approval file's signatures on a governance proposal, with their signers' current validator
     /// indices, which shift when a validator is removed.
     pub(super) fn approvals(&self, chain: &ChainState) -> Result<Vec<Approval>, Error> {
-        let Some((decision, approvals)) = self.instruction.decision() else { return Ok(Vec::new()) };
+        let Some((subject, approvals)) = Subject::split(&self.instruction) else { return Ok(Vec::new()) };
         let reseated = |approval: &Approval| {
             let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
-            tries.find(|one| decision.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
+            tries.find(|one| subject.is_approved_by(one, chain)).ok_or_else(|| {
                 Error::Usage(format!(
                     "the approval of {} was changed after it was signed, or that member is no longer a \
                      validator. Leave out its file",
@@ -219,21 +203,20 @@ impl<'a> Member<'a> {
         out: Option<PathBuf>,
         user: &dyn User,
     ) -> Result<Signed, Error> {
-        let (decision, _) = proposal
-            .decision()
+        let subject = Subject::of(proposal)
             .ok_or_else(|| Error::Usage("this is not a governance proposal".to_owned()))?;
-        let warnings = review(decision, chain)?;
+        let warnings = review(subject, chain)?;
         warnings.iter().for_each(|warning| user.progress(&format!("warning: {warning}")));
         // The node is asked before anything is signed, so that its failure leaves no approval behind.
         let (mut rows, mut start_with) = (chain.changes(proposal)?, Vec::new());
         let file = out.unwrap_or_else(|| file_name(&self.seat.name, "yes"));
         check_out(&file, is_one)?;
-        if let Decision::Seat(SeatChange { card: Some(card), .. }) = decision {
+        if let Instruction::ChangeSeat { card: Some(card), .. } = proposal {
             self.check_home(chain)?;
             start_with = chain.first_start()?;
             rows.push(("admitted", admit(card, self.home)?));
         }
-        let text = serde_json::to_string_pretty(&Approved::sign(chain, decision, &self.identity, now())?);
+        let text = serde_json::to_string_pretty(&Approved::sign(chain, subject, &self.identity, now())?);
         write_out(&file, (text.map_err(Error::other)? + "\n").as_bytes(), is_one)?;
         Ok(Signed { file, warnings, rows, start_with })
     }

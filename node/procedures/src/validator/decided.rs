@@ -1,13 +1,15 @@
 //! Determines which validators have approved a governance proposal, and which have not.
 
-use super::approval::{Approved, read_all, seat_change, with};
+use super::approval::{Approved, read_all, seat_change};
 use super::review::why_obsolete;
+use super::subject::Subject;
 use crate::error::{Error, reject};
 use crate::session::User;
 use quorate_governance::{ChainState, Reachability, Rows};
 use quorate_platform::clock::now;
 use quorate_platform::output::{quoted, table};
 use quorate_types::decision::Approval;
+use quorate_types::registry::Setting;
 use quorate_types::validator::SeatChange;
 use quorate_types::{Instruction, PublicKey, ValidatorIndex};
 use serde_json::{Value, json};
@@ -42,16 +44,28 @@ impl Decided {
         Self::of(chain, &read_all(paths, chain)?)
     }
 
+    /// Reads the files that approve `proposal`, and skips the others. Returns `None` if there is no such file.
+    pub fn read_matching(
+        chain: &ChainState,
+        paths: &[PathBuf],
+        proposal: &Instruction,
+        user: &dyn User,
+    ) -> Result<Option<Self>, Error> {
+        let files = read_wanted(paths, chain, user, |other| Subject::of(other) == Subject::of(proposal))?;
+        (!files.is_empty()).then(|| Self::of(chain, &files)).transpose()
+    }
+
     /// Combines validators' approval files that are all for the same governance proposal.
     pub(super) fn of(chain: &ChainState, files: &[(PathBuf, Approved)]) -> Result<Self, Error> {
         let none = || Error::Usage("no approval files were given".to_owned());
         let (first, instruction) =
             files.first().map(|(path, file)| (path, &file.instruction)).ok_or_else(none)?;
-        let (decision, _) = instruction.decision().ok_or_else(none)?;
-        let (since, now) = (chain.approved_after(decision)?, now());
+        let subject = Subject::of(instruction).ok_or_else(none)?;
+        let (needed, since) = subject.needs(chain)?;
+        let now = now();
         let (mut counting, mut stale) = (BTreeMap::<_, Approval>::new(), BTreeSet::new());
         for (path, file) in files {
-            if file.instruction.decision().is_none_or(|(other, _)| other != decision) {
+            if Subject::of(&file.instruction) != Some(subject) {
                 let (one, other) = (first.display(), path.display());
                 return reject(format!(
                     "{one} and {other} approve different proposals. Pass the approvals of one proposal at \
@@ -72,7 +86,7 @@ impl Decided {
         Ok(Self {
             instruction: instruction.clone(),
             file: first.clone(),
-            needed: decision.approvers(&chain.set),
+            needed,
             approved: names(&|seat| counting.contains_key(&seat)),
             stale: names(&|seat| stale.contains(&seat) && !counting.contains_key(&seat)),
             others: names(&|seat| !counting.contains_key(&seat)),
@@ -109,8 +123,8 @@ impl Decided {
     /// Returns the governance proposal's instruction with the validators' approvals. If they are too few, the
     /// error says which members must still approve.
     pub fn complete(&self) -> Result<Instruction, Error> {
-        match (self.missing(), self.instruction.decision()) {
-            (0, Some((decision, _))) => with(decision, self.approvals.clone()),
+        match (self.missing(), Subject::of(&self.instruction)) {
+            (0, Some(subject)) => subject.with(self.approvals.clone()),
             (missing, _) => reject(format!(
                 "{missing} more must approve before the proposal can be submitted. Each of these members \
                  runs: quorate validator approve {} --home DIR",
@@ -121,7 +135,7 @@ impl Decided {
 
     /// Explains why further approvals are of no use, if that is so.
     pub fn why_obsolete(&self, chain: &ChainState) -> Result<Option<String>, Error> {
-        self.instruction.decision().map_or(Ok(None), |(decision, _)| why_obsolete(decision, chain))
+        Subject::of(&self.instruction).map_or(Ok(None), |subject| why_obsolete(subject, chain))
     }
 
     /// Fails if the proposal would stop a validator that `without` does not name, or would wait in the mempool and take
@@ -148,18 +162,28 @@ pub(super) fn identities(chain: &ChainState, names: &[String]) -> Result<Vec<Pub
     names.iter().map(|name| Ok(chain.named(name)?.identity)).collect()
 }
 
-/// Reads the approval files for one validator set change, and fails if they are too few. Files for other proposals are
-/// skipped, because `*.yes` may also match leftovers of earlier ones.
+/// Reads approval files, and skips those for other proposals, because `*.yes` may also match leftovers of earlier ones.
+fn read_wanted(
+    paths: &[PathBuf],
+    chain: &ChainState,
+    user: &dyn User,
+    is_wanted: impl Fn(&Instruction) -> bool,
+) -> Result<Vec<(PathBuf, Approved)>, Error> {
+    let mut files = read_all(paths, chain)?;
+    for (path, _) in files.extract_if(.., |(_, file)| !is_wanted(&file.instruction)) {
+        user.progress(&format!("skipping {}, because it approves a different proposal", path.display()));
+    }
+    Ok(files)
+}
+
+/// Reads the approval files for one validator set change, and fails if they are too few.
 pub(super) fn read_those(
     paths: &[PathBuf],
     chain: &ChainState,
     user: &dyn User,
     is_wanted: impl Fn(SeatChange<'_>) -> bool,
 ) -> Result<Vec<(PathBuf, Approved)>, Error> {
-    let mut files = read_all(paths, chain)?;
-    for (path, _) in files.extract_if(.., |(_, file)| !seat_change(&file.instruction).is_ok_and(&is_wanted)) {
-        user.progress(&format!("skipping {}, because it approves a different proposal", path.display()));
-    }
+    let files = read_wanted(paths, chain, user, |proposal| seat_change(proposal).is_ok_and(&is_wanted))?;
     if files.is_empty() {
         let why = "none of these files approves this change. `quorate validator apply FILE` shows the \
                    proposal that a file approves";
@@ -172,6 +196,9 @@ pub(super) fn read_those(
 
 /// Returns the governance proposal as JSON, without its signatures.
 pub fn decision_json(instruction: &Instruction) -> Value {
+    if let Some(Subject::Setting(Setting::ExplicitConsent(value))) = Subject::of(instruction) {
+        return json!({ "type": "set_setting", "name": "explicit_consent", "value": value });
+    }
     let mut json = json!(instruction);
     if let Some(fields) = json.as_object_mut() {
         fields.remove("approvals");

@@ -9,6 +9,8 @@ mod decided;
 mod renew;
 mod review;
 mod seal;
+mod subject;
+mod upgrade;
 
 pub use approval::{Member, Signed, proposal, proposal_in};
 pub use change::{Changed, join, remove};
@@ -16,3 +18,5 @@ pub use decided::{Decided, decision_json};
 pub use renew::{Renewed, renew};
 pub use review::changed_contracts;
 pub use seal::seal;
+pub use subject::Subject;
+pub use upgrade::remaining_upgrades;

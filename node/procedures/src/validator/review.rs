@@ -2,6 +2,7 @@
 //!
 //! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
 
+use super::subject::Subject;
 use crate::chain_settings::{contract_warnings, missing_chain_id, slow_blocks};
 use crate::error::{Error, reject};
 use quorate_genesis::{GenesisError, member};
@@ -11,8 +12,9 @@ use quorate_rpc_client::types::state::Account;
 use quorate_types::AccountId;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::decision::Decision;
-use quorate_types::execution::{RULES_LATEST, check_parameters};
+use quorate_types::execution::{Rules, check_parameters};
 use quorate_types::parameters::Parameters;
+use quorate_types::registry::Setting;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::text::shown;
 use quorate_types::validator::{SeatChange, Validator};
@@ -23,27 +25,31 @@ use quorate_types::validator::{SeatChange, Validator};
 /// Fails if the proposal is invalid on the chain as it is now, would change no setting, or has parameter
 /// values that could prevent a vote to change them back. An irreversible protocol upgrade only causes a
 /// warning.
-pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
-    match decision {
-        Decision::Parameters(parameters, rules) => review_parameters(parameters, rules, chain),
-        Decision::Seat(change) => review_validator_change(change, chain),
-        Decision::Admin(account) => review_admin(account, chain),
-        Decision::Contracts(settings) => review_contracts(settings, chain),
+pub(super) fn review(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
+    match subject {
+        Subject::Decision(Decision::Parameters(parameters, rules)) => {
+            review_parameters(parameters, rules, chain)
+        }
+        Subject::Decision(Decision::Seat(change)) => review_validator_change(change, chain),
+        Subject::Decision(Decision::Admin(account)) => review_admin(account, chain),
+        Subject::Decision(Decision::Contracts(settings)) => review_contracts(settings, chain),
+        Subject::Setting(setting) => review_setting(setting, chain),
     }
 }
 
 /// Explains why new approvals are of no use for a governance proposal, if that is so. It skips validator set changes, whose
 /// own commands check them.
-pub(super) fn why_obsolete(decision: Decision<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
-    let is_in_effect = match decision {
-        Decision::Seat(_) => return Ok(None),
-        Decision::Parameters(parameters, rules) => {
+pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
+    let is_in_effect = match subject {
+        Subject::Decision(Decision::Seat(_)) => return Ok(None),
+        Subject::Setting(setting) => setting == Setting::ExplicitConsent(chain.explicit_consent()?),
+        Subject::Decision(Decision::Parameters(parameters, rules)) => {
             (parameters, rules) == (&chain.parameters, chain.rules.version)
         }
-        Decision::Contracts(settings) => {
+        Subject::Decision(Decision::Contracts(settings)) => {
             require_contract_support(chain).is_ok() && settings == chain.contracts()?
         }
-        Decision::Admin(address) => chain.node.account(address).is_ok_and(|account| {
+        Subject::Decision(Decision::Admin(address)) => chain.node.account(address).is_ok_and(|account| {
             account.roles.has(Roles::ADMIN)
                 && account.status == AccountStatus::Active
                 && account.organisation.is_none()
@@ -54,7 +60,7 @@ pub(super) fn why_obsolete(decision: Decision<'_>, chain: &ChainState) -> Result
             "the proposal is already in effect, so there is nothing to approve or submit".to_owned(),
         ));
     }
-    match review(decision, chain) {
+    match review(subject, chain) {
         Err(Error::Usage(why)) => Ok(Some(format!("the proposal cannot be approved now: {why}"))),
         reviewed => reviewed.map(|_| None),
     }
@@ -92,20 +98,44 @@ fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Ve
     if settings == current {
         return reject("nothing would change, because the chain already has these settings");
     }
-    Ok(contract_warnings(current, settings, &chain.parameters))
+    let mut warnings = contract_warnings(current, settings, &chain.parameters);
+    if chain.rules.version >= 4 && !settings.is_enabled() {
+        warnings.push(
+            "while contracts are off, nobody can end an asset's pause or decide a hold. Deadlines pass all the same, so a swap \
+             can settle on one side only"
+                .to_owned(),
+        );
+    }
+    Ok(warnings)
 }
 
-/// Returns a warning for each validator that would stop at the upgrade to protocol version 3.
-fn outdated_validators(chain: &ChainState) -> Result<Vec<String>, Error> {
-    /// The generation of the releases that support protocol version 3. See
-    /// [`quorate_types::Instruction::readable_since`].
-    const GENERATION: u16 = 4;
+fn review_setting(setting: Setting, chain: &ChainState) -> Result<Vec<String>, Error> {
+    if chain.rules.version < 4 {
+        return reject("this setting needs protocol version 4. Run `quorate validator upgrade`");
+    }
+    if setting == Setting::ExplicitConsent(chain.explicit_consent()?) {
+        return reject("nothing would change, because the chain already has these settings");
+    }
+    let warning = if setting == Setting::ExplicitConsent(true) {
+        "an account's first transaction will no longer be its consent. Organisations that recover keys or freeze accounts must \
+         have new accounts sign their registration or run `quorate tx consent`"
+    } else {
+        "an organisation's admin will again be able to register a stranger's unused address, and take its money after its first \
+         transaction"
+    };
+    Ok(vec![warning.to_owned()])
+}
+
+/// Returns a warning for each validator that would stop at the upgrade to protocol version 3 or 4.
+fn outdated_validators(chain: &ChainState, version: u16) -> Result<Vec<String>, Error> {
+    // See `Instruction::readable_since`.
+    let (generation, release) = if version == 3 { (4, "0.5.0") } else { (5, "0.6.0") };
     let reachable = Reachability::ask(chain)?;
     let warning = |seat: &Validator| {
-        let program = reachable.program(seat).filter(|program| !can_decode(program, GENERATION))?;
+        let program = reachable.program(seat).filter(|program| !can_decode(program, generation))?;
         Some(format!(
-            "{} runs release {}, which does not support protocol version 3. Upgrade it to 0.5.0 or later before the proposal \
-             is applied",
+            "{} runs release {}, which does not support protocol version {version}. Upgrade it to {release} or later before the \
+             proposal is applied",
             shown(&seat.name),
             shown(program)
         ))
@@ -123,9 +153,10 @@ fn review_parameters(parameters: &Parameters, rules: u16, chain: &ChainState) ->
             "the chain uses protocol version {version}, and cannot go back to version {rules}"
         ));
     }
-    if rules > RULES_LATEST {
+    if Rules::of(rules).is_none() {
+        let latest = (1..).map_while(Rules::of).count();
         return reject(format!(
-            "this program does not know protocol version {rules}. The latest that it supports is {RULES_LATEST}"
+            "this program does not know protocol version {rules}. The latest that it supports is {latest}"
         ));
     }
     if let Err(error) = check_parameters(rules, parameters).and_then(|()| parameters.check_change(current)) {
@@ -141,8 +172,8 @@ fn review_parameters(parameters: &Parameters, rules: u16, chain: &ChainState) ->
              the programs with `quorate validator status` first"
         ));
     }
-    if version < 3 && rules >= 3 {
-        warnings.extend(outdated_validators(chain)?);
+    if rules > version && rules >= 3 {
+        warnings.extend(outdated_validators(chain, rules)?);
     }
     Ok(warnings)
 }

@@ -3,6 +3,7 @@
 mod change;
 mod proposal;
 mod status;
+mod upgrade;
 
 use super::node_address::NodeAddress;
 use crate::error::CliError;
@@ -19,12 +20,12 @@ pub(crate) enum ValidatorCommand {
     Status(NodeAddress),
     /// Sign a governance proposal with your identity key.
     ///
-    /// A proposal adds, removes or replaces a validator, changes chain parameters, the protocol version or the
-    /// contract settings, or appoints an admin. The command writes your approval to a file. One member collects the files of a
+    /// A proposal adds, removes or replaces a validator, changes chain parameters, the protocol version or
+    /// settings, or appoints an admin. The command writes your approval to a file. One member collects the files of a
     /// quorum and submits them with `join`, `remove` or `apply`.
     ///
     /// An approval is valid for 30 days and cannot be revoked. An approval of parameters, a protocol version,
-    /// contract settings or an admin expires early when any proposal of these kinds is applied. When you approve a new
+    /// settings or an admin expires early when any proposal of these kinds is applied. When you approve a new
     /// validator, the node in --home starts to accept its connections.
     #[command(visible_aliases = ["propose", "vote"])]
     Approve(proposal::ApproveArgs),
@@ -48,11 +49,18 @@ pub(crate) enum ValidatorCommand {
     /// Review the approvals of a governance proposal, or submit it.
     ///
     /// Without --key, the command shows the proposal, who has approved it and who has not. With --key, it
-    /// submits a change of parameters, protocol version, contract settings or admin. For validator set changes, use `join` or
+    /// submits a change of parameters, protocol version, settings or admin. For validator set changes, use `join` or
     /// `remove`.
     ///
     /// The command refuses a proposal that a validator's release does not support, and names that validator.
     Apply(proposal::ApplyArgs),
+    /// Take the chain to protocol version 4 with the recommended settings.
+    ///
+    /// The upgrade has up to three proposals: the version, the contract mode `deployers` if the chain never had contracts, and
+    /// `explicit_consent`. Without options, the command lists those that remain. With --home, it signs your approval of the next
+    /// one. With --key and a quorum's files, it submits that one and goes on to the next. Repeat it until the upgrade is
+    /// complete. The version cannot be reversed.
+    Upgrade(upgrade::UpgradeArgs),
     /// Write a final signed statement and erase the consensus key.
     ///
     /// This cannot be undone. Use it only for disaster recovery, when the chain has permanently lost its
@@ -71,6 +79,7 @@ pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), CliE
         ValidatorCommand::Remove(args) => change::remove(args, output),
         ValidatorCommand::Renew(args) => change::renew(args, output),
         ValidatorCommand::Seal(args) => change::seal(args, output),
+        ValidatorCommand::Upgrade(args) => upgrade::run(args, output),
         ValidatorCommand::Apply(args) => proposal::apply(args, output),
     }
 }

@@ -16,12 +16,13 @@ use quorate_procedures::validator::{
 };
 use quorate_types::contracts::ContractMode;
 use quorate_types::decision::Decision;
+use quorate_types::registry::Setting;
 use quorate_types::validator::SeatChange;
 use quorate_types::{AccountId, Instruction};
 use serde_json::json;
 use std::path::PathBuf;
 
-/// The arguments that cannot be part of a proposal to change the contract settings.
+/// The arguments that cannot be part of a proposal to change a setting.
 const OTHER_PROPOSALS: [&str; 6] = ["file", "replaces", "remove", "parameters", "rules", "admin"];
 
 #[derive(Debug, Args)]
@@ -46,13 +47,17 @@ pub(crate) struct ApproveArgs {
     /// Approve making this account an admin of the chain.
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["parameters", "rules"])]
     admin: Option<AccountId>,
-    /// Approve this contract mode. The chain must use protocol version 3.
+    /// Approve this contract mode. The chain must use protocol version 3 or later.
     #[arg(long, value_name = "MODE", value_parser = mode_parser(), conflicts_with_all = OTHER_PROPOSALS)]
     contracts: Option<ContractMode>,
     /// Approve this EVM chain id, which wallets sign. It is required when contracts are first enabled [default: the
     /// chain's current id].
     #[arg(long, value_name = "ID", value_parser = chain_id_parser(), conflicts_with_all = OTHER_PROPOSALS)]
     evm_chain_id: Option<u64>,
+    /// Approve whether accounts consent to their organisation only explicitly, and not by their first transaction. The chain
+    /// must use protocol version 4.
+    #[arg(long, value_name = "BOOL", conflicts_with_all = OTHER_PROPOSALS, conflicts_with_all = ["contracts", "evm_chain_id"])]
+    explicit_consent: Option<bool>,
     /// Your validator's node directory.
     #[arg(long, value_name = "DIR", required_unless_present = "identity")]
     home: Option<PathBuf>,
@@ -92,6 +97,8 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
         proposal_in(path, leaves, chain)
     } else if let Some(account) = args.admin {
         proposal(Decision::Admin(account))
+    } else if let Some(is_on) = args.explicit_consent {
+        proposal(Setting::ExplicitConsent(is_on))
     } else if args.remove.is_some() {
         proposal(Decision::Seat(SeatChange { leaves, card: None }))
     } else if args.contracts.is_some() || args.evm_chain_id.is_some() {
@@ -102,7 +109,7 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
         proposal(Decision::Parameters(&chain.parameters, rules))
     } else {
         let what = "no proposal was given. Pass a validator descriptor, another member's approval \
-                    file, --remove, --parameters, --rules, --contracts or --admin";
+                    file, --remove, --parameters, --rules, --contracts, --explicit-consent or --admin";
         reject(what)
     }
 }

@@ -9,7 +9,7 @@ use quorate_types::Transaction;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
 use quorate_types::execution::{EXCESS_MAX, InvalidTransaction, Rules, gas_work};
 use quorate_types::parameters::Parameters;
-use quorate_types::state::StateReader;
+use quorate_types::state::{StateReader, is_independent};
 
 /// The sum of gas limits at which an honest primary may end a block, because the calls could write [`EXCESS_MAX`] bytes.
 const GAS_PROPOSED: u64 = EXCESS_MAX * GAS_PER_BYTE;
@@ -51,8 +51,11 @@ impl BlockSpace {
 /// Returns a transaction's claim on the block space of its payer and of the payer's organisation.
 pub(super) fn claim(state: &BlockState, transaction: &Transaction) -> Result<Claim, InvalidTransaction> {
     let (body, parameters) = (transaction.body(), state.chain_parameters());
-    let payer = body.sponsor.unwrap_or(body.account);
-    let payer = state.account_entry(payer)?.ok_or(InvalidTransaction::UnknownAccount(payer))?;
+    let id = body.sponsor.unwrap_or(body.account);
+    let mut payer = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
+    if payer.organisation.is_some() && state.rules()?.version >= 4 && is_independent(state, id, &payer)? {
+        payer.organisation = None;
+    }
     // With a high `block_work_max`, gas limits fill a block before work does.
     let by_gas = transaction.gas_limit().saturating_mul(parameters.block_work_max) / GAS_PROPOSED;
     Ok(Claim::new(transaction, &payer, state.rules()?.work(transaction).max(by_gas), parameters))

@@ -1,0 +1,38 @@
+//! Votes a devnet to protocol version 4, which no genesis document can name, with the command that real members use.
+
+use crate::error::DevnetError;
+use crate::keys_and_genesis::ACCOUNTS;
+use crate::paths::{account_path, identity_path};
+use crate::topology::Plan;
+use crate::validator_process::run_program;
+use quorate_platform::ErrorContext;
+use serde_json::Value;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+/// The protocol version that a devnet reaches by a vote.
+pub(crate) const VOTED_VERSION: u16 = 4;
+/// The number of proposals that an upgrade from the earliest version needs.
+const ROUNDS: usize = 3;
+
+/// Lets the validators approve in turn until the chain has the version and its recommended settings.
+pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError> {
+    let folder = dir.join("approvals");
+    std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
+    let file = |index| folder.join(Plan::name(index) + ".yes");
+    for index in (0..ROUNDS).flat_map(|_| plan.indices()) {
+        let mut arguments = ["validator", "upgrade", "--json", "--rpc", rpc].map(OsString::from).to_vec();
+        let key = account_path(dir, ACCOUNTS[0]);
+        for (option, path) in
+            [("--identity", identity_path(dir, index)), ("--out", file(index)), ("--key", key)]
+        {
+            arguments.extend([option.into(), path.into()]);
+        }
+        arguments.extend(plan.indices().map(file).filter(|path| path.exists()).map(PathBuf::into_os_string));
+        let report: Value = serde_json::from_slice(&run_program(&arguments, false)?).unwrap_or_default();
+        if report["complete"] == true {
+            return std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder));
+        }
+    }
+    Err(DevnetError::State("the approvals of the devnet's validators were not enough".to_owned()))
+}

@@ -1,0 +1,30 @@
+//! Finds the governance proposals that take a chain to protocol version 4 with the recommended settings.
+//!
+//! Applying one invalidates the approvals of the others (R53), so the members approve them one after another.
+
+use super::approval::proposal;
+use crate::chain_settings::evm_chain_id_from;
+use crate::error::Error;
+use quorate_governance::ChainState;
+use quorate_types::Instruction;
+use quorate_types::contracts::{ContractMode, ContractSettings};
+use quorate_types::decision::Decision;
+use quorate_types::registry::Setting;
+
+/// Returns the proposals that a chain still lacks, in the order in which they are to be applied. All members get the same ones.
+pub fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error> {
+    let mut proposals = Vec::new();
+    if chain.rules.version < 4 {
+        proposals.push(proposal(Decision::Parameters(&chain.parameters, 4))?);
+    }
+    // Controls and holds need the EVM. With a chain id, the members have turned it off on purpose.
+    if chain.contracts()?.evm_chain_id == 0 {
+        let seed = chain.id.0.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes));
+        let settings = ContractSettings::new(ContractMode::Deployers, evm_chain_id_from(seed));
+        proposals.push(proposal(Decision::Contracts(settings))?);
+    }
+    if !chain.explicit_consent()? {
+        proposals.push(proposal(Setting::ExplicitConsent(true))?);
+    }
+    Ok(proposals)
+}
