@@ -79,6 +79,8 @@ contract ControlledToken is AssetToken {
         update(from, to, value);
         require(statusOf(from) & FROZEN == 0, HolderFrozen(from));
         require(statusOf(to) & FROZEN == 0, HolderFrozen(to));
+        // The payer could not receive a refund.
+        require(isApproved(from), ERC7943CannotReceive(from));
         return true;
     }
 

@@ -16,7 +16,7 @@ pub(crate) static SYSTEM_CODE: [(Address, &[u8]); 2] =
 /// The bytecode of every controlled asset. Its source is `ControlledToken.sol`.
 pub(crate) static CONTROLLED_CODE: &[u8] = include_bytes!("controlled_token.bin");
 pub(crate) const CONTROLLED_CODE_HASH: Word =
-    Word(literal(b"88f143e9b31c9b5c33c742076150eb3f9b1dc20892c8da1878b7106c49db1b5a"));
+    Word(literal(b"7706fd74d9e1c329ddbcea09dc27393762761078dfa0129c93e601ce5d8c4a36"));
 
 /// Returns the JSON ABI of the registry or the escrow. For an asset's address, it returns the ABI of a controlled asset,
 /// which includes that of every other linked asset.

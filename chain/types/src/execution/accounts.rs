@@ -74,7 +74,9 @@ pub(super) fn register<R: StateReader>(
     match draft.account_entry(id)? {
         None => make(draft, actor, id, account)?,
         Some(existing) => {
-            ensure(managed && is_adoptable(draft, id, &existing)?, ExecutionError::AccountExists)?;
+            // A payment makes a member on an open chain, so a chain admin must have removed the roles.
+            let may_adopt = if draft.parameters.open { is_chain_admin(&acting) } else { managed };
+            ensure(may_adopt && is_adoptable(draft, id, &existing)?, ExecutionError::AccountExists)?;
             adopt(draft, id, Account { organisation, roles, ..existing })?;
         }
     }

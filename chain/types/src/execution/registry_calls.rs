@@ -195,9 +195,10 @@ fn move_account<R: StateReader>(
 fn dismiss<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, id: AccountId) -> Logged {
     let account = living(draft, id)?;
     require(account.organisation.is_some(), "WrongOrganisation()")?;
-    require(draft.explicit_consent && !has_consented(draft, id, &account)?, "AgreementMissing()")?;
+    require(!has_consented(draft, id, &account)?, "AgreementMissing()")?;
     let admin = acting(draft, actor)?;
-    let may = is_chain_admin(&admin) || (draft.parameters.open && is_admin_of(&admin, account.organisation));
+    let is_independent = draft.explicit_consent && draft.parameters.open;
+    let may = is_chain_admin(&admin) || (is_independent && is_admin_of(&admin, account.organisation));
     ensure(may, ExecutionError::NotPermitted)?;
     set_membership(draft, id, None)?;
     log_move(id, account.organisation, None)
