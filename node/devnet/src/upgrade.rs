@@ -18,8 +18,12 @@ const ROUNDS: usize = 3;
 /// Lets the validators approve in turn until the chain has the version and its recommended settings.
 pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError> {
     let folder = dir.join("approvals");
+    // An interrupted vote may have left files.
+    let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
     let file = |index| folder.join(Plan::name(index) + ".yes");
+    let mut failure =
+        DevnetError::State("the approvals of the devnet's validators were not enough".to_owned());
     for index in (0..ROUNDS).flat_map(|_| plan.indices()) {
         let mut arguments = ["validator", "upgrade", "--json", "--rpc", rpc].map(OsString::from).to_vec();
         let key = account_path(dir, ACCOUNTS[0]);
@@ -29,10 +33,17 @@ pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError>
             arguments.extend([option.into(), path.into()]);
         }
         arguments.extend(plan.indices().map(file).filter(|path| path.exists()).map(PathBuf::into_os_string));
-        let report: Value = serde_json::from_slice(&run_program(&arguments, false)?).unwrap_or_default();
-        if report["complete"] == true {
-            return std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder));
+        match run_program(&arguments, false) {
+            Ok(report)
+                if serde_json::from_slice::<Value>(&report)
+                    .is_ok_and(|report| report["complete"] == true) =>
+            {
+                return std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder));
+            }
+            Ok(_) => {}
+            // This validator may have been removed, or another one may still be starting.
+            Err(error) => failure = error,
         }
     }
-    Err(DevnetError::State("the approvals of the devnet's validators were not enough".to_owned()))
+    Err(failure)
 }

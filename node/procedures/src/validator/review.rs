@@ -118,7 +118,8 @@ fn review_setting(setting: Setting, chain: &ChainState) -> Result<Vec<String>, E
     }
     let warning = if setting == Setting::ExplicitConsent(true) {
         "an account's first transaction will no longer be its consent. Organisations that recover keys or freeze accounts must \
-         have new accounts sign their registration or run `quorate tx consent`"
+         have new accounts sign their registration or run `quorate tx consent`. On an open chain, accounts without consent can \
+         then transact even if their organisation is frozen"
     } else {
         "an organisation's admin will again be able to register a stranger's unused address, and take its money after its first \
          transaction"
@@ -160,6 +161,11 @@ fn review_parameters(parameters: &Parameters, rules: u16, chain: &ChainState) ->
         ));
     }
     if let Err(error) = check_parameters(rules, parameters).and_then(|()| parameters.check_change(current)) {
+        if parameters == current {
+            return reject(format!(
+                "{error}. Correct it in the same proposal: quorate validator approve --protocol-version {rules} --parameters FILE"
+            ));
+        }
         return reject(error.to_string());
     }
     let timing = |of: &Parameters| (of.block_work_max, of.timeout_base_ms);

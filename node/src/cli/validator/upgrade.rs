@@ -40,7 +40,6 @@ pub(crate) struct UpgradeArgs {
 
 pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
-    let key = args.key.as_ref().map(|path| Unlocking::default().open(path)).transpose()?;
     loop {
         let chain = ChainState::ask(&session.node)?;
         let remaining = remaining_upgrades(&chain)?;
@@ -48,16 +47,22 @@ pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
         let mut own = None;
         if args.home.is_some() || args.identity.is_some() {
             let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref())?;
+            let changes = chain.changes(next)?.into_iter().map(|(name, change)| format!("{name} {change}"));
+            let notice = format!(
+                "an approval cannot be revoked. This one is for: {}",
+                changes.collect::<Vec<_>>().join(", ")
+            );
+            session.user.warn_or_ask(&notice, "Sign it?")?;
             own = Some(member.approve(&chain, next, args.out.clone(), &*session.user)?.file);
         }
         let files: Vec<_> = args.approvals.iter().chain(&own).cloned().collect();
         let decided = Decided::read_matching(&chain, &files, next, &*session.user)?;
-        match (&decided, &key) {
+        match (&decided, &args.key) {
             (Some(decided), Some(key)) if let Ok(instruction) = decided.complete() => {
                 output.progress(&table(&decided.rows(&chain)?));
                 decided.check_releases(&chain, &args.without)?;
-                let committed =
-                    tx::commit(&session, key.public().into(), std::slice::from_ref(key), instruction)?;
+                let key = Unlocking::default().open(key)?;
+                let committed = tx::commit(&session, key.public().into(), &[key], instruction)?;
                 output.progress(&format!("applied at height {}", committed.height));
             }
             _ => return report_next(&chain, &remaining, decided.as_ref(), own, output),
@@ -89,9 +94,9 @@ fn report_next(
     let needed = chain.set.quorum().q();
     text += &format!(
         "The upgrade is not complete. Each member approves the next proposal with:\n  \
-         quorate validator upgrade --home DIR [--identity FILE]\n\
+         quorate validator upgrade --home DIR [--identity FILE] --rpc URL\n\
          With {needed} approval files, any account submits it with:\n  \
-         quorate validator upgrade *.yes --key ACCOUNT.json"
+         quorate validator upgrade *.yes --key ACCOUNT.json --rpc URL"
     );
     let remaining: Vec<_> = remaining.iter().map(decision_json).collect();
     let json = json!({ "complete": false, "remaining": remaining, "approvals": decided.map(Decided::json), "file": file });
