@@ -223,6 +223,7 @@ fn change<R: StateReader>(
         }
         return Ok(());
     }
+    draft.load(StateKey::Balance(id, asset))?;
     let holding = draft.holding(id, asset)?;
     let amount = Amount(to(holding.amount.0)?);
     ensure(!holding.frozen, ExecutionError::HolderFrozen)?;

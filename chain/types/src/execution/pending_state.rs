@@ -188,7 +188,6 @@ impl<'a, R: StateReader> Draft<'a, R> {
     }
 
     /// Returns an entry, and keeps it so that a following change does not read the parent's state again.
-    #[cfg(feature = "v0_5")]
     pub(super) fn load(&mut self, key: StateKey) -> Result<Option<&StateValue>, StateError> {
         let slot = self.slot(key)?;
         Ok(self.slots[slot].value.as_ref())
