@@ -50,7 +50,15 @@ contract Escrow {
         bytes32 digest,
         address arbiter
     );
-    event HoldDecided(bytes32 indexed id, address indexed payer, address indexed beneficiary, State state, bytes32 preimage);
+    event HoldDecided(
+        bytes32 indexed id,
+        address indexed payer,
+        address indexed beneficiary,
+        State state,
+        bytes32 preimage,
+        address token,
+        address arbiter
+    );
     event HoldPaid(bytes32 indexed id, address indexed payer, address indexed to, address token, uint256 amount);
     event HoldSeized(bytes32 indexed id, address indexed payer, address indexed beneficiary, uint256 amount);
 
@@ -202,7 +210,7 @@ contract Escrow {
         require(holds[id].state <= State.Open, AlreadyDecided());
         hold = funded(id);
         hold.state = state;
-        emit HoldDecided(id, hold.payer, hold.beneficiary, state, preimage);
+        emit HoldDecided(id, hold.payer, hold.beneficiary, state, preimage, hold.token, hold.arbiter);
     }
 
     function funded(bytes32 id) private view returns (Hold storage hold) {

@@ -34,5 +34,5 @@ pub const fn system_abi(address: Address) -> Option<&'static str> {
 fn the_code_has_its_hashes() {
     assert_eq!(Word::keccak(CONTROLLED_CODE), CONTROLLED_CODE_HASH);
     let escrow = Word::keccak(SYSTEM_CODE[1].1).to_string();
-    assert_eq!(escrow, "0xada56ff567475a87c8bb60dc6bf809ac1dbc99748f47ccb13beeb529c23c6540");
+    assert_eq!(escrow, "0x8bd4198546b6e67ea461196b05ca21297257117dab68d7cc73452d576dd203c4");
 }
