@@ -6,8 +6,10 @@
 
 use quorate_abi::storage::{Layout, PATH_BYTES_MAX, SLOTS_MAX, VALUE_DEPTH_MAX, read_proven};
 use quorate_abi::{ABI_BYTES_MAX, Abi, AbiError, Artifact, ITEMS_MAX, select_contract};
-use quorate_types::contracts::{AssetSlot, account_address};
-use quorate_types::{AccountId, Word};
+use quorate_types::contracts::{
+    AssetSlot, ESCROW, REGISTRY as REGISTRY_ADDRESS, account_address, asset_address, system_abi,
+};
+use quorate_types::{AccountId, AssetId, Word};
 use serde_json::{Value, json};
 
 const REGISTRY: &str = include_str!("fixtures/Registry.json");
@@ -165,6 +167,22 @@ fn logs_and_errors_are_decoded_and_safe_to_print() {
     assert!(revert("e450d38c", &words(&[1, 2, 3])).unwrap().ends_with("balance: 2, needed: 3)"));
     assert_eq!(revert("e450d38c", &words(&[1, 2])), None);
     assert_eq!(Abi::asset().items().len(), 18);
+}
+
+#[test]
+fn the_built_in_abis_are_complete_and_their_errors_are_always_known() {
+    let token = asset_address(AssetId([7; 32]));
+    for address in [REGISTRY_ADDRESS, ESCROW, token] {
+        let items = Abi::built_in(address).unwrap().items();
+        let compiled: Vec<Value> = serde_json::from_str(system_abi(address).unwrap()).unwrap();
+        assert_eq!(items.len(), compiled.len(), "{address}");
+        for error in items.iter().filter(|item| item.kind == quorate_abi::ItemKind::Error) {
+            let data = [&error.selector()[..], &words(&[1, 2, 3])].concat();
+            assert_eq!(Abi::default().decode_revert(&data).unwrap().signature, error.signature());
+        }
+    }
+    assert!(Abi::built_in(token).unwrap().items().starts_with(Abi::asset().items()));
+    assert_eq!(Abi::built_in(HOLDER.parse().unwrap()), None);
 }
 
 #[test]

@@ -6,7 +6,8 @@ use super::item::{Item, ItemKind};
 use super::{json_form, signature};
 use crate::compiler_output::{checked, parse_json, select_contract};
 use crate::error::{AbiError, listed, quoted};
-use quorate_types::Word;
+use quorate_types::contracts::{ESCROW, REGISTRY, system_abi};
+use quorate_types::{Address, Word};
 use serde_json::Value;
 use std::sync::LazyLock;
 
@@ -14,9 +15,21 @@ use std::sync::LazyLock;
 pub const ITEMS_MAX: usize = 4_096;
 /// The number of items with the same selector that are tried, so that repeated items cannot multiply the work.
 const CANDIDATES: usize = 8;
+/// An address in the range of assets, all of which have the same ABI.
+const ANY_ASSET: Address = Address([0xff; 20]);
 
 static ASSET: LazyLock<Abi> =
     LazyLock::new(|| Abi::parse(include_str!("asset_token.txt")).unwrap_or_default());
+static REGISTRY_ABI: LazyLock<Abi> = LazyLock::new(|| compiled(REGISTRY));
+static ESCROW_ABI: LazyLock<Abi> = LazyLock::new(|| compiled(ESCROW));
+/// The items of [`ASSET`] replace the compiler's, so that their parameters have the same names for every asset.
+static CONTROLLED_ASSET: LazyLock<Abi> = LazyLock::new(|| {
+    let mut controls = compiled(ANY_ASSET);
+    controls.items.retain(|item| ASSET.items.iter().all(|known| known.topic() != item.topic()));
+    let mut abi = ASSET.clone();
+    abi.extend(&controls);
+    abi
+});
 static BUILT_IN_ERRORS: LazyLock<Abi> =
     LazyLock::new(|| Abi::parse("error Error(string)\nerror Panic(uint256 code)").unwrap_or_default());
 
@@ -110,6 +123,20 @@ impl Abi {
     #[must_use]
     pub fn asset() -> &'static Self {
         &ASSET
+    }
+
+    /// Returns the ABI of the registry, the escrow or an asset's token, or `None` for any other address.
+    ///
+    /// An asset's ABI is [`Self::asset`] followed by the issuer's controls, which only a controlled asset implements. The
+    /// controls, the registry and the escrow exist from protocol version 4.
+    #[must_use]
+    pub fn built_in(address: Address) -> Option<&'static Self> {
+        match address {
+            REGISTRY => Some(&REGISTRY_ABI),
+            ESCROW => Some(&ESCROW_ABI),
+            _ if address.is_asset() => Some(&CONTROLLED_ASSET),
+            _ => None,
+        }
     }
 
     /// Returns the ABI as the JSON array that Ethereum tools read.
@@ -248,10 +275,10 @@ impl Abi {
     }
 
     /// Decodes revert data, or returns `None` if it matches no error. `Error(string)`, `Panic(uint256)` and
-    /// the errors of native assets that are linked to an ERC-20 address are always known.
+    /// the errors of every [`Self::built_in`] ABI are always known.
     #[must_use]
     pub fn decode_revert(&self, data: &[u8]) -> Option<Decoded> {
-        let found = [&*BUILT_IN_ERRORS, self, Self::asset()]
+        let found = [&*BUILT_IN_ERRORS, self, &*CONTROLLED_ASSET, &*ESCROW_ABI, &*REGISTRY_ABI]
             .into_iter()
             .find_map(|abi| abi.select(ItemKind::Error, data));
         let (_, mut decoded) = found?;
@@ -280,6 +307,11 @@ impl Abi {
             Some(Decoded::new(&item.name, item.signature(), arguments.collect::<Option<_>>()?))
         })
     }
+}
+
+/// Parses the compiler's ABI of code that the protocol installs.
+fn compiled(address: Address) -> Abi {
+    system_abi(address).and_then(|json| Abi::parse(json).ok()).unwrap_or_default()
 }
 
 fn check_count(items: usize) -> Result<(), AbiError> {
