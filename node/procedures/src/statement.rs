@@ -9,7 +9,7 @@ use quorate_platform::output::{plain_json, table};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::movements::display_text;
-use quorate_rpc_client::types::statement::{Csv, Line, STATEMENT_PAGE_MAX, Statement, StatementOf};
+use quorate_rpc_client::types::statement::{Csv, Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementOf};
 use quorate_types::{Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -70,7 +70,7 @@ impl StatementPages {
             let saved = saved?;
             let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {
                 Some(verified) => Self::verified(&verified.value)?,
-                None => Self::of(&json!(saved)["result"], None)?,
+                None => Self::unverified(&json!(saved)["result"])?,
             };
             if part.unproven.is_some() {
                 check(&part.page)?;
@@ -89,6 +89,13 @@ impl StatementPages {
     /// Converts the value of a verified proof into its statement and the limits of that proof.
     pub fn verified(value: &Value) -> Result<Self, Error> {
         Self::of(value, Some(Vec::deserialize(&value["unproven"]).map_err(bad_response)?))
+    }
+
+    /// Reads a response with a proof, whose actions are only in its evidence.
+    fn unverified(result: &Value) -> Result<Self, Error> {
+        let mut part = Self::of(result, None)?;
+        Evidence::deserialize(&result["evidence"]).map_err(bad_response)?.add_actions(&mut part.page);
+        Ok(part)
     }
 
     fn of(statement: &Value, unproven: Option<Vec<String>>) -> Result<Self, Error> {
@@ -205,7 +212,9 @@ impl Writer {
         match self.format {
             Format::Csv(csv) => csv.movements(page),
             Format::Json => lines
-                .map(|(line, number)| format!("{}{}", if number == 0 { "" } else { "," }, json!(line)))
+                .map(|(line, number)| {
+                    format!("{}{}", if number == 0 { "" } else { "," }, plain_json(&json!(line)))
+                })
                 .collect(),
             Format::Text => lines.map(|(line, _)| self.text_line(line, page.decimals)).collect(),
         }
@@ -220,7 +229,9 @@ impl Writer {
             counterparty.as_deref().unwrap_or(if line.contract { "(contract call)" } else { "" });
         let rest = format!("{counterparty:ADDRESS_COLUMNS$}  {}", display_text(&line.memo));
         let balance = line.balance.with_decimals(decimals);
-        self.row([time.get(..19).unwrap_or(&time), line.kind(), &amount, &balance, &rest])
+        let row = self.row([time.get(..19).unwrap_or(&time), line.kind(), &amount, &balance, &rest]);
+        // Each action has a line of its own, which a memo cannot imitate.
+        line.actions.iter().fold(row, |text, action| text + "    " + &action.describe(Some(decimals)) + "\n")
     }
 
     fn closing(&self, pages: &StatementPages) -> String {

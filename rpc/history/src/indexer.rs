@@ -3,6 +3,7 @@
 use crate::error::{HistoryError, Result};
 use crate::keys::{Position, Table, inverted, symbol_hash};
 use crate::past_tree::PastTree;
+use crate::rows;
 use crate::store::{Batch, Store};
 #[cfg(feature = "v0_5")]
 use crate::terms::Term;
@@ -135,8 +136,8 @@ impl<'a> Indexer<'a> {
         Ok(())
     }
 
-    /// Adds an account to the index's lists. Accounts are never removed from them. Queries skip the rare
-    /// account that has left its organisation by becoming a contract.
+    /// Adds an account to the index's lists. Accounts are never removed from them. Queries skip an
+    /// account that has left its organisation.
     fn list_account(&mut self, id: AccountId, account: &Account) {
         let has_balance = account.balance.0 > 0;
         let listed = (has_balance, account.organisation);
@@ -160,7 +161,7 @@ impl<'a> Indexer<'a> {
             for term in self.terms.terms_of(&row, transaction, receipt) {
                 term.post(position, &mut self.batch);
             }
-            self.batch.put(Table::Rows, &[&position.bytes()], &row);
+            rows::put(&mut self.batch, position, &row, receipt);
         }
         #[cfg(feature = "v0_5")]
         for term in Term::of_block(&committed.receipts) {

@@ -61,7 +61,7 @@ pub(crate) enum Table {
     /// The header of each block, keyed by inverted height. The journal can read a header only together with
     /// the whole block.
     Headers = 37,
-    /// The summary of each transaction, keyed by its height and index.
+    /// The summary of each transaction, keyed by its height and index. `rows.rs` has the encoding.
     Rows = 48,
     /// The posting lists for searches, keyed by search term and the height and index of each matching
     /// transaction.

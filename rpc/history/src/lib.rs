@@ -32,6 +32,7 @@ mod memory;
 mod old_index;
 mod past_tree;
 mod query;
+mod rows;
 mod store;
 mod terms;
 

@@ -1,12 +1,14 @@
 //! Search terms, under which transactions are indexed, and the reader of their posting lists.
 
 #[cfg(feature = "v0_5")]
+mod actions;
+#[cfg(feature = "v0_5")]
 mod contracts;
 #[cfg(feature = "v0_5")]
 mod private_data;
 
 use crate::error::Result;
-use crate::keys::{Position, Table, damaged, short_hash};
+use crate::keys::{Position, Table, short_hash};
 use crate::store::{Batch, Store};
 use hashbrown::HashMap;
 use quorate_ledger::accounts_of;
@@ -128,6 +130,8 @@ impl TermFinder {
         terms.extend(Term::of_contracts(transaction, receipt));
         #[cfg(feature = "v0_5")]
         terms.extend(Term::of_private_data(receipt));
+        #[cfg(feature = "v0_5")]
+        terms.extend(row.actions.iter().flat_map(Term::of_action));
         terms
     }
 
@@ -141,16 +145,6 @@ pub(crate) fn words(memo: &[u8]) -> Vec<String> {
     let Ok(text) = std::str::from_utf8(memo) else { return vec![hex::encode_prefixed(memo)] };
     let words = text.split(|character: char| !character.is_alphanumeric());
     words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
-}
-
-/// Reads the summary of an indexed transaction. Returns `None` if it has been pruned.
-pub(crate) fn row(store: &Store, position: Position) -> Result<Option<TransactionRow>> {
-    let key = Table::Rows.key(&[&position.bytes()]);
-    match store.find(&key, key.len(), position.height())? {
-        Some(bytes) => store.decode(&bytes).map(Some),
-        None if position.height() <= store.coverage().floor => Ok(None),
-        None => store.note_damage(Err(damaged("an indexed transaction is missing"))),
-    }
 }
 
 /// The positions of the transactions with one search term, or of all transactions, in one direction.

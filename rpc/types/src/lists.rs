@@ -49,8 +49,8 @@ call! {
 }
 
 call! {
-    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract
-    /// or collection.
+    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract,
+    /// collection, action or hold.
     #[derive(Default)]
     #[non_exhaustive]
     ListTransactions = "list_transactions" -> Page<TransactionRow> {
@@ -66,7 +66,8 @@ call! {
         /// An asset that an event of the transaction concerns.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         asset: Option<AssetId>,
-        /// Whole words that must all occur in the memo of one successful transfer, in any order and case.
+        /// Whole words that must all occur in the memo of one successful transfer or in the reason for one forced transfer, in
+        /// any order and case.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         memo: Option<String>,
         /// The digest of a document that the transaction anchored.
@@ -89,6 +90,14 @@ call! {
         #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         commitment: Option<quorate_types::Commitment>,
+        /// The type of an action of the transaction, such as `forced_transfer` or `hold_created`.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        action: Option<crate::movements::ActionKind>,
+        /// A hold that the transaction created, decided, paid or lowered by a forced transfer.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold: Option<quorate_types::Word>,
         /// The start of the period. The default is the start of the chain.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from: Option<Time>,

@@ -1,7 +1,14 @@
 //! Summaries of transactions, with the amounts that they moved.
 
 #[cfg(feature = "v0_5")]
+mod actions;
+#[cfg(feature = "v0_5")]
 mod contract_calls;
+#[cfg(feature = "v0_5")]
+mod system_logs;
+
+#[cfg(feature = "v0_5")]
+pub use actions::{Action, ActionKind};
 
 use crate::block::TransactionAnswer;
 use borsh::io::{Read, Result as IoResult, Write};
@@ -39,6 +46,11 @@ pub struct TransactionRow {
     pub movements: Vec<Movement>,
     /// The digests of the documents that the transaction anchored.
     pub documents: Vec<Digest>,
+    /// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
+    #[cfg(feature = "v0_5")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[borsh(skip)]
+    pub actions: Vec<Action>,
 }
 
 /// An amount that was transferred, minted, burned or moved by a contract call.
@@ -124,6 +136,13 @@ impl TransactionAnswer {
     pub fn movements(&self) -> Vec<Movement> {
         Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)
     }
+
+    /// Returns the transaction's forced transfers, changes of holds and other actions of protocol version 4.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn actions(&self) -> Vec<Action> {
+        Action::all_of(self.transaction.account, &self.committed.receipt.events)
+    }
 }
 
 impl TransactionRow {
@@ -145,6 +164,8 @@ impl TransactionRow {
             instructions: steps.iter().map(|step| type_name(&step.instruction).to_owned()).collect(),
             movements: Movement::all_of(steps, &receipt.events),
             documents: receipt.events.iter().filter_map(document).collect(),
+            #[cfg(feature = "v0_5")]
+            actions: Action::all_of(transaction.body().account, &receipt.events),
         }
     }
 }

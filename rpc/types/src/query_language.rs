@@ -3,6 +3,8 @@
 //! ```text
 //! query     = [ condition *( " AND " condition ) ]
 //! condition = "type" "=" ( "transaction" / "block" / EVENT )     EVENT as in a receipt: transferred, data_put, …
+//!           / "type" "=" ACTION                                  forced_transfer, hold_created, …
+//!           / "hold" "=" ID
 //!           / "account" "=" ADDRESS                              who acted, or was touched
 //!           / "asset" "=" ID
 //!           / "data" "=" HEX                                     what the key of a data entry begins with
@@ -14,9 +16,11 @@
 //! Values may stand in single quotes. The conditions `type`, `asset`, `data`, `collection` and `commitment`
 //! must all match the same event. If there is such a condition, that event must also name each account that
 //! did not act itself. Only `account` and `height` may appear with several values, except that
-//! `type = transaction` can accompany another type.
+//! `type = transaction` can accompany another type. An action of protocol version 4 is matched like an event.
 
 use crate::block::TransactionAnswer;
+#[cfg(feature = "v0_5")]
+use crate::movements::{Action, ActionKind};
 use crate::search::{Cursor, Notice};
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction};
@@ -30,8 +34,15 @@ pub const QUERY_BYTES_MAX: usize = 1_024;
 pub struct Filter {
     /// Whether the query asks for blocks instead of transactions.
     pub blocks: bool,
-    /// The accounts that must all be involved.
+    /// The accounts that must all be involved. It is empty in a query for an action or a hold, because the ledger's index of
+    /// accounts lacks a hold's beneficiary and arbiter, so that a search must not use it.
     pub accounts: Vec<AccountId>,
+    /// The accounts that must all be involved, in a query for an action or a hold.
+    parties: Vec<AccountId>,
+    #[cfg(feature = "v0_5")]
+    action: Option<ActionKind>,
+    #[cfg(feature = "v0_5")]
+    hold: Option<quorate_types::Word>,
     /// The value of the `type` condition, as written in the query.
     kind: Option<String>,
     event: Option<String>,
@@ -51,6 +62,11 @@ impl Default for Filter {
         Self {
             blocks: false,
             accounts: Vec::new(),
+            parties: Vec::new(),
+            #[cfg(feature = "v0_5")]
+            action: None,
+            #[cfg(feature = "v0_5")]
+            hold: None,
             kind: None,
             event: None,
             asset: None,
@@ -112,11 +128,26 @@ impl Filter {
         let acts = |account: &AccountId| {
             *account == body.account || body.sponsor == Some(*account) || body.parties().contains(account)
         };
-        let touched: Vec<_> = self.accounts.iter().filter(|account| !acts(account)).collect();
+        let touched: Vec<_> =
+            self.accounts.iter().chain(&self.parties).filter(|account| !acts(account)).collect();
         let is_private = self.collection.is_some() || self.commitment.is_some();
+        #[cfg(feature = "v0_5")]
+        let actions = || receipt.events.iter().flat_map(|event| Action::of_logs(event.logs()));
+        #[cfg(feature = "v0_5")]
+        if self.needs_action() || self.asset.is_some() {
+            let needs_event = self.event.is_some() || self.data.is_some() || is_private;
+            let is_found = !needs_event && actions().any(|action| self.matches_action(&action, &touched));
+            if is_found || self.needs_action() {
+                return is_found;
+            }
+        }
         let of_events = self.event.is_some() || self.asset.is_some() || self.data.is_some() || is_private;
         if !of_events {
             let is_touched = |account: &AccountId| {
+                #[cfg(feature = "v0_5")]
+                if actions().any(|action| action.names(*account)) {
+                    return true;
+                }
                 receipt.events.iter().any(|event| event.all_accounts().any(|one| one == *account))
             };
             return touched.into_iter().all(is_touched);
@@ -131,6 +162,19 @@ impl Filter {
                 && (!is_private || self.matches_private_data(event))
                 && touched.iter().all(|account| event.all_accounts().any(|one| one == **account))
         })
+    }
+
+    #[cfg(feature = "v0_5")]
+    const fn needs_action(&self) -> bool {
+        self.action.is_some() || self.hold.is_some()
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn matches_action(&self, action: &Action, parties: &[&AccountId]) -> bool {
+        self.action.is_none_or(|kind| kind == action.kind)
+            && self.hold.is_none_or(|hold| Some(hold) == action.hold)
+            && self.asset.is_none_or(|asset| Some(Action::token_of(asset)) == action.token)
+            && parties.iter().all(|party| action.names(**party))
     }
 
     /// Returns whether an event concerns private data, and matches the conditions `collection` and `commitment`.
@@ -156,17 +200,21 @@ impl Filter {
             "type" if value == "transaction" => {}
             "type" if value == "block" => self.blocks = true,
             "type" if Event::NAMES.contains(&value) => self.event = Some(value.to_owned()),
+            #[cfg(feature = "v0_5")]
+            "type" if ActionKind::NAMES.contains(&value) => self.action = Some(value.parse()?),
             "type" => {
-                return Err(format!(
-                    "unknown type {value:?}. The types are transaction, block, {}",
-                    Event::NAMES.join(", ")
-                ));
+                let names = Event::NAMES.join(", ");
+                #[cfg(feature = "v0_5")]
+                let names = format!("{names}, {}", ActionKind::NAMES.join(", "));
+                return Err(format!("unknown type {value:?}. The types are transaction, block, {names}"));
             }
             "account" => self.accounts.push(value.parse().map_err(|error| said(&error))?),
             "asset" => once(name, &mut self.asset, value.parse().map_err(|error| said(&error))?)?,
             "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| said(&error))?)?,
             "collection" => once(name, &mut self.collection, value.parse().map_err(|error| said(&error))?)?,
             "commitment" => once(name, &mut self.commitment, value.parse().map_err(|error| said(&error))?)?,
+            #[cfg(feature = "v0_5")]
+            "hold" => once(name, &mut self.hold, value.parse().map_err(|error| said(&error))?)?,
             "status" if value == "success" => once(name, &mut self.success, true)?,
             "status" if value == "failed" => once(name, &mut self.success, false)?,
             "height" => {
@@ -183,7 +231,7 @@ impl Filter {
             _ => {
                 return Err(format!(
                     "unknown condition {name} = {value:?}. The fields are type, account, asset, data, \
-                     collection, commitment, height and status (success or failed)"
+                     collection, commitment, hold, height and status (success or failed)"
                 ));
             }
         }
@@ -257,6 +305,10 @@ impl FromStr for Filter {
             let value = value.trim();
             let quoted = value.strip_prefix('\'').and_then(|value| value.strip_suffix('\''));
             filter.add(name.trim(), operator, quoted.unwrap_or(value)).map_err(QueryError)?;
+        }
+        #[cfg(feature = "v0_5")]
+        if filter.needs_action() {
+            filter.parties = std::mem::take(&mut filter.accounts);
         }
         Ok(filter)
     }

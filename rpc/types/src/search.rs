@@ -2,6 +2,8 @@
 
 use crate::block::{HeaderView, TransactionAnswer};
 use crate::call::call;
+#[cfg(feature = "v0_5")]
+use crate::movements::Action;
 use crate::movements::Movement;
 use crate::node::Trust;
 use crate::state::{first_page, from_one, per_page};
@@ -238,11 +240,21 @@ struct WithMovements<'a> {
     /// payments of contract calls. Nodes of earlier releases omit the field.
     #[cfg_attr(feature = "schema", schemars(skip_serializing_if = "Vec::is_empty"))]
     movements: Vec<Movement>,
+    /// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
+    #[cfg(feature = "v0_5")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    actions: Vec<Action>,
 }
 
-/// Adds the movements to a notification's JSON. Rust clients ignore them, and derive them from the receipt again.
+/// Adds the movements and actions to a notification's JSON. Rust clients ignore them, and derive them from the receipt again.
 fn with_movements<S: Serializer>(transaction: &TransactionAnswer, serializer: S) -> Result<S::Ok, S::Error> {
-    WithMovements { transaction, movements: transaction.movements() }.serialize(serializer)
+    let extended = WithMovements {
+        transaction,
+        movements: transaction.movements(),
+        #[cfg(feature = "v0_5")]
+        actions: transaction.actions(),
+    };
+    extended.serialize(serializer)
 }
 
 impl Notice {
@@ -251,6 +263,16 @@ impl Notice {
     pub fn movements(&self) -> Vec<Movement> {
         match self {
             Self::Transaction { transaction, .. } => transaction.movements(),
+            Self::Block { .. } => Vec::new(),
+        }
+    }
+
+    /// Returns the [actions](TransactionAnswer::actions) of a transaction, and none for a block.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn actions(&self) -> Vec<Action> {
+        match self {
+            Self::Transaction { transaction, .. } => transaction.actions(),
             Self::Block { .. } => Vec::new(),
         }
     }

@@ -149,7 +149,7 @@ impl Query<'_> {
         };
         self.page(&Range::new(list, call.cursor.as_ref(), call.order, call.limit), |state, key| {
             let address = AccountId(id(key));
-            // An account loses its organisation when a contract is created at its address, but stays in the stored list.
+            // An account that has moved, left, been dismissed or become a contract stays in the stored list.
             let belongs =
                 |account: &Account| call.organisation.is_none_or(|id| account.organisation == Some(id));
             Ok(state

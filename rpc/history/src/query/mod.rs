@@ -1,5 +1,7 @@
 //! Queries of the index. They block on the disk, and each does a bounded amount of work.
 
+#[cfg(feature = "v0_5")]
+mod actions;
 mod blocks;
 mod lists;
 #[cfg(feature = "v0_5")]

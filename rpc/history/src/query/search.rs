@@ -3,27 +3,33 @@
 use super::{Query, invalid_cursor, is_reverse, page_size};
 use crate::error::{HistoryError, Result};
 use crate::keys::Position;
+use crate::rows;
 use crate::store::Store;
-use crate::terms::{Postings, Term, TermFinder, row, words};
+use crate::terms::{Postings, Term, TermFinder, words};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::lists::{ListTransactions, Order, Page};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::Cursor;
 use quorate_types::AccountId;
+#[cfg(feature = "v0_5")]
+use quorate_types::contracts::account_address;
 use std::sync::Arc;
 use std::time::Instant;
 
 /// The maximum number of words in a memo search.
 const WORDS_MAX: usize = 16;
-/// A page ends early once it has more movements (transfers, mints and burns) than this, because one contract
-/// call can have over a thousand.
+/// A page ends early once it has more movements (transfers, mints and burns) and actions than this, because one
+/// contract call can have over a thousand.
 const PAGE_MOVEMENTS: usize = 10_000;
 
 /// The conditions of a search.
 struct Filter<'a> {
     call: &'a ListTransactions,
     words: Vec<String>,
-    terms: Vec<Term>,
+    /// A transaction must have one search term of each group.
+    groups: Vec<Vec<Term>>,
 }
 
 impl<'a> Filter<'a> {
@@ -35,10 +41,8 @@ impl<'a> Filter<'a> {
             )));
         }
         let mut terms: Vec<_> = words.iter().map(|word| Term::word(word)).collect();
-        terms.extend(call.account.map(Term::account));
         terms.extend(call.sender.map(Term::sender));
         terms.extend(call.receiver.map(Term::receiver));
-        terms.extend(call.asset.map(Term::asset));
         terms.extend(call.digest.map(Term::document));
         #[cfg(feature = "v0_5")]
         match (call.contract, call.topic) {
@@ -50,13 +54,39 @@ impl<'a> Filter<'a> {
         terms.extend(
             call.collection.map(Term::collection).into_iter().chain(call.commitment.map(Term::record)),
         );
-        Ok(Self { call, words, terms })
+        #[cfg(feature = "v0_5")]
+        terms.extend(call.action.map(Term::action).into_iter().chain(call.hold.map(Term::hold)));
+        let mut groups: Vec<_> = terms.into_iter().map(|term| vec![term]).collect();
+        groups.extend(call.account.map(|id| {
+            vec![
+                Term::account(id),
+                #[cfg(feature = "v0_5")]
+                Term::party(account_address(id)),
+            ]
+        }));
+        groups.extend(call.asset.map(|id| {
+            vec![
+                Term::asset(id),
+                #[cfg(feature = "v0_5")]
+                Term::token(Action::token_of(id)),
+            ]
+        }));
+        Ok(Self { call, words, groups })
     }
 
     /// Checks the condition that search terms cannot express: with a receiver or a memo, all conditions on
-    /// movements (transfers, mints and burns) must hold for the same movement.
+    /// movements (transfers, mints and burns) must hold for the same movement or forced transfer. An action type and a hold
+    /// must belong to the same action.
     fn accepts(&self, row: &TransactionRow) -> bool {
         let call = self.call;
+        #[cfg(feature = "v0_5")]
+        if self.needs_action() && !row.actions.iter().any(|action| self.is_wanted(action)) {
+            return false;
+        }
+        #[cfg(feature = "v0_5")]
+        if call.memo.is_some() && row.actions.iter().any(|action| self.has_reason(action)) {
+            return true;
+        }
         let matches = |movement: &Movement| {
             let memo = words(&movement.memo);
             call.sender.is_none_or(|sender| movement.from.unwrap_or(row.sender) == sender)
@@ -67,8 +97,35 @@ impl<'a> Filter<'a> {
         (call.receiver.is_none() && call.memo.is_none()) || row.movements.iter().any(matches)
     }
 
-    /// Returns an account that every match involves.
+    #[cfg(feature = "v0_5")]
+    const fn needs_action(&self) -> bool {
+        self.call.action.is_some() || self.call.hold.is_some()
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn is_wanted(&self, action: &Action) -> bool {
+        self.call.action.is_none_or(|kind| kind == action.kind)
+            && self.call.hold.is_none_or(|hold| Some(hold) == action.hold)
+    }
+
+    /// Returns whether an action is a forced transfer that matches, with its reason in place of a memo.
+    #[cfg(feature = "v0_5")]
+    fn has_reason(&self, action: &Action) -> bool {
+        let reason = words(action.reason.as_deref().unwrap_or_default().as_bytes());
+        let [from, to] = [action.from, action.to].map(|party| party.map(|party| party.ethereum_address));
+        self.words.iter().all(|word| reason.contains(word))
+            && self.call.sender.is_none_or(|sender| from == Some(account_address(sender)))
+            && self.call.receiver.is_none_or(|receiver| to == Some(account_address(receiver)))
+            && self.call.asset.is_none_or(|asset| action.token == Some(Action::token_of(asset)))
+    }
+
+    /// Returns an account whose entries in the ledger's index a search can follow. That index lacks the transactions that name
+    /// an account only in an action.
     fn account(&self) -> Option<AccountId> {
+        #[cfg(feature = "v0_5")]
+        if self.needs_action() {
+            return self.call.sender.or(self.call.receiver);
+        }
         self.call.account.or(self.call.sender).or(self.call.receiver)
     }
 }
@@ -84,29 +141,36 @@ enum Step {
 }
 
 /// The posting lists of all terms of a search, each of which lists the positions of the matching
-/// transactions. Each list in turn skips to the position that the others have reached.
+/// transactions. Each group of lists in turn skips to the position that the others have reached.
 struct Intersection<'a> {
     store: &'a Store,
-    lists: Vec<Postings<'a>>,
+    reverse: bool,
+    groups: Vec<Vec<Postings<'a>>>,
 }
 
 impl<'a> Intersection<'a> {
-    fn new(store: &'a Store, terms: &[Term], end: Position, reverse: bool) -> Self {
-        let terms = terms.iter().copied().map(Some).chain(terms.is_empty().then_some(None));
-        Self { store, lists: terms.map(|term| Postings::new(store, term, end, reverse)).collect() }
+    fn new(store: &'a Store, groups: &[Vec<Term>], end: Position, reverse: bool) -> Self {
+        let list = |term| Postings::new(store, term, end, reverse);
+        let lists = groups.iter().map(|group| group.iter().copied().map(Some).map(list).collect());
+        Self { store, reverse, groups: lists.chain(groups.is_empty().then(|| vec![list(None)])).collect() }
     }
 
     fn examine(&mut self, position: Position) -> Result<Step> {
         let mut reached = position;
-        for list in &mut self.lists {
-            let Some(next) = list.seek(reached)? else { return Ok(Step::End) };
+        for group in &mut self.groups {
+            let mut nearest = None;
+            for list in group {
+                let found = nearest.into_iter().chain(list.seek(reached)?);
+                nearest = if self.reverse { found.max() } else { found.min() };
+            }
+            let Some(next) = nearest else { return Ok(Step::End) };
             reached = next;
         }
         if reached != position {
             return Ok(Step::Skip(reached));
         }
         // A row is absent only if it was pruned, which the caller detects.
-        Ok(row(self.store, position)?.map_or(Step::End, Step::Found))
+        Ok(rows::get(self.store, position)?.map_or(Step::End, Step::Found))
     }
 }
 
@@ -147,7 +211,7 @@ impl Scan<'_> {
         let row = TransactionRow::new(&block.block.header, position.index(), transaction, receipt);
         let mut finder = TermFinder::default();
         let terms = finder.terms_of(&row, transaction, receipt);
-        let has_all = self.filter.terms.iter().all(|term| terms.contains(term));
+        let has_all = self.filter.groups.iter().all(|group| group.iter().any(|term| terms.contains(term)));
         Ok(if has_all { Step::Found(row) } else { Step::Skip(position.step(self.reverse)) })
     }
 }
@@ -175,7 +239,7 @@ impl Query<'_> {
             }
         }
         let (mut position, end) = if reverse { (high, low) } else { (low, high) };
-        let mut intersection = index.map(|store| Intersection::new(store, &filter.terms, end, reverse));
+        let mut intersection = index.map(|store| Intersection::new(store, &filter.groups, end, reverse));
         let mut scan = Scan { query: self, filter: &filter, reverse, block: None };
 
         let deadline = Instant::now() + self.search_time;
@@ -202,6 +266,8 @@ impl Query<'_> {
                 }
                 Step::Found(row) => {
                     movements += row.movements.len();
+                    #[cfg(feature = "v0_5")]
+                    let row = self.identified(row).inspect(|row| movements += row.actions.len())?;
                     page.items.push(row);
                     position = position.step(reverse);
                 }

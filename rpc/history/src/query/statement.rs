@@ -3,15 +3,18 @@
 use super::{Query, bounded, invalid_cursor};
 use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged, short_hash};
-use crate::terms::{Postings, Term, row};
+use crate::rows;
+use crate::terms::{Postings, Term};
 use quorate_rpc_types::statement::{
     BalanceAt, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, balance_of,
 };
 use quorate_types::codec::{decode, encode};
 use quorate_types::{Amount, AssetId, Height};
+#[cfg(feature = "v0_5")]
+use quorate_types::{contracts::ESCROW, state::ContractReader};
 
-/// A page of an account statement ends early once it has this many movements (debits and credits), because
-/// one transaction can have many.
+/// A page of an account statement ends early once it has this many movements (debits and credits) and actions,
+/// because one transaction can have many.
 const PAGE_MOVEMENTS: usize = 2_000;
 
 /// The progress of a paged account statement. It fixes the closing block, so that all pages belong to the
@@ -88,6 +91,10 @@ impl Query<'_> {
         let resumed = call.cursor.as_ref().map(|cursor| Progress::from_cursor(cursor, call)).transpose()?;
         let mut statement =
             self.balances(call, resumed.map(|progress| (progress.closing, progress.period_ended)))?;
+        #[cfg(feature = "v0_5")]
+        if self.state_at(statement.closing.height)?.code_hash(ESCROW)?.is_some() {
+            statement.lists_actions = true;
+        }
         let mut progress = resumed.unwrap_or(Progress {
             closing: statement.closing.height,
             period_ended: statement.period_ended,
@@ -99,10 +106,17 @@ impl Query<'_> {
         let mut postings = Postings::new(store, Some(term), Position::end_of(progress.closing), false);
         let mut next = postings.seek(Position::new(progress.next.0, progress.next.1))?;
         let mut balance = Some(progress.balance);
+        #[cfg_attr(not(feature = "v0_5"), allow(unused_mut, reason = "only actions take room"))]
+        let mut room = PAGE_MOVEMENTS;
         for _ in 0..limit {
-            let Some(position) = next.filter(|_| statement.movements.len() < PAGE_MOVEMENTS) else { break };
-            let row = row(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
+            let Some(position) = next.filter(|_| statement.movements.len() < room) else { break };
+            let row = rows::get(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
             balance = balance.and_then(|balance| statement.append(&row, balance));
+            #[cfg(feature = "v0_5")]
+            for action in self.actions_for(&statement, row)? {
+                statement.add_action(position.height(), position.index(), action);
+                room = room.saturating_sub(1);
+            }
             next = postings.seek(position.step(false))?;
         }
         self.check_kept(Some(store), statement.opening.height)?;

@@ -16,7 +16,7 @@ use quorate_types::codec::encode;
 use quorate_types::proof::{Content, Proof};
 use quorate_types::receipt::receipts_root;
 use quorate_types::state::{StateKey, StateReader};
-use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height};
+use quorate_types::{AccountId, BlockResult, CertifiedHeader, Epoch, Height};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -73,7 +73,7 @@ impl Query<'_> {
         evidence.opening = self.boundary(&statement, statement.opening.height)?;
         evidence.closing = self.boundary(&statement, statement.closing.height)?;
         let latest = evidence.latest().cloned().ok_or_else(|| self.pruned(None))?;
-        evidence.blocks = self.prove_movements(&mut statement)?;
+        (evidence.blocks, evidence.parties) = self.prove_movements(&mut statement)?;
         let mut answer = StatementAnswer::default();
         answer.statement = statement;
         answer.proof = Some(Box::new(Proof { block: latest, content: Content::Header }));
@@ -124,13 +124,16 @@ impl Query<'_> {
         Ok(positions.into_iter().collect())
     }
 
-    /// Appends the period's debits and credits to an account statement, and returns their proofs.
-    fn prove_movements(&self, statement: &mut Statement) -> Result<Vec<BlockEvidence>> {
+    /// Appends the period's debits and credits to an account statement, and returns their proofs and the native parties of
+    /// their actions. The statement gets no actions, because the verifiers of release 0.5.0 would reject it.
+    fn prove_movements(&self, statement: &mut Statement) -> Result<(Vec<BlockEvidence>, Vec<AccountId>)> {
         let store = self.past()?;
         let mismatch = || damaged("the indexed movements of a statement do not match the blocks");
         let deadline = Instant::now() + EVIDENCE_TIME;
         let mut balance = statement.opening.balance;
         let mut blocks = Vec::new();
+        #[cfg_attr(not(feature = "v0_5"), allow(unused_mut, reason = "only actions have parties"))]
+        let mut parties = BTreeSet::<AccountId>::new();
         let mut bytes = 0;
         for positions in self.positions(statement)?.chunk_by(|one, other| one.height() == other.height()) {
             let committed = self.reader.block(positions[0].height())?.ok_or_else(|| self.pruned(None))?;
@@ -147,14 +150,21 @@ impl Query<'_> {
                 bytes += transaction.bytes().len();
                 bytes +=
                     encode(&(receipt, &proof.transaction_path, &proof.receipt_path, &row.movements)).len();
+                #[cfg(feature = "v0_5")]
+                for action in self.actions_for(statement, row)? {
+                    let native = action.parties().filter(|party| party.ethereum_address.is_reserved());
+                    parties.extend(native.filter_map(|party| party.account));
+                }
+                let is_large = bytes + parties.len() * size_of::<AccountId>() > EVIDENCE_BYTES_MAX;
                 // No split makes the first block faster.
-                if bytes > EVIDENCE_BYTES_MAX || (!blocks.is_empty() && Instant::now() >= deadline) {
+                if is_large || (!blocks.is_empty() && Instant::now() >= deadline) {
                     return Err(self.too_large(statement, &committed.block.header)?);
                 }
                 evidence.transactions.push(proof);
             }
             blocks.push(evidence);
         }
-        store.note_damage((balance == statement.closing.balance).then_some(blocks).ok_or_else(mismatch))
+        let proven = (blocks, parties.into_iter().collect());
+        store.note_damage((balance == statement.closing.balance).then_some(proven).ok_or_else(mismatch))
     }
 }

@@ -7,7 +7,8 @@ use quorate_types::{Amount, Height, TimestampMs};
 /// A CSV dialect for account statements. Write [`Self::opening`], then [`Self::movements`] for each page,
 /// then [`Self::closing`].
 ///
-/// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number.
+/// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number. A statement
+/// that lists actions has the further column `details`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Csv {
     decimal_comma: bool,
@@ -30,7 +31,8 @@ impl Csv {
         let opening = &statement.opening;
         let row =
             self.row(statement, "opening balance", statement.from_ms, opening.height, opening.balance, None);
-        format!("\u{feff}{}\r\n{row}", COLUMNS.replace(',', self.separator()))
+        let columns = COLUMNS.to_owned() + if statement.lists_actions { ",details" } else { "" };
+        format!("\u{feff}{}\r\n{row}", columns.replace(',', self.separator()))
     }
 
     /// Returns one row for each debit or credit on a page of an account statement.
@@ -76,7 +78,7 @@ impl Csv {
         // LibreOffice splits at both commas and semicolons by default, so a decimal comma needs quotes.
         let cell =
             |number: &str| if self.decimal_comma { format!("\"{number}\"") } else { number.to_owned() };
-        let fields = [
+        let mut fields = vec![
             time.get(..10).unwrap_or_default().to_owned(),
             time.get(11..19).unwrap_or_default().to_owned(),
             kind.to_owned(),
@@ -92,6 +94,9 @@ impl Csv {
             statement.account.bech32m(),
             identifier(&statement.asset.to_string()),
         ];
+        if statement.lists_actions {
+            fields.push(line.map(|line| text(&line.details(statement.decimals))).unwrap_or_default());
+        }
         fields.join(self.separator()) + "\r\n"
     }
 

@@ -7,17 +7,23 @@
 
 use super::counters::{COUNTING_VERSION, Counters};
 use super::{BalanceAt, Statement, StatementOf, balance_of};
+#[cfg(feature = "v0_5")]
+use crate::movements::Action;
 use crate::movements::TransactionRow;
 use quorate_types::codec::List;
 use quorate_types::proof::{
     Content, EntryProof, LightClient, Proof, ProofError, ProvenState, TransactionProof,
 };
 use quorate_types::state::StateError;
-use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height, TimestampMs};
+use quorate_types::{AccountId, BlockResult, CertifiedHeader, Epoch, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of transactions in the proof of an account statement.
 pub const PROVEN_TRANSACTIONS_MAX: usize = 5_000;
+
+/// The first protocol version that has actions.
+#[cfg(feature = "v0_5")]
+const ACTIONS_VERSION: u16 = 4;
 
 /// The proofs from which a verifier rebuilds a statement.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +36,10 @@ pub struct Evidence {
     pub closing: Boundary,
     /// The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest first.
     pub blocks: Vec<BlockEvidence>,
+    /// The native accounts that the transactions' actions name only by their Ethereum addresses. They need no proof, because such
+    /// an address is a hash of the account's own. The field is omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub parties: Vec<AccountId>,
 }
 
 /// The proof of the state at a point in time.
@@ -167,7 +177,7 @@ impl Evidence {
     }
 
     /// Verifies the evidence, and returns the account statement that it proves for `call`. [`Self::unproven`]
-    /// lists the limits of the proof.
+    /// lists the limits of the proof, and [`Self::add_actions`] adds forced transfers and holds.
     ///
     /// # Errors
     /// Fails if a proof is invalid, if the balances are not those of the period, or if transactions are missing.
@@ -199,6 +209,30 @@ impl Evidence {
             "another account's transaction that debited the account in the period is omitted",
         )?;
         Ok(statement)
+    }
+
+    /// Adds the actions of the proven transactions to the result of [`Self::verify`]. Without the feature `v0_5`, it adds none.
+    ///
+    /// A response with a proof has no actions, because the verifiers of release 0.5.0 reject a statement with unknown fields.
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no actions"))]
+    pub fn add_actions(&self, statement: &mut Statement) {
+        #[cfg(feature = "v0_5")]
+        if self.closing.version() >= ACTIONS_VERSION && !statement.lists_actions {
+            statement.lists_actions = true;
+            let mut owners = std::collections::BTreeMap::new();
+            for party in &self.parties {
+                owners.insert(quorate_types::contracts::account_address(*party), party.0);
+            }
+            for BlockEvidence { block, transactions } in &self.blocks {
+                for one in transactions {
+                    for mut action in Action::all_of(one.transaction.0.body().account, &one.receipt.0.events)
+                    {
+                        action.identify(&mut |address| owners.get(&address).copied());
+                        statement.add_action(block.header.height, one.transaction_path.index, action);
+                    }
+                }
+            }
+        }
     }
 
     /// Appends the proven debits and credits to an account statement, checks that they lead to the closing

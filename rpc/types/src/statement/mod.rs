@@ -13,6 +13,8 @@ pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
 
 use crate::call::call;
 use crate::error::RpcError;
+#[cfg(feature = "v0_5")]
+use crate::movements::Action;
 use crate::movements::TransactionRow;
 use crate::time::Time;
 use quorate_types::codec::Bytes;
@@ -99,6 +101,10 @@ pub struct Statement {
     pub opening: BalanceAt,
     /// The balance after the last block before the end of the period.
     pub closing: BalanceAt,
+    /// Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is `false`. A
+    /// response with a proof lists none, because the verifier derives them from the evidence.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub lists_actions: bool,
     /// The movements, oldest first. A transfer from the account to itself appears as a debit and a credit.
     pub movements: Vec<Line>,
 }
@@ -144,6 +150,11 @@ pub struct Line {
     /// `false`.
     #[serde(default, skip_serializing_if = "crate::call::is_false")]
     pub contract: bool,
+    /// The forced transfers, holds, mints and burns behind a contract call's movement. The movement is a net effect, so their
+    /// amounts can differ from it. The field is omitted if there are none.
+    #[cfg(feature = "v0_5")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub actions: Vec<Action>,
 }
 
 impl Line {
@@ -156,6 +167,16 @@ impl Line {
             (false, true) => "minted",
             (false, false) => "burned",
         }
+    }
+
+    /// Describes the movement's actions in one line, with control characters escaped. The line is empty if there are none.
+    #[must_use]
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only actions have amounts"))]
+    pub fn details(&self, decimals: u8) -> String {
+        #[cfg(feature = "v0_5")]
+        return self.actions.iter().map(|one| one.describe(Some(decimals))).collect::<Vec<_>>().join(" | ");
+        #[cfg(not(feature = "v0_5"))]
+        String::new()
     }
 }
 
@@ -208,10 +229,38 @@ impl Statement {
                     balance,
                     memo: movement.memo.clone(),
                     contract: movement.contract,
+                    #[cfg(feature = "v0_5")]
+                    actions: Vec::new(),
                 });
             }
         }
         Some(balance)
+    }
+
+    /// Adds an action of the transaction at `height` and `index` to the movement that fits it best, if the action changed this
+    /// statement's balance. Call it after [`Self::append`].
+    #[cfg(feature = "v0_5")]
+    pub fn add_action(&mut self, height: Height, index: u32, action: Action) {
+        let [debited, credited] = action.debited_and_credited();
+        let credit = credited == Some(self.account);
+        let (own, other) = if credit { (credited, debited) } else { (debited, credited) };
+        if own != Some(self.account) || own == other || action.asset != Some(self.asset) {
+            return;
+        }
+        let place = |line: &Line| (line.height, line.index);
+        let first = self.movements.partition_point(|line| place(line) < (height, index));
+        let lines = self.movements[first..].iter_mut().take_while(|line| place(line) == (height, index));
+        let differences = |line: &&mut Line| {
+            [
+                line.credit != credit,
+                line.counterparty != other,
+                Some(line.amount) != action.amount,
+                !line.actions.is_empty(),
+            ]
+        };
+        if let Some(line) = lines.filter(|line| line.contract).min_by_key(differences) {
+            line.actions.push(action);
+        }
     }
 
     /// Appends the statement of the next period. Fails unless that starts where this one ends.
@@ -222,6 +271,7 @@ impl Statement {
         self.to_ms = later.to_ms;
         self.period_ended = later.period_ended;
         self.closing = later.closing;
+        self.lists_actions |= later.lists_actions;
         self.movements.extend(later.movements);
         Ok(())
     }

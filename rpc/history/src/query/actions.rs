@@ -1,0 +1,35 @@
+//! Finds the accounts and assets that actions name by their reserved Ethereum addresses.
+
+use super::Query;
+use crate::error::Result;
+use quorate_rpc_types::movements::{Action, TransactionRow};
+use quorate_rpc_types::statement::Statement;
+use quorate_types::contracts::ESCROW;
+use quorate_types::state::ContractReader;
+
+impl Query<'_> {
+    /// Returns the identified actions of a transaction that can belong to a statement. One call can have thousands of others.
+    pub(super) fn actions_for(&self, statement: &Statement, mut row: TransactionRow) -> Result<Vec<Action>> {
+        row.actions.retain(|action| {
+            action.amount.is_some_and(|amount| amount.0 > 0)
+                && action.token == Some(Action::token_of(statement.asset))
+                && (statement.account == ESCROW.account() || action.names(statement.account))
+        });
+        Ok(self.identified(row)?.actions)
+    }
+
+    /// Adds the missing ids to a transaction's actions. A link is permanent, so the latest state serves every height.
+    pub(super) fn identified(&self, mut row: TransactionRow) -> Result<TransactionRow> {
+        let mut failure = None;
+        for action in &mut row.actions {
+            action.identify(&mut |address| match self.reader.link(address) {
+                Ok(id) => id.map(|id| id.0),
+                Err(error) => {
+                    failure = Some(error);
+                    None
+                }
+            });
+        }
+        failure.map_or(Ok(row), |error| Err(error.into()))
+    }
+}
