@@ -3,7 +3,7 @@
 use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::permission::{Allowed, Scope};
-use crate::schemas::step_input;
+use crate::schemas::{operation_steps, step_input};
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
@@ -215,8 +215,9 @@ impl Calls {
         calls.add_posts();
         #[cfg(feature = "v0_5")]
         calls.add_private();
+        let operations = operation_steps(&mut calls.of_answers);
         let mut schemas = calls.of_answers.take_definitions(true);
-        schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"]));
+        schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"], operations));
         Self { schemas, entries: calls.entries }
     }
 }

@@ -4,6 +4,7 @@
 //! for each union, and the integer formats that they know.
 
 use quorate_rpc_types::steps::{amount_fields, byte_fields, default_fields};
+use schemars::SchemaGenerator;
 use serde_json::{Map, Value, json};
 
 /// Returns a reference to a named schema.
@@ -18,9 +19,42 @@ pub(crate) fn type_name(name: &str) -> String {
     name.split('_').map(capitalise).collect()
 }
 
-/// Derives the schema of a transaction step (instruction) in a request from that of a step in a response.
-pub(crate) fn step_input(step: &Value) -> Value {
+/// Returns the schema of each operation of protocol version 4 as a type of step.
+#[cfg(feature = "v0_5")]
+pub(crate) fn operation_steps(generator: &mut SchemaGenerator) -> Vec<Value> {
+    use schemars::JsonSchema;
+    let union = quorate_rpc_types::operations::Operation::json_schema(generator).to_value();
+    let as_step = |operation: &Value| {
+        let mut properties = operation["properties"].clone();
+        properties["gas"] = json!({
+            "description": "The gas limit of the `call_contract` step that this becomes. By default, it is estimated.",
+            "type": "integer",
+            "format": "uint64",
+            "minimum": 0
+        });
+        let summary = operation["description"].as_str().unwrap_or_default();
+        json!({
+            "description": format!("{summary} It needs protocol version 4."),
+            "type": "object",
+            "properties": properties,
+            "required": operation["required"]
+        })
+    };
+    union["oneOf"].as_array().into_iter().flatten().map(as_step).collect()
+}
+
+#[cfg(not(feature = "v0_5"))]
+pub(crate) fn operation_steps(_: &mut SchemaGenerator) -> Vec<Value> {
+    Vec::new()
+}
+
+/// Derives the schema of a transaction step (instruction) in a request from that of a step in a response, and from
+/// [`operation_steps`].
+pub(crate) fn step_input(step: &Value, operations: Vec<Value>) -> Value {
     let mut input = step.clone();
+    if let Some(variants) = input["oneOf"].as_array_mut() {
+        variants.extend(operations);
+    }
     input["description"] = json!(
         "A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`."
     );

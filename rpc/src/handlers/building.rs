@@ -50,12 +50,9 @@ impl Api {
             sponsor: call.sponsor,
             instructions,
         };
-        let read = move |reader: &Reader| {
-            #[cfg(feature = "v0_5")]
-            version_3::check_prepared(reader, &body)?;
-            view(reader, &body, None)
-        };
-        let mut prepared = self.reads.run(read).await?;
+        #[cfg(feature = "v0_5")]
+        let body = version_3::complete(&self, body).await?;
+        let mut prepared = self.reads.run(move |reader| view(reader, &body, None)).await?;
         prepared.amount_warnings = amount_warnings;
         Ok(prepared)
     }
@@ -106,15 +103,21 @@ fn assemble_ed25519(body: TransactionBody, signatures: &[KeySignature]) -> Resul
 
 #[cfg(feature = "v0_5")]
 mod version_3 {
-    use super::{ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
+    use super::{Api, ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
     use quorate_ledger::LedgerError;
-    use quorate_rpc_types::contract_calls::GasEstimate;
+    use quorate_rpc_types::contract_calls::{Estimated, GasEstimate};
     use quorate_rpc_types::description::tokens_of;
+    use quorate_rpc_types::operations::explain_system_failure;
     use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
-    use quorate_types::AssetId;
+    use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
+    use quorate_types::contracts::system_abi;
     use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
     use quorate_types::execution::Rules;
     use quorate_types::state::ContractReader;
+    use quorate_types::{AssetId, Instruction};
+
+    /// The number of simulations after which `prepare_tx` gives up an estimate. Two are usual.
+    const ESTIMATE_ROUNDS: usize = 3;
 
     pub(super) fn assemble(
         reader: &Reader,
@@ -131,10 +134,39 @@ mod version_3 {
             .map_err(Rejection::from)?)
     }
 
-    /// Rejects a transaction body that this chain cannot accept, before anybody signs it.
-    pub(super) fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
+    /// Rejects a transaction body that this chain cannot accept, before anybody signs it. Estimates its gas if it calls
+    /// only built-in contracts, as all operations do.
+    pub(super) async fn complete(api: &Api, body: TransactionBody) -> Result<TransactionBody, ApiError> {
+        let body = api.reads.run(move |reader| check_prepared(reader, &body).map(|()| body)).await?;
+        let Some(mut estimate) = GasEstimate::new(&body) else { return Ok(body) };
+        let mut cause = None;
+        for _ in 0..ESTIMATE_ROUNDS {
+            let request = estimate.request().map_err(ApiError::BadParameters)?;
+            match estimate.advance(api.clone().simulate_tx(request).await?.receipt) {
+                Estimated::Done(body) => return Ok(*body),
+                Estimated::Fails(receipt) => {
+                    let explained = explain_system_failure(&body.instructions, &receipt);
+                    cause = explained.or_else(|| receipt.error.map(|error| error.to_string()));
+                    break;
+                }
+                _ => {}
+            }
+        }
+        Err(ApiError::BadParameters(format!(
+            "the transaction fails in a simulation: {}. To prepare it anyway, give each call a gas limit in `gas`",
+            cause.as_deref().unwrap_or("its result depends on the gas limit")
+        )))
+    }
+
+    fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
+        if let Some(call) = needs_version_4(&body.instructions) {
+            check_version_4(call, version(reader)?).map_err(ApiError::BadParameters)?;
+        }
         check_version(reader, body, [])?;
-        if GasEstimate::new(body).is_some() {
+        let calls_other_code = body.instructions.iter().any(|step| {
+            matches!(step.instruction, Instruction::CallContract { address, .. } if system_abi(address).is_none())
+        });
+        if calls_other_code && GasEstimate::new(body).is_some() {
             let message =
                 "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";
             return Err(ApiError::BadParameters(message.to_owned()));
@@ -142,7 +174,7 @@ mod version_3 {
         Ok(())
     }
 
-    /// Returns the assets that a transaction moves or approves through their ERC-20 addresses.
+    /// Returns the assets that a transaction names by their ERC-20 addresses.
     pub(super) fn linked_assets(reader: &Reader, body: &TransactionBody) -> Result<Vec<AssetId>, ApiError> {
         let mut assets = Vec::new();
         for token in tokens_of(body).into_iter().filter(|token| token.is_asset()) {
@@ -157,8 +189,11 @@ mod version_3 {
         signers: impl IntoIterator<Item = PublicKey>,
     ) -> Result<(), ApiError> {
         let Some(feature) = needs_version_3(body, signers) else { return Ok(()) };
-        let rules = Rules::after(&reader.latest()?).map_err(LedgerError::from)?;
-        check_version_3(&feature, rules.version).map_err(ApiError::BadParameters)
+        check_version_3(&feature, version(reader)?).map_err(ApiError::BadParameters)
+    }
+
+    fn version(reader: &Reader) -> Result<u16, ApiError> {
+        Ok(Rules::after(&reader.latest()?).map_err(LedgerError::from)?.version)
     }
 }
 

@@ -3,6 +3,8 @@
 #[cfg(feature = "v0_5")]
 mod private;
 #[cfg(feature = "v0_5")]
+mod system;
+#[cfg(feature = "v0_5")]
 mod tokens;
 
 #[cfg(feature = "v0_5")]
@@ -109,22 +111,13 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
         let actor = body.actor(step).bech32m();
         let line = format!("Step {number}: {actor} {}.", action(&step.instruction, &assets));
         #[cfg(feature = "v0_5")]
-        let line = match tokens::TokenCall::of(&step.instruction) {
-            Some(call) => {
-                warnings.extend(call.warnings(number, &actor, &assets));
-                format!("{line} {}", call.sentence(&assets))
-            }
+        let line = match explain_call(body, step, number, &assets, &mut warnings) {
+            Some(sentence) => format!("{line} {sentence}"),
             None => line,
         };
         lines.push(line);
         if let Instruction::SetAccountKeys { account, .. } = step.instruction {
             warnings.push(format!("Step {number} changes who controls the account {}.", account.bech32m()));
-        }
-        #[cfg(feature = "v0_5")]
-        if step.instruction.gas_limit().is_some() {
-            warnings.push(format!(
-                "Step {number} runs a contract, which acts on behalf of {actor}. Its effects depend on the contract's code and state."
-            ));
         }
     }
     for asset in assets_of(body).into_iter().filter(|asset| assets.label(*asset).is_none()) {
@@ -133,11 +126,53 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     Description { lines, warnings }
 }
 
+/// Returns a sentence about the effect of a step's contract call if that is known, and adds the call's warnings.
+#[cfg(feature = "v0_5")]
+fn explain_call(
+    body: &TransactionBody,
+    step: &Step,
+    number: usize,
+    assets: &Assets<'_>,
+    warnings: &mut Vec<String>,
+) -> Option<String> {
+    step.instruction.gas_limit()?;
+    let actor = body.actor(step).bech32m();
+    let token_call = tokens::TokenCall::of(&step.instruction);
+    warnings.extend(token_call.as_ref().and_then(|call| call.unlimited_warning(number, &actor)));
+    warnings.extend(tokens::unknown_asset_warning(&step.instruction, assets));
+    if let Some(meaning) = system::Meaning::of(step, body.account, assets) {
+        warnings.extend(meaning.risk.map(|risk| format!("Step {number} {risk}.")));
+        return Some(format!("The call {}.", meaning.effect));
+    }
+    warnings.push(format!(
+        "Step {number} runs a contract, which acts on behalf of {actor}. Its effects depend on the contract's code and state."
+    ));
+    if let Instruction::CallContract { address, .. } = step.instruction
+        && quorate_types::contracts::system_abi(address).is_some()
+        && token_call.is_none()
+    {
+        warnings.push(format!(
+            "Step {number} cannot be explained, because its input or value is not that of a standard call of this built-in \
+             contract. It may still have an effect."
+        ));
+    }
+    token_call.map(|call| call.sentence(assets))
+}
+
 struct Assets<'a>(&'a [AssetLabel]);
 
 impl Assets<'_> {
     fn label(&self, asset: AssetId) -> Option<&AssetLabel> {
         self.0.iter().find(|label| label.id() == asset && label.decimals <= DECIMALS_MAX)
+    }
+
+    /// Returns the labelled asset whose token has this address.
+    #[cfg(feature = "v0_5")]
+    fn at(&self, token: quorate_types::Address) -> Option<AssetId> {
+        self.0
+            .iter()
+            .map(AssetLabel::id)
+            .find(|asset| quorate_types::contracts::asset_address(*asset) == token)
     }
 
     fn name(&self, asset: AssetId) -> String {
@@ -237,7 +272,7 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
             format!("sets the status of {} to {}", account.bech32m(), json!(status))
         }
         I::SetAccountOrganisation { account, organisation } => {
-            format!("permanently assigns {} to the organisation {organisation}", account.bech32m())
+            format!("assigns {} to the organisation {organisation}", account.bech32m())
         }
         I::PutData { namespace, key, value } => {
             format!("sets {} to {}", entry(namespace, key), quoted(value))

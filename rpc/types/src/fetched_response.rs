@@ -12,7 +12,12 @@ use serde_json::{Value, json};
 
 /// The rules for recognising a response. Each has a field that identifies the method, the method's name, and
 /// the response fields that hold its parameters.
-const METHODS: [(&str, &str, &[&str]); 18] = [
+const METHODS: [(&str, &str, &[&str]); 23] = [
+    ("installed", "registry_settings", &[]),
+    ("consented", "membership", &["address"]),
+    ("office", "asset_controls", &["id", "holder"]),
+    ("beneficiary", "hold", &["id"]),
+    ("holds", "holds", &["address", "offset"]),
     ("terms", "collection", &["collection"]),
     ("commitment", "collection_record", &["collection", "commitment"]),
     ("code", "contract_code", &["address"]),

@@ -13,6 +13,7 @@
 //! - [`block`] reads blocks, transactions and receipts.
 //! - `contracts` reads the contract settings, Ethereum addresses, code and storage. It needs the feature `v0_5`.
 //! - `private` writes, reads, erases and discloses private records. It needs the feature `v0_5`.
+//! - `system_state` reads consent, issuer's controls and holds, which `operations` changes. They need the feature `v0_5`.
 //! - `traces` returns the internal calls of a transaction. It needs the feature `v0_5`.
 //! - [`submit`] submits, checks and simulates transactions.
 //! - [`status`] reports what became of a transaction, and an account's pending nonce.
@@ -47,7 +48,7 @@
 //! # Features
 //!
 //! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents. The
-//! feature `v0_5` adds protocol version 3, with contracts and more kinds of keys.
+//! feature `v0_5` adds protocol versions 3 and 4, with contracts and more kinds of keys.
 
 pub mod amount;
 pub mod block;
@@ -101,6 +102,8 @@ pub mod traces;
 pub mod transaction_file;
 #[cfg(feature = "v0_5")]
 pub mod version_3;
+#[cfg(feature = "v0_5")]
+pub mod version_4;
 
 pub use call::{At, Call};
 pub use error::{RpcError, Unproven};

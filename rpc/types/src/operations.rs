@@ -2,16 +2,20 @@
 //!
 //! An [`Operation`] is a typed form of one `call_contract` step, which calls the registry, an asset's token or the escrow.
 
+pub(crate) mod calls;
 mod errors;
 
-pub use errors::explain_system_error;
+pub use calls::{HashLock, hold_id};
+pub use errors::{explain_system_error, explain_system_failure};
 
 use crate::contract_calls::ESTIMATED_GAS;
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::{ESCROW, REGISTRY, account_address, asset_address, encode_call};
 use quorate_types::registry::RegistryCall;
 use quorate_types::state::Powers;
-use quorate_types::{AccountId, Address, Amount, AssetId, Instruction, OrganisationId, TimestampMs, Word};
+use quorate_types::{
+    AccountId, Address, Amount, AssetId, Instruction, OrganisationId, Step, TimestampMs, Word,
+};
 use serde::{Deserialize, Serialize};
 
 /// The maximum size of a forced transfer's reason, in bytes.
@@ -183,6 +187,13 @@ fn address(account: AccountId) -> Word {
     account_address(account).into()
 }
 
+impl From<Operation> for Step {
+    /// Creates a step that acts for the transaction's sender, and whose gas is yet to be estimated.
+    fn from(operation: Operation) -> Self {
+        operation.instruction().into()
+    }
+}
+
 impl Operation {
     /// Returns the operation's `call_contract` instruction, whose gas is yet to be estimated.
     #[must_use]
@@ -203,8 +214,7 @@ impl Operation {
     /// Returns the id of the hold that this operation creates if `payer` is its actor, or `None` for any other operation.
     #[must_use]
     pub fn hold_id(&self, payer: AccountId) -> Option<Word> {
-        let Self::CreateHold { .. } = self else { return None };
-        Some(Word::keccak(&[&address(payer).0[..], &self.call().1[4..]].concat()))
+        hold_id(&self.instruction().into(), payer)
     }
 
     /// Returns the contract that the operation calls, and the call's input.

@@ -19,6 +19,8 @@ use crate::state::{
     Validators,
 };
 use crate::statement::{Evidence, StatementOf};
+#[cfg(feature = "v0_5")]
+use crate::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_types::proof::{Content, EpochEnd, LightClient, Proof};
 use quorate_types::{AccountId, Epoch};
 use serde::{Deserialize, Serialize};
@@ -275,6 +277,16 @@ impl SavedProof {
             CollectionRecord::METHOD => (Self::state::<CollectionRecord>, true),
             #[cfg(feature = "v0_5")]
             CollectionRecords::METHOD => (Self::state::<CollectionRecords>, true),
+            #[cfg(feature = "v0_5")]
+            RegistrySettings::METHOD => (Self::state::<RegistrySettings>, true),
+            #[cfg(feature = "v0_5")]
+            Membership::METHOD => (Self::state::<Membership>, true),
+            #[cfg(feature = "v0_5")]
+            AssetControls::METHOD => (Self::state::<AssetControls>, true),
+            #[cfg(feature = "v0_5")]
+            HoldOf::METHOD => (Self::state::<HoldOf>, true),
+            #[cfg(feature = "v0_5")]
+            HoldsOf::METHOD => (Self::state::<HoldsOf>, true),
             Block::METHOD => (Self::block::<Block>, false),
             BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
             BlockResults::METHOD => (Self::block::<BlockResults>, false),
@@ -338,10 +350,12 @@ impl SavedProof {
         let proof = self.proof()?;
         let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;
         let evidence: Evidence = json::read(evidence).map_err(unsound)?;
-        let statement = evidence.verify(&self.call()?, trusted)?;
+        let mut statement = evidence.verify(&self.call()?, trusted)?;
         agreed((), matches!(proof.content, Content::Header) && evidence.latest() == Some(&proof.block))?;
         let value = serde_json::to_value(&statement).map_err(unsound)?;
         let mut proven = self.agreed(Verified::new(value, &proof), false)?;
+        evidence.add_actions(&mut statement);
+        proven.value = serde_json::to_value(&statement).map_err(unsound)?;
         if let Some(fields) = proven.value.as_object_mut() {
             let mut limits = evidence.unproven(&statement);
             limits.extend(evidence.opening.unproven(trusted.epoch()));

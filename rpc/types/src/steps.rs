@@ -2,7 +2,10 @@
 //!
 //! Steps are written as the API returns them, so byte strings are hexadecimal. Each such field also has a text form, such
 //! as `memo_text`. A [`StepInput`] has its amounts in smallest units, and a [`WrittenStep`] may also give them with a unit.
+//! Both also accept the operations of protocol version 4, which become `call_contract` steps.
 
+#[cfg(feature = "v0_5")]
+mod operation;
 mod written;
 
 pub use written::{WrittenStep, amount_fields, read_steps};
@@ -32,17 +35,20 @@ pub fn default_fields(instruction: &str) -> Vec<(&'static str, Value)> {
         "create_asset" => vec![("rules", json!({}))],
         // A gas limit of 0 makes the command line and the SDKs estimate it.
         "call_contract" => vec![("value", json!("0")), ("gas", json!(0)), ("input", json!(""))],
+        "set_delegate" => vec![("mint_limit", json!("0"))],
         _ => Vec::new(),
     }
 }
 
-/// Converts a `time_ms` that is a date, and the `id` of a `link_address` instruction if it is given as an
-/// address, into the forms that the API returns.
+/// Converts a `time_ms` or `deadline_ms` that is a date, and the `id` of a `link_address` instruction if it is
+/// given as an address, into the forms that the API returns.
 fn convert_readable_fields(fields: &mut Map<String, Value>) -> Result<(), String> {
-    if let Some(value) = fields.get_mut("time_ms")
-        && let Some(text) = value.as_str()
-    {
-        *value = json!(text.parse::<Time>()?.start());
+    for name in ["time_ms", "deadline_ms"] {
+        if let Some(value) = fields.get_mut(name)
+            && let Some(text) = value.as_str()
+        {
+            *value = json!(text.parse::<Time>()?.start());
+        }
     }
     if fields.get("kind").is_some_and(|kind| kind == "account")
         && let Some(value) = fields.get_mut("id")
@@ -98,8 +104,14 @@ impl TryFrom<Map<String, Value>> for StepInput {
         for (name, value) in default_fields(&kind) {
             fields.entry(name).or_insert(value);
         }
-        let step = crate::json::read::<Step>(&Value::Object(fields));
-        let mut step = step.map_err(|error| format!("invalid {kind} step: {error}"))?;
+        let fields = Value::Object(fields);
+        let invalid = |cause: String| format!("invalid {kind} step: {cause}");
+        let step = crate::json::read::<Step>(&fields);
+        #[cfg(feature = "v0_5")]
+        if let Err(error) = &step {
+            return operation::read(&kind, &fields, error).map(Self).map_err(invalid);
+        }
+        let mut step = step.map_err(|error| invalid(error.to_string()))?;
         let known = json!(step);
         let is_known = |name: &str| {
             let encoded = name.strip_suffix("_text").filter(|field| as_text.contains(field));

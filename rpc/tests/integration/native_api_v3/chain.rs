@@ -164,9 +164,13 @@ impl Chain {
     }
 
     pub(crate) fn upgrade(&mut self) {
+        self.upgrade_to(3);
+    }
+
+    pub(crate) fn upgrade_to(&mut self, rules: u16) {
         let parameters = Parameters::default();
-        let approvals = self.approvals(Decision::Parameters(&parameters, 3));
-        self.send(3, Instruction::SetParameters { parameters: Box::new(parameters), rules: 3, approvals });
+        let approvals = self.approvals(Decision::Parameters(&parameters, rules));
+        self.send(3, Instruction::SetParameters { parameters: Box::new(parameters), rules, approvals });
     }
 
     pub(crate) fn enable_contracts(&mut self) {

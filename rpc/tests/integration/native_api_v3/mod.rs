@@ -8,6 +8,7 @@ mod explorer_contracts;
 mod explorer_sources;
 mod file_evidence;
 mod movements;
+mod operations;
 mod private_lists;
 mod private_network;
 mod private_pages;

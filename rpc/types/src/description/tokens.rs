@@ -1,8 +1,7 @@
 //! Explains the calls that move or approve ERC-20 tokens to the people who sign them.
 
-use super::{AssetLabel, Assets, Description, symbol};
-use quorate_types::contracts::asset_address;
-use quorate_types::{Address, Amount, AssetId, Instruction, TransactionBody, Word};
+use super::{Assets, Description, symbol, system};
+use quorate_types::{Address, Amount, Instruction, TransactionBody, Word};
 
 const TRANSFER: [u8; 4] = [0xa9, 0x05, 0x9c, 0xbb];
 const TRANSFER_FROM: [u8; 4] = [0x23, 0xb8, 0x72, 0xdd];
@@ -45,13 +44,9 @@ impl TokenCall {
         Some(Self { token: *token, function, amount })
     }
 
-    fn asset(&self, assets: &Assets<'_>) -> Option<AssetId> {
-        assets.0.iter().map(AssetLabel::id).find(|asset| asset_address(*asset) == self.token)
-    }
-
     /// Returns the sentence that follows the description of the step.
     pub(super) fn sentence(&self, assets: &Assets<'_>) -> String {
-        let amount = match (self.amount, self.asset(assets)) {
+        let amount = match (self.amount, assets.at(self.token)) {
             (Some(amount), Some(asset)) => assets.amount(amount, asset),
             (Some(amount), None) => format!("{amount} units of the token"),
             (None, Some(asset)) => format!("an unlimited amount of {}", assets.name(asset)),
@@ -73,39 +68,47 @@ impl TokenCall {
         }
     }
 
-    /// Returns the warnings about an unlimited approval and an unknown asset, for the step with this number.
-    pub(super) fn warnings(&self, number: usize, actor: &str, assets: &Assets<'_>) -> Vec<String> {
-        let token = self.token.checksummed();
-        let mut warnings = Vec::new();
-        if let Function::Approve { spender } | Function::IncreaseAllowance { spender } = self.function
-            && self.amount.is_none()
-        {
-            warnings.push(format!(
-                "Step {number} is an unlimited approval. {} can take all that {actor} holds of the token {token}, now \
+    /// Returns the warning for the step with this number if it is an unlimited approval.
+    pub(super) fn unlimited_warning(&self, number: usize, actor: &str) -> Option<String> {
+        let (Function::Approve { spender } | Function::IncreaseAllowance { spender }) = self.function else {
+            return None;
+        };
+        self.amount.is_none().then(|| {
+            format!(
+                "Step {number} is an unlimited approval. {} can take all that {actor} holds of the token {}, now \
                  and later, without another signature. Approve only the amount that is needed.",
-                spender.checksummed()
-            ));
-        }
-        if self.token.is_asset() && self.asset(assets).is_none() {
-            warnings.push(format!(
-                "The symbol and decimals of the token {token} are unknown. A review with a node shows them if the \
-                 address is linked to an asset."
-            ));
-        }
-        warnings
+                spender.checksummed(),
+                self.token.checksummed()
+            )
+        })
     }
+}
+
+fn token_of(instruction: &Instruction) -> Option<Address> {
+    TokenCall::of(instruction).map(|call| call.token).or_else(|| system::token_of(instruction))
+}
+
+/// Returns a warning if a call concerns the token of an asset that has no label.
+pub(super) fn unknown_asset_warning(instruction: &Instruction, assets: &Assets<'_>) -> Option<String> {
+    let token = token_of(instruction).filter(|token| token.is_asset() && assets.at(*token).is_none())?;
+    Some(format!(
+        "The symbol and decimals of the token {} are unknown. A review with a node shows them if the address is linked \
+         to an asset.",
+        token.checksummed()
+    ))
 }
 
 fn calls(body: &TransactionBody) -> impl Iterator<Item = TokenCall> {
     body.instructions.iter().filter_map(|step| TokenCall::of(&step.instruction))
 }
 
-/// Returns the addresses at which a transaction moves or approves ERC-20 tokens, without duplicates.
+/// Returns the addresses of the ERC-20 tokens that a transaction moves, approves, holds or controls, without duplicates.
 ///
 /// If an address is linked to an asset, pass that asset's label to [`describe`](super::describe).
 #[must_use]
 pub fn tokens_of(body: &TransactionBody) -> Vec<Address> {
-    let mut tokens: Vec<_> = calls(body).map(|call| call.token).collect();
+    let mut tokens: Vec<_> =
+        body.instructions.iter().filter_map(|step| token_of(&step.instruction)).collect();
     tokens.sort_unstable();
     tokens.dedup();
     tokens
@@ -133,9 +136,10 @@ impl Description {
 
 #[cfg(test)]
 mod tests {
-    use super::super::describe;
+    use super::super::{AssetLabel, describe};
     use super::*;
     use quorate_types::codec::{Bytes, Text};
+    use quorate_types::contracts::asset_address;
     use quorate_types::{AccountId, ChainId, Nonce};
 
     const CONTRACT: Address = Address([0x11; 20]);

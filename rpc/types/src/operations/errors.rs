@@ -1,7 +1,11 @@
 //! Explains the errors with which the tokens of ledger assets, the registry and the escrow revert.
 
-use quorate_types::contracts::selector;
-use quorate_types::{Address, Word};
+use super::calls::SystemCall;
+use crate::block::ReceiptView;
+use crate::contract_calls::revert_data;
+use quorate_types::contracts::{selector, system_abi};
+use quorate_types::receipt::ExecutionError;
+use quorate_types::{Address, Amount, Instruction, Step, Word};
 
 /// Each error's signature with its explanation, in which `{0}` is the first argument as an address, and `{1}` and `{2}` are
 /// the next two as amounts.
@@ -85,4 +89,18 @@ pub fn explain_system_error(data: &[u8]) -> Option<String> {
             .replace(place, &word.to_u128().map_or_else(|| word.to_string(), |amount| amount.to_string()));
     }
     Some(text)
+}
+
+/// Returns the cause of a receipt's failure, if the failed one of `steps` has called an asset's token, the registry or the escrow.
+#[must_use]
+pub fn explain_system_failure(steps: &[Step], receipt: &ReceiptView) -> Option<String> {
+    let instruction = &steps.get(usize::from(receipt.instruction?))?.instruction;
+    let Instruction::CallContract { address, value, .. } = instruction else { return None };
+    if let Some(data) = revert_data(receipt) {
+        return system_abi(*address).and_then(|_| explain_system_error(data));
+    }
+    // The token of an asset without controls lacks these functions, so it reverts without data.
+    let needs_controls = address.is_asset() && *value == Amount(0) && SystemCall::of(instruction).is_some();
+    (needs_controls && receipt.error == Some(ExecutionError::Reverted))
+        .then(|| "this call needs an asset with issuer's controls".to_owned())
 }

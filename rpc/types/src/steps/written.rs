@@ -16,6 +16,8 @@ pub fn amount_fields(instruction: &str) -> &'static [&'static str] {
         "require_balance" => &["at_least"],
         "create_asset" => &["supply", "supply_max"],
         "call_contract" => &["value"],
+        "force_transfer" | "force_transfer_from_hold" | "approve_escrow" | "create_hold" => &["amount"],
+        "set_delegate" => &["mint_limit"],
         _ => &[],
     }
 }
@@ -56,6 +58,10 @@ impl TryFrom<Map<String, Value>> for WrittenStep {
 impl From<WrittenStep> for Value {
     fn from(written: WrittenStep) -> Self {
         let mut step = json!(written.step);
+        if step["type"] != kind(&written.fields) {
+            // The call that an operation becomes has no fields for its amounts.
+            return Self::Object(written.fields);
+        }
         for (name, text) in amounts(&written.fields) {
             step[name] = text.into();
         }
@@ -74,13 +80,8 @@ impl WrittenStep {
     /// Returns the issued asset whose label [`read_steps`] needs for this step, if any.
     #[must_use]
     pub fn asset(&self) -> Option<AssetId> {
-        match self.step.instruction {
-            Instruction::Transfer { asset, .. }
-            | Instruction::Mint { asset, .. }
-            | Instruction::Burn { asset, .. }
-            | Instruction::RequireBalance { asset, .. } => Some(asset).filter(|id| *id != AssetId::NATIVE),
-            _ => None,
-        }
+        let asset = self.fields.get("asset").filter(|_| amounts(&self.fields).next().is_some())?;
+        AssetId::deserialize(asset).ok().filter(|id| *id != AssetId::NATIVE)
     }
 
     /// Returns the name and the length in bytes of each field that was given in hexadecimal and is not empty.

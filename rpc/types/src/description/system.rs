@@ -1,0 +1,208 @@
+//! Explains the calls of the registry, the escrow and a controlled asset's token to the people who sign them.
+
+use super::{Assets, quoted};
+use crate::operations::calls::{SystemCall, hold_id, time_of};
+use quorate_types::contracts::ESCROW;
+use quorate_types::registry::{RegistryCall, Setting};
+use quorate_types::state::Powers;
+use quorate_types::{AccountId, Address, Amount, AssetId, Instruction, OrganisationId, Step, Word};
+
+/// The meaning of a call.
+pub(super) struct Meaning {
+    /// The rest of a sentence that starts with "The call".
+    pub(super) effect: String,
+    /// The rest of a warning that starts with "Step 1".
+    pub(super) risk: Option<String>,
+}
+
+impl Meaning {
+    /// Explains a step of a transaction from `sender`, or returns `None` unless it is a well-formed call.
+    pub(super) fn of(step: &Step, sender: AccountId, assets: &Assets<'_>) -> Option<Self> {
+        if let Some(call) = RegistryCall::of(&step.instruction) {
+            return registry_meaning(&call, step.actor.unwrap_or(sender), assets);
+        }
+        let call = SystemCall::of(&step.instruction).filter(|call| has_its_value(call, &step.instruction))?;
+        Some(match hold_id(step, sender) {
+            Some(id) => Self { effect: new_hold(&call.words, id, assets)?, risk: None },
+            None if call.contract == ESCROW => Self { effect: escrow_effect(&call)?, risk: None },
+            None => Self { effect: token_effect(&call, assets)?, risk: token_risk(&call) },
+        })
+    }
+}
+
+/// Returns the address of the asset that a call concerns, if its input names one.
+pub(super) fn token_of(instruction: &Instruction) -> Option<Address> {
+    let token = match (RegistryCall::of(instruction), SystemCall::of(instruction)) {
+        (Some(RegistryCall::ControlAsset(token, _)), _) => token,
+        (_, Some(call)) if call.function == "createHold" => Address::from_word(*call.words.first()?),
+        (_, call) => call?.contract,
+    };
+    token.is_asset().then_some(token)
+}
+
+/// Checks that a call sends the only value with which it can succeed.
+fn has_its_value(call: &SystemCall<'_>, instruction: &Instruction) -> bool {
+    let expected = match (call.function, &call.words[..]) {
+        ("createHold", &[Word::ZERO, amount, ..]) => amount,
+        _ => Word::ZERO,
+    };
+    matches!(instruction, Instruction::CallContract { value, .. } if Word::from(value.0) == expected)
+}
+
+fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) -> Option<Meaning> {
+    let effect = match call {
+        RegistryCall::SetSetting(Setting::ExplicitConsent(is_on), _) => format!(
+            "applies the governance proposal that turns the setting explicit_consent {}",
+            if *is_on { "on" } else { "off" }
+        ),
+        RegistryCall::Admit(wallet) => format!(
+            "registers the wallet {} as a member, in the caller's organisation if it has one",
+            wallet.checksummed()
+        ),
+        RegistryCall::Consent(organisation) => format!("consents to the organisation {organisation}"),
+        RegistryCall::Move(account, to) => {
+            let verb = if *account == actor { "moves" } else { "agrees to move" };
+            let place =
+                to.map_or_else(|| "no organisation".to_owned(), |id| format!("the organisation {id}"));
+            format!("{verb} {} to {place}, which removes its role admin if it has that", account.bech32m())
+        }
+        RegistryCall::Dismiss(account) => format!("removes {} from its organisation", account.bech32m()),
+        RegistryCall::ControlAsset(token, powers) => {
+            format!("gives the issuer exactly the powers [{powers}] over {}", name(*token, assets))
+        }
+        _ => return None,
+    };
+    let risk = match call {
+        RegistryCall::Consent(organisation) => Some(consent_risk(actor, *organisation)),
+        RegistryCall::Move(account, Some(to)) if *account == actor => Some(consent_risk(actor, *to)),
+        RegistryCall::ControlAsset(..) => {
+            Some("cannot be undone. No power can be added later, not even mint or freeze".to_owned())
+        }
+        _ => None,
+    };
+    Some(Meaning { effect, risk })
+}
+
+fn consent_risk(account: AccountId, organisation: OrganisationId) -> String {
+    format!(
+        "gives the consent of {} to the organisation {organisation}. Its admins can then replace the account's keys and \
+         take its funds",
+        account.bech32m()
+    )
+}
+
+fn new_hold(terms: &[Word], id: Word, assets: &Assets<'_>) -> Option<String> {
+    let &[token, units, beneficiary, deadline, digest, arbiter, _] = terms else { return None };
+    let held = match token {
+        Word::ZERO => assets.amount(Amount(units.to_u128()?), AssetId::NATIVE),
+        _ => amount(units, Address::from_word(token), assets),
+    };
+    let digest = match digest {
+        Word::ZERO => "no digest".to_owned(),
+        _ => format!("the SHA-256 digest {digest}"),
+    };
+    let arbiter = match arbiter {
+        Word::ZERO => "no arbiter".to_owned(),
+        _ => format!("the arbiter {}", party(arbiter)),
+    };
+    Some(format!(
+        "holds {held} for {} until {}, with {digest} and {arbiter}. The hold's id is {id}",
+        party(beneficiary),
+        time_of(deadline).utc()
+    ))
+}
+
+fn escrow_effect(call: &SystemCall<'_>) -> Option<String> {
+    let hold = call.words.first()?;
+    Some(match call.function {
+        "claim" => format!("claims the hold {hold} for its beneficiary, and publishes the preimage"),
+        "release" => format!("releases the hold {hold} to its beneficiary"),
+        "refund" => format!("refunds the hold {hold} to its payer"),
+        "pay" => format!("pays the hold {hold} as it was decided"),
+        "forget" => format!("deletes the empty hold {hold}"),
+        _ => return None,
+    })
+}
+
+fn token_effect(call: &SystemCall<'_>, assets: &Assets<'_>) -> Option<String> {
+    let asset = name(call.contract, assets);
+    let amount = |units| amount(units, call.contract, assets);
+    let forced = |from: String, to, units| {
+        let reason = quoted(call.text.unwrap_or_default());
+        format!(
+            "forces a transfer of {} from {from} to {}, with the reason {reason}",
+            amount(units),
+            party(to)
+        )
+    };
+    Some(match (call.function, &call.words[..]) {
+        ("mint", &[to, units]) => format!("mints {} for {}", amount(units), party(to)),
+        ("burn", &[units]) => format!("burns {}", amount(units)),
+        ("permit", &[owner, spender, units, ..]) => {
+            format!(
+                "submits a permit by which {} allows {} to spend {}",
+                party(owner),
+                party(spender),
+                amount(units)
+            )
+        }
+        ("setApproved", &[holder, Word::ZERO]) => {
+            format!("removes {} from the approved holders of {asset}", party(holder))
+        }
+        ("setApproved", &[holder, _]) => format!("approves {} as a holder of {asset}", party(holder)),
+        ("pause", _) => format!("pauses {asset}"),
+        ("unpause", _) => format!("ends the pause of {asset}"),
+        ("forcedTransfer", &[from, to, units]) => forced(party(from), to, units),
+        ("forcedTransferFromHold", &[hold, to, units]) => forced(format!("the hold {hold}"), to, units),
+        ("setDelegate", &[delegate, Word::ZERO, _]) => {
+            format!("removes the delegate {} of {asset}", party(delegate))
+        }
+        ("setDelegate", &[delegate, granted, limit]) => format!(
+            "gives the delegate {} exactly the powers [{}] over {asset}, with a mint limit of {}",
+            party(delegate),
+            powers(granted)?,
+            amount(limit)
+        ),
+        ("renounce", &[renounced]) => format!("renounces the powers [{}] over {asset}", powers(renounced)?),
+        ("offerOffice", &[Word::ZERO]) => format!("withdraws the offer of the office of {asset}"),
+        ("offerOffice", &[to]) => format!("offers the office of {asset} to {}", party(to)),
+        ("acceptOffice", _) => format!("takes the office of {asset}, and cancels all delegations"),
+        _ => return None,
+    })
+}
+
+fn token_risk(call: &SystemCall<'_>) -> Option<String> {
+    Some(match (call.function, &call.words[..]) {
+        ("renounce", _) => "renounces powers for ever. Nobody can regain them".to_owned(),
+        ("offerOffice", &[to]) if to != Word::ZERO => format!(
+            "hands over the office as soon as {} accepts. The present holder and its delegates then lose all powers",
+            party(to)
+        ),
+        ("setDelegate", &[delegate, granted, _]) if granted != Word::ZERO => format!(
+            "grants powers to {}. If that account has consented to an organisation, its admins can replace the \
+             account's keys and use the powers too",
+            party(delegate)
+        ),
+        _ => return None,
+    })
+}
+
+fn party(word: Word) -> String {
+    Address::from_word(word).checksummed()
+}
+
+fn powers(word: Word) -> Option<Powers> {
+    Powers::from_bits(word.to_u128()?.try_into().ok()?)
+}
+
+fn name(token: Address, assets: &Assets<'_>) -> String {
+    assets.at(token).map_or_else(|| format!("the token {}", token.checksummed()), |asset| assets.name(asset))
+}
+
+fn amount(units: Word, token: Address, assets: &Assets<'_>) -> String {
+    match (units.to_u128(), assets.at(token)) {
+        (Some(units), Some(asset)) => assets.amount(Amount(units), asset),
+        (Some(units), None) => format!("{units} units of {}", name(token, assets)),
+        (None, _) => format!("an unlimited amount of {}", name(token, assets)),
+    }
+}

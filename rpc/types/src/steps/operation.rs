@@ -1,0 +1,34 @@
+//! Reads an [`Operation`] that is written as a step, and converts it to its `call_contract` step.
+
+use crate::json;
+use crate::operations::Operation;
+use quorate_types::{AccountId, Instruction, Step};
+use serde::Deserialize;
+use serde_json::{Error, Value};
+
+#[derive(Deserialize)]
+struct OperationStep {
+    actor: Option<AccountId>,
+    gas: Option<u64>,
+    #[serde(flatten)]
+    operation: Operation,
+}
+
+/// Reads a step of the type `kind` as an operation, after reading it as an instruction has failed with `first`.
+pub(super) fn read(kind: &str, fields: &Value, first: &Error) -> Result<Step, String> {
+    // Only Serde knows the names of all types, and lists them after these words.
+    let unknown_type = format!("unknown variant `{kind}`, expected one of ");
+    if !first.to_string().starts_with(&unknown_type) {
+        return Err(first.to_string());
+    }
+    let written: OperationStep =
+        json::read(fields).map_err(|error| match error.to_string().strip_prefix(&unknown_type) {
+            Some(operations) => format!("{first}, {operations}"),
+            None => error.to_string(),
+        })?;
+    let mut instruction = written.operation.instruction();
+    if let (Instruction::CallContract { gas, .. }, Some(limit)) = (&mut instruction, written.gas) {
+        *gas = limit;
+    }
+    Ok(Step { actor: written.actor, instruction })
+}
