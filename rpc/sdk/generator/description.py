@@ -16,6 +16,8 @@ LEFT_OUT = {"broadcast_many", "broadcast_tx_async", "broadcast_tx_commit", "broa
 PRIVATE = "private_"
 #: The SDKs set this parameter themselves.
 PROVE = "prove"
+#: An amount in a request is any string, because it may have a unit. Its description contains these words.
+WRITTEN_AMOUNT = "A plain whole number counts smallest units."
 
 
 @dataclass(frozen=True)
@@ -44,7 +46,7 @@ class Argument:
     """An argument of a step builder. `kind` selects a richer type than the JSON one, or is `json`."""
 
     field: Field
-    kind: Literal["address", "asset", "amount", "units", "bytes", "hex", "time", "json"]
+    kind: Literal["address", "asset", "amount", "units", "bytes", "hex", "word", "time", "json"]
 
 
 @dataclass(frozen=True)
@@ -76,9 +78,7 @@ def _items(page: Schema) -> Field:
     return next(field for field in fields(page) if field.name in ("items", "movements"))
 
 
-def _arguments(variant: Schema, in_response: Schema) -> Iterator[Argument]:
-    # An amount in a request is any string, because it may have a unit.
-    amounts = {field.name: field.schema for field in fields(in_response) if referenced(field.schema) == "Amount"}
+def _arguments(variant: Schema) -> Iterator[Argument]:
     names = set(variant["properties"])
     is_amount_of_asset = "asset" in names and bool(names & {"amount", "at_least"})
     for field in fields(variant):
@@ -89,12 +89,14 @@ def _arguments(variant: Schema, in_response: Schema) -> Iterator[Argument]:
             yield Argument(Field(field.name, field.schema, field.name in ("key", "value")), "bytes")
         elif field.name in ("input", "raw"):
             yield Argument(field, "hex")
-        elif field.name == "time_ms":
+        elif target == "Word":
+            yield Argument(field, "word")
+        elif field.name in ("time_ms", "deadline_ms"):
             yield Argument(field, "time")
         elif field.name == "id":
             yield Argument(field, "address")
-        elif field.name in amounts:
-            yield Argument(Field(field.name, amounts[field.name], field.required), "amount" if is_amount_of_asset else "units")
+        elif WRITTEN_AMOUNT in summary(field.schema):
+            yield Argument(field, "amount" if is_amount_of_asset else "units")
         else:
             yield Argument(field, "address" if target == "AccountId" else "asset" if target == "AssetId" else "json")
 
@@ -127,7 +129,6 @@ class Api:
         instructions = []
         for name, reference in schemas["StepInput"]["discriminator"]["mapping"].items():
             variant = schemas[reference.rsplit("/", 1)[1]]
-            in_response = schemas[schemas["Step"]["discriminator"]["mapping"][name].rsplit("/", 1)[1]]
-            arguments = sorted(_arguments(variant, in_response), key=lambda argument: not argument.field.required)
+            arguments = sorted(_arguments(variant), key=lambda argument: not argument.field.required)
             instructions.append(Instruction(name, summary(variant), arguments))
         return Api(schemas, sorted(methods, key=lambda method: method.name), instructions)

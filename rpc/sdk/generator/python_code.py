@@ -28,6 +28,7 @@ ARGUMENTS = {
     "units": "int",
     "bytes": "str | bytes",
     "hex": "str | bytes",
+    "word": "str | bytes",
     "time": "int | str | date",
 }
 
@@ -150,7 +151,9 @@ def _entry(argument: Argument) -> str:
     name = argument.field.name
     if argument.kind in ("amount", "bytes"):
         return f'**{argument.kind}_fields("{name}", {name})'
-    converted = {"asset": f"asset_id({name})", "units": f"units_text({name})", "hex": f'hex_text("{name}", {name})'}
+    if argument.kind in ("hex", "word"):
+        return f'"{name}": {argument.kind}_text("{name}", {name})'
+    converted = {"asset": f"asset_id({name})", "units": f"units_text({name})"}
     return f'"{name}": ' + converted.get(argument.kind, name)
 
 
@@ -164,7 +167,7 @@ from datetime import date
 
 from . import api
 from ._contracts import deploy_contract as deploy_contract  # noqa: PLC0414 (the alias exports it)
-from ._contracts import hex_text
+from ._contracts import hex_text, word_text
 from ._values import AddressLike, Amount, Asset, amount_fields, asset_id, bytes_fields, make_step, units_text
 """
     for instruction in api.instructions:

@@ -16,6 +16,7 @@ ARGUMENTS = {
     "units": "bigint",
     "bytes": "string | Uint8Array",
     "hex": "string | Uint8Array",
+    "word": "string | Uint8Array",
     "time": "number | string | Date",
 }
 
@@ -75,13 +76,15 @@ def _entry(argument: Argument) -> str:
     name, value = argument.field.name, f"step.{camel_case(argument.field.name)}"
     if argument.kind in ("amount", "bytes"):
         return f'...{argument.kind}Fields("{name}", {value})'
-    return f"{name}: " + {"asset": f"assetId({value})", "units": f"{value}?.toString()", "hex": f"hexText({value})"}.get(argument.kind, value)
+    if argument.kind in ("hex", "word"):
+        return f"{name}: {argument.kind}Text({value})"
+    return f"{name}: " + {"asset": f"assetId({value})", "units": f"{value}?.toString()"}.get(argument.kind, value)
 
 
 def steps(api: Api) -> str:
     """Returns the module with a builder for each instruction."""
     text = HEAD + """import type * as api from "./api.js";
-import { hexText } from "./contracts.js";
+import { hexText, wordText } from "./contracts.js";
 import { type AddressLike, type Amount, type Asset, amountFields, assetId, bytesFields, makeStep } from "./values.js";
 
 export { deployContract } from "./contracts.js";

@@ -2,17 +2,22 @@
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
-use crate::program::{succeed, wait_until};
+use crate::program::{program, succeed, wait_until};
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::node::HealthStatus;
 use quorate_rpc_client::types::state::Validators;
+use quorate_rpc_client::types::system_state::{HoldOf, RegistrySettings};
 use quorate_rpc_client::{Client, ClientError, VerifyingClient};
+use quorate_sdk::steps::{self, Operation};
+use quorate_sdk::{SendOptions, signer_from_file};
 use quorate_types::codec::{Bytes, Text, encode};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
 use quorate_types::proof::{LightClient, SignedAttestation};
-use quorate_types::state::{AssetRules, StateKey, asset_id};
-use quorate_types::{AccountId, Amount, ChainId, Digest, Transaction, TransactionBody};
+use quorate_types::state::{AssetRules, Hold, Power, StateKey, asset_id};
+use quorate_types::{
+    AccountId, Amount, AssetId, ChainId, Digest, Step, TimestampMs, Transaction, TransactionBody, Word,
+};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -143,8 +148,7 @@ fn cases(
 /// Returns the test cases of the API methods about contracts.
 fn of_contracts(address: AccountId) -> [(&'static str, Case); 5] {
     let contract = quorate_types::contracts::MULTICALL3;
-    let slots =
-        |count: usize| json!({ "address": contract, "slots": vec![quorate_types::Word::ZERO; count] });
+    let slots = |count: usize| json!({ "address": contract, "slots": vec![Word::ZERO; count] });
     let read = |height: Value| json!({ "address": contract, "input": "42cbb15c", "height": height });
     [
         (
@@ -159,6 +163,22 @@ fn of_contracts(address: AccountId) -> [(&'static str, Case); 5] {
             case(json!({ "address": address }), json!({ "address": "0xee" }), "bad_parameters"),
         ),
     ]
+}
+
+/// Returns the test cases of the API methods of protocol version 4, which run on a chain of their own.
+fn of_version_4(address: AccountId, asset: AssetId, hold: Word) -> BTreeMap<&'static str, Case> {
+    let nothing = "ee".repeat(32);
+    let page = |offset: i8| json!({ "address": address, "offset": offset });
+    BTreeMap::from([
+        ("registry_settings", case(json!({ "prove": true }), json!({ "height": "x" }), "bad_parameters")),
+        ("membership", case(json!({ "address": address }), json!({ "address": nothing }), "not_found")),
+        (
+            "asset_controls",
+            case(json!({ "id": asset, "holder": address }), json!({ "id": nothing }), "not_found"),
+        ),
+        ("hold", case(json!({ "id": hold }), json!({ "id": Word::ZERO }), "not_found")),
+        ("holds", case(page(0), page(-1), "bad_parameters")),
+    ])
 }
 
 /// Returns the test cases of the API methods that build transactions and report their status.
@@ -279,6 +299,75 @@ pub(crate) fn by_rest(url: &str, api: &Value, method: &str, params: &Value) -> R
     if status == 200 { Ok(body) } else { Err(body["error"]["data"]["reason"].as_str().unwrap().to_owned()) }
 }
 
+fn openapi(url: &str) -> Value {
+    ureq::get(&format!("{url}/v1/openapi.json")).call().unwrap().body_mut().read_json().unwrap()
+}
+
+/// Runs test cases through JSON-RPC and REST.
+fn check_cases(node: &Client, url: &str, cases: &BTreeMap<&'static str, Case>) {
+    let api = openapi(url);
+    for (method, Case { good, bad, reason }) in cases {
+        let answer = node.call::<Value>(method, good).unwrap_or_else(|error| panic!("{method}: {error}"));
+        assert!(!answer.is_null(), "{method}");
+        let refused = node.call::<Value>(method, bad).unwrap_err();
+        assert_eq!(refused.reason(), Some(*reason), "{method}: {refused}");
+        // A transaction that was submitted before is reported as a duplicate.
+        match by_rest(url, &api, method, good) {
+            Ok(answer) => assert!(!answer.is_null(), "{method}"),
+            Err(reason) => assert!(method.starts_with("broadcast_tx"), "{method}: {reason}"),
+        }
+        assert_eq!(by_rest(url, &api, method, bad), Err((*reason).to_owned()), "{method}");
+    }
+}
+
+#[test]
+fn the_rust_sdk_claims_a_hold_and_the_methods_of_version_4_answer_and_refuse() {
+    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+    let url = devnet.manifest().validators[0].rpc.clone();
+    let cases = tokio::runtime::Runtime::new().unwrap().block_on(Box::pin(claim_a_hold(&devnet, &url)));
+    check_cases(&devnet.chain().nodes[0], &url, &cases.unwrap());
+}
+
+/// Creates and claims a hold of a controlled asset, and returns the test cases that read them.
+async fn claim_a_hold(
+    devnet: &Devnet,
+    url: &str,
+) -> Result<BTreeMap<&'static str, Case>, quorate_sdk::Error> {
+    let builder = || quorate_sdk::Client::builder([url]).genesis_file(devnet.dir().join("genesis.json"));
+    let key = signer_from_file(devnet.dir().join("accounts/demo-1.json"))?;
+    let sdk = builder().build()?;
+    let me = sdk.account(key.clone());
+    let hasty = builder().allow_short_deadlines().build()?.account(key);
+    let send = |steps| me.send(steps, SendOptions::default());
+    let beneficiary = devnet.wallets()[1].address();
+    let rules = AssetRules { freeze: true, ..AssetRules::default() };
+    send(vec![steps::create_asset("BOND", 0, rules, Amount(9), None)?, steps::link_account(beneficiary)])
+        .await?;
+    let asset = asset_id(me.address(), &Text::new("BOND")?);
+    let control = Operation::ControlAsset { asset, powers: vec![Power::Force].into() };
+    send(vec![steps::link_asset(&sdk.asset_by_id(asset).await?), control.into()]).await?;
+
+    let preimage = Word([7; 32]);
+    let now = sdk.state(RegistrySettings::new()).await?.timestamp_ms;
+    let create = Step::from(Operation::CreateHold {
+        asset,
+        amount: Amount(5),
+        beneficiary,
+        deadline_ms: TimestampMs(now.0 + 3_600_000),
+        digest: Some(Hold::digest_of(preimage)),
+        arbiter: None,
+        salt: None,
+    });
+    let hold = steps::hold_id(&create, me.address()).unwrap();
+    assert_eq!(send(vec![create.clone()]).await.unwrap_err().reason(), Some("short_deadline"));
+    hasty.send(vec![create], SendOptions::default()).await?;
+    let early = send(vec![Operation::PayHold { hold }.into()]).await.unwrap_err();
+    assert!(early.to_string().ends_with("the hold is not decided yet"), "{early}");
+    send(vec![Operation::ClaimHold { hold, preimage }.into()]).await?;
+    assert_eq!(sdk.state(HoldOf::new(hold)).await?.value.unwrap().preimage, Some(preimage));
+    Ok(of_version_4(me.address(), asset, hold))
+}
+
 #[test]
 fn every_method_and_every_route_answers_and_refuses() {
     let mut devnet = Devnet::start(4);
@@ -299,9 +388,10 @@ fn every_method_and_every_route_answers_and_refuses() {
     // These need a collection, which `disclosures.rs` has.
     let of_collections = BTreeSet::from(["vaults", "collection", "collection_record", "collection_records"]);
     let methods = &methods ^ &of_collections;
+    let methods =
+        &methods ^ &of_version_4(wallet.address(), AssetId::NATIVE, Word::ZERO).into_keys().collect();
     assert_eq!(methods, cases.keys().copied().collect(), "each method has a case");
-    let api: Value =
-        ureq::get(&format!("{url}/v1/openapi.json")).call().unwrap().body_mut().read_json().unwrap();
+    let api = openapi(&url);
     assert!(private.contains("private_put"));
     for method in private {
         assert_eq!(
@@ -312,18 +402,7 @@ fn every_method_and_every_route_answers_and_refuses() {
         assert_eq!(by_rest(&url, &api, method, &json!({})), Err("unauthenticated".to_owned()), "{method}");
     }
 
-    for (method, Case { good, bad, reason }) in &cases {
-        let answer = node.call::<Value>(method, good).unwrap_or_else(|error| panic!("{method}: {error}"));
-        assert!(!answer.is_null(), "{method}");
-        let refused = node.call::<Value>(method, bad).unwrap_err();
-        assert_eq!(refused.reason(), Some(*reason), "{method}: {refused}");
-        // A transaction that was submitted before is reported as a duplicate.
-        match by_rest(&url, &api, method, good) {
-            Ok(answer) => assert!(!answer.is_null(), "{method}"),
-            Err(reason) => assert!(method.starts_with("broadcast_tx"), "{method}: {reason}"),
-        }
-        assert_eq!(by_rest(&url, &api, method, bad), Err((*reason).to_owned()), "{method}");
-    }
+    check_cases(node, &url, &cases);
     for (path, part) in [
         ("/livez", "ok"),
         ("/readyz?min_peers=3&max_behind=2", "ok"),

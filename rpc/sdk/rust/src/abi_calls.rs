@@ -58,10 +58,12 @@ impl Contract {
         Self { address, abi }
     }
 
-    /// Describes the ERC-20 token of a native asset that is linked to an Ethereum address.
+    /// Describes the ERC-20 token of a native asset that is linked to an Ethereum address, with the functions of
+    /// issuer's controls.
     #[must_use]
     pub fn of_asset(asset: AssetId) -> Self {
-        Self::new(asset_address(asset), Abi::asset().clone())
+        let address = asset_address(asset);
+        Self::new(address, Abi::built_in(address).unwrap_or(Abi::asset()).clone())
     }
 
     /// Returns the transaction step (instruction) that deploys an artifact through the CREATE2 factory, and

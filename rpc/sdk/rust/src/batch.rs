@@ -56,7 +56,7 @@ impl Account {
     ) -> Result<Vec<Result<Receipt, Error>>, Error> {
         let mut plans = Vec::new();
         for (steps, options) in transactions {
-            plans.push(self.plan(steps, options).await?);
+            plans.push(self.plan(steps, options).await?.unless_shared_claim()?);
         }
         let (mut results, mut stopped): (Results, _) = (plans.iter().map(|_| None).collect(), None);
         for batch in batches(&plans, &self.recorded(&plans).await) {

@@ -11,7 +11,7 @@ use quorate_sdk_logic::Nonces;
 use quorate_types::proof::{LightClient, Pin};
 use quorate_types::{AccountId, ChainId, Height};
 use std::collections::{HashMap, HashSet};
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU16, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -39,6 +39,8 @@ pub struct Settings {
     pub consent: Consent,
     /// The function that receives warnings. Without one, [`Consent::Warn`] checks nothing.
     pub on_warning: Option<fn(&str)>,
+    /// Whether to skip [`Client::check_deadlines`], which demands a margin before the deadline of a hash-locked hold.
+    pub allow_short_deadlines: bool,
 }
 
 impl Settings {
@@ -55,6 +57,7 @@ impl Settings {
             request_timeout,
             consent: Consent::Warn,
             on_warning: None,
+            allow_short_deadlines: false,
         }
     }
 }
@@ -70,6 +73,7 @@ pub(crate) struct Shared {
     pub(crate) request_timeout: Duration,
     pub(crate) consent: Consent,
     pub(crate) on_warning: Option<fn(&str)>,
+    pub(crate) allow_short_deadlines: bool,
     /// The accounts whose next signature needs no further check of consent.
     pub(crate) consent_checked: Mutex<HashSet<AccountId>>,
     /// The position of the node that is tried first.
@@ -77,8 +81,8 @@ pub(crate) struct Shared {
     /// The light client, if responses are verified.
     pub(crate) trust: Option<Mutex<Trust>>,
     pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Nonces>>>,
-    /// Whether a node has reported protocol version 3 or later. The version never falls.
-    pub(crate) has_version_3: AtomicBool,
+    /// The highest protocol version that a node has reported, or 0. The version never falls.
+    pub(crate) version: AtomicU16,
     chain: OnceLock<ChainId>,
     /// The highest height that a state query or a proof has shown. Later queries of the latest state never
     /// return an older one.
@@ -133,12 +137,13 @@ impl Client {
             request_timeout,
             consent,
             on_warning,
+            allow_short_deadlines: settings.allow_short_deadlines,
             consent_checked: Mutex::default(),
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
             nonces: Mutex::default(),
-            has_version_3: AtomicBool::new(false),
+            version: AtomicU16::new(0),
             seen: AtomicU64::new(0),
         })))
     }

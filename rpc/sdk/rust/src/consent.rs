@@ -9,6 +9,7 @@ use crate::error::{Error, ErrorKind};
 use crate::lock::lock;
 use quorate_rpc_types::At;
 use quorate_rpc_types::state::{Account, AccountView, QueryState};
+use quorate_rpc_types::system_state::RegistrySettings;
 use quorate_types::proof::Hexed;
 use quorate_types::state::{Standing, StateKey, StateValue};
 use quorate_types::{AccountId, Nonce, OrganisationId, TransactionBody};
@@ -19,9 +20,10 @@ const CHECKED_ACCOUNTS: usize = 65_536;
 
 impl Client {
     /// Warns or fails if the transaction would give the consent of its sender or of a step's actor. It reads each account
-    /// once, because only a chain admin can give an existing account an organisation.
+    /// once, because an account that has acted gets another organisation only with its own signature.
     pub(crate) async fn check_consent(&self, body: &TransactionBody) -> Result<(), Error> {
         let (consent, checked) = (self.0.consent, &self.0.consent_checked);
+        consent.check_steps(body)?;
         if consent == Consent::Warn && self.0.on_warning.is_none() {
             return Ok(());
         }
@@ -85,7 +87,8 @@ impl Client {
     }
 
     /// Returns an account's organisation if the account, as read at `height`, has neither sent a transaction nor agreed as
-    /// a party to one. Its next signature then gives that organisation control of it.
+    /// a party to one. Its next signature then gives that organisation control of it. The result is always `None` while
+    /// the chain has the setting `explicit_consent`.
     ///
     /// # Errors
     /// Fails as [`Self::state`] does. A node is asked only if the account itself does not settle the question.
@@ -101,8 +104,18 @@ impl Client {
         let entry = self.state(standing).await?.value;
         Ok(match entry.and_then(|entry| entry.value) {
             Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => None,
+            _ if self.has_explicit_consent(height).await => None,
             _ => Some(organisation),
         })
+    }
+
+    /// Checks the setting `explicit_consent`. It counts as off if it cannot be read, as on a node of release 0.5.
+    async fn has_explicit_consent(&self, height: At) -> bool {
+        let mut call = RegistrySettings::new();
+        call.height = height;
+        self.state(call)
+            .await
+            .is_ok_and(|found| found.value.is_some_and(|settings| settings.explicit_consent))
     }
 }
 

@@ -1,7 +1,8 @@
 //! The setting that decides whether a client gives an account's consent to its organisation.
 
 use crate::error::Error;
-use quorate_types::OrganisationId;
+use quorate_types::registry::RegistryCall;
+use quorate_types::{OrganisationId, TransactionBody};
 use std::fmt::Display;
 use std::str::FromStr;
 
@@ -21,6 +22,29 @@ pub enum Consent {
 }
 
 impl Consent {
+    /// Checks the steps by which an account explicitly consents or moves to an organisation. [`Self::Warn`] allows them all.
+    ///
+    /// # Errors
+    /// Fails with the reason `consent_refused` if this setting refuses the organisation.
+    pub fn check_steps(self, body: &TransactionBody) -> Result<(), Error> {
+        for step in body.instructions.iter() {
+            let actor = body.actor(step);
+            let organisation = match RegistryCall::of(&step.instruction) {
+                Some(RegistryCall::Consent(organisation)) => organisation,
+                Some(RegistryCall::Move(account, Some(organisation))) if account == actor => organisation,
+                _ => continue,
+            };
+            if self != Self::Warn && self != Self::Only(organisation) {
+                let cause = format!(
+                    "a step gives the consent of {} to the organisation {organisation}",
+                    actor.bech32m()
+                );
+                return Err(Error::consent_refused(&cause));
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the warning for a transaction that gives an account's consent to its organisation.
     #[must_use]
     pub fn warning(account: impl Display, organisation: impl Display) -> String {

@@ -2,22 +2,69 @@
 
 use crate::client::Client;
 use crate::error::Error;
+use quorate_rpc_types::At;
 use quorate_rpc_types::block::ReceiptView;
-use quorate_rpc_types::contract_calls::{Estimated, GasEstimate};
+use quorate_rpc_types::contract_calls::{ESTIMATED_GAS, Estimated, GasEstimate};
 use quorate_rpc_types::state::Rules;
 use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
-use quorate_types::{PublicKey, TransactionBody};
+use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
+use quorate_types::contracts::{LinkKind, asset_address};
+use quorate_types::{AssetId, Instruction, PublicKey, TransactionBody};
 use std::sync::atomic::Ordering;
 
 impl Client {
-    /// Fails if the transaction needs protocol version 3 and the chain has an earlier one.
+    /// Fails if the transaction needs protocol version 3 or 4, and the chain has an earlier one.
     pub async fn check_version(&self, body: &TransactionBody, signers: Vec<PublicKey>) -> Result<(), Error> {
-        if self.0.has_version_3.load(Ordering::Relaxed) {
-            return Ok(());
+        let known = self.0.version.load(Ordering::Relaxed);
+        if known < 4
+            && let Some(call) = needs_version_4(&body.instructions)
+        {
+            // The chain would not reject this call, so the version needs a proof.
+            let version = match self.state(Rules::new()).await {
+                Ok(rules) => rules.value.map_or(0, |rules| rules.version),
+                // No chain starts with version 4 in its genesis document.
+                Err(error) if error.reason() == Some("not_provable") => self.unproven_version().await?,
+                Err(error) => return Err(error),
+            };
+            self.0.version.fetch_max(version, Ordering::Relaxed);
+            check_version_4(call, version).map_err(Error::invalid)?;
+        } else if known < 3
+            && let Some(feature) = needs_version_3(body, signers)
+        {
+            check_version_3(&feature, self.unproven_version().await?).map_err(Error::invalid)?;
+            self.0.version.fetch_max(3, Ordering::Relaxed);
         }
-        let Some(feature) = needs_version_3(body, signers) else { return Ok(()) };
-        check_version_3(&feature, self.ask(&Rules::new()).await?.value.version).map_err(Error::invalid)?;
-        self.0.has_version_3.store(true, Ordering::Relaxed);
+        Ok(())
+    }
+
+    /// Returns the protocol version that a node reports, but at most 3.
+    async fn unproven_version(&self) -> Result<u16, Error> {
+        Ok(self.ask(&Rules::new()).await?.value.version.min(3))
+    }
+
+    /// Fails if a step without a gas limit calls the token of an asset that is not linked. Such a call, for example to
+    /// pause the asset, would succeed without effect.
+    pub(crate) async fn check_linked(&self, body: &TransactionBody) -> Result<(), Error> {
+        let mut linked = Vec::new();
+        for step in body.instructions.iter() {
+            match step.instruction {
+                Instruction::LinkAddress { kind: LinkKind::Asset, id } => {
+                    linked.push(asset_address(AssetId(id.0)))
+                }
+                Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }
+                    if address.is_asset() && !linked.contains(&address) =>
+                {
+                    if !self.has_code(address, At::Latest).await? {
+                        return Err(Error::invalid(format_args!(
+                            "there is no linked asset at {}, so the call would have no effect. Check the asset",
+                            address.checksummed()
+                        )));
+                    }
+                    linked.push(address);
+                }
+                _ => {}
+            }
+        }
         Ok(())
     }
 
@@ -45,7 +92,9 @@ impl Client {
             inspect.take().map_or(Ok(()), |inspect| inspect(&simulated.receipt))?;
             match estimate.advance(simulated.receipt) {
                 Estimated::Done(body) => return Ok(*body),
-                Estimated::Fails(receipt) => return Err(Error::would_fail(&receipt).into()),
+                Estimated::Fails(receipt) => {
+                    return Err(Error::would_fail(&body.instructions, &receipt).into());
+                }
                 _ => {}
             }
         }

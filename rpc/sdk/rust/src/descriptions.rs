@@ -2,7 +2,7 @@
 
 use crate::abi_calls::{Contract, ReadContractOptions};
 use crate::client::Client;
-use crate::error::Error;
+use crate::error::{Error, ErrorKind};
 use crate::mistakes::find_mistakes;
 use quorate_abi::Abi;
 use quorate_rpc_types::ascii_look_alikes;
@@ -10,6 +10,7 @@ use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, Description, assets_of, tokens_of};
 use quorate_rpc_types::state::Asset;
 use quorate_rpc_types::transaction_file::TransactionFile;
+use quorate_rpc_types::version_4::needs_version_4;
 use quorate_types::codec::Text;
 use quorate_types::state::asset_id;
 use quorate_types::text::shown;
@@ -35,6 +36,14 @@ impl Client {
             description.warnings.extend(self.look_alike_warning(label).await?);
         }
         description.warnings.extend(find_mistakes(&file.body.instructions));
+        if needs_version_4(&file.body.instructions).is_some() {
+            match self.check_version(&file.body, Vec::new()).await {
+                Err(error) if error.kind() == ErrorKind::InvalidInput => {
+                    description.warnings.push(format!("Do not sign, because {error}."));
+                }
+                checked => checked?,
+            }
+        }
         for token in contracts {
             if let Some((symbol, decimals)) = self.reported_unit(token).await {
                 description.add_reported_token(&file.body, token, &symbol, decimals);

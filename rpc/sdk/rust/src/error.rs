@@ -5,13 +5,14 @@ use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::contract_calls::{revert_data, revert_details};
 use quorate_rpc_types::contracts::ContractReadView;
+use quorate_rpc_types::operations::explain_system_failure;
 use quorate_rpc_types::status::TxStatusView;
 use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, may_be_done};
-use quorate_types::Transaction;
 use quorate_types::codec::DecodeError;
 use quorate_types::ids::ParseIdError;
 use quorate_types::proof::ProofError;
 use quorate_types::text::shown;
+use quorate_types::{Step, Transaction};
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;
 use std::time::Duration;
@@ -95,9 +96,9 @@ impl Error {
         Self::new(ErrorKind::Unverified, format_args!("cannot verify the node's response: {cause}"))
     }
 
-    pub(crate) fn failed(receipt: Receipt) -> Self {
+    pub(crate) fn failed(steps: &[Step], receipt: Receipt) -> Self {
         let committed = &receipt.committed;
-        let cause = cause_of(&committed.receipt);
+        let cause = cause_of(steps, &committed.receipt);
         let (id, height) = (committed.id, committed.height);
         let mut error = Self::new(
             ErrorKind::Failed,
@@ -108,9 +109,11 @@ impl Error {
     }
 
     /// Creates the error for a transaction that fails in the simulation that estimates its gas.
-    pub(crate) fn would_fail(receipt: &ReceiptView) -> Self {
-        let message =
-            format!("the transaction was not sent, because it fails in a simulation: {}", cause_of(receipt));
+    pub(crate) fn would_fail(steps: &[Step], receipt: &ReceiptView) -> Self {
+        let message = format!(
+            "the transaction was not sent, because it fails in a simulation: {}",
+            cause_of(steps, receipt)
+        );
         let mut error = Self::new(ErrorKind::Rejected, &message);
         let data = serde_json::json!({ "reason": receipt.error, "receipt": receipt });
         error.0.rpc = Some(RpcError { code: 0, message, data });
@@ -131,8 +134,13 @@ impl Error {
     /// Creates the error for a transaction that the client's [`Consent`](crate::Consent) forbids.
     pub(crate) fn consent_refused(warning: &str) -> Self {
         let message = format!("nothing was sent, because the consent setting forbids it: {warning}");
+        Self::refused("consent_refused", message)
+    }
+
+    /// Creates the error for a transaction that a setting of the client forbids.
+    pub(crate) fn refused(reason: &str, message: String) -> Self {
         let mut error = Self::invalid(&message);
-        let data = serde_json::json!({ "reason": "consent_refused" });
+        let data = serde_json::json!({ "reason": reason });
         error.0.rpc = Some(RpcError { code: 0, message, data });
         error
     }
@@ -305,8 +313,12 @@ impl Failure for Error {
     }
 }
 
-fn cause_of(receipt: &ReceiptView) -> String {
-    receipt.error.map_or_else(String::new, |error| error.to_string()) + &revert_details(receipt)
+fn cause_of(steps: &[Step], receipt: &ReceiptView) -> String {
+    let details = match explain_system_failure(steps, receipt) {
+        Some(cause) => format!(": {cause}"),
+        None => revert_details(receipt),
+    };
+    receipt.error.map_or_else(String::new, |error| error.to_string()) + &details
 }
 
 impl From<RpcError> for Error {

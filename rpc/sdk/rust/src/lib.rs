@@ -40,6 +40,7 @@ mod descriptions;
 mod error;
 mod events;
 mod failover;
+mod holds;
 mod host;
 mod lists;
 mod lock;

@@ -1,13 +1,28 @@
 //! Finds mistakes in a transaction's steps that can be seen without a node.
 
+use quorate_rpc_types::idempotency::is_unique_marker;
+use quorate_rpc_types::operations::HashLock;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{AccountKey, check_keys};
 use quorate_types::{Amount, Instruction, Step};
 
-/// Returns a warning for each step that is certain to fail, or that creates an asset with a misleading symbol.
+/// Returns a warning for each step that is certain to fail, that creates an asset with a misleading symbol, or that
+/// uses a hash-locked hold in a way that is unsafe for a swap.
 #[must_use]
 pub fn find_mistakes(steps: &[Step]) -> Vec<String> {
-    steps.iter().filter_map(|step| mistake(&step.instruction)).collect()
+    steps.iter().filter_map(|step| mistake(&step.instruction)).chain(shared_claim(steps)).collect()
+}
+
+/// Warns if another step can undo a claim. The steps of an idempotency key can, because they need storage.
+pub(crate) fn shared_claim(steps: &[Step]) -> Option<String> {
+    let has_claim =
+        steps.iter().any(|step| matches!(HashLock::of(&step.instruction), Some(HashLock::Claim(_))));
+    let fallible = steps.iter().filter(|step| !is_unique_marker(step)).count();
+    (has_claim && fallible > 1).then(|| {
+        "A claim shares its transaction with a step that can fail. The preimage would then be public while the hold stays \
+         open. Send the claim alone and without an idempotency key, and pay the hold afterwards."
+            .to_owned()
+    })
 }
 
 fn mistake(instruction: &Instruction) -> Option<String> {
@@ -30,6 +45,11 @@ fn mistake(instruction: &Instruction) -> Option<String> {
                  confused with it. Choose another symbol."
             ))
         }
+        _ if matches!(HashLock::of(instruction), Some(HashLock::Create { has_arbiter: true, .. })) => Some(
+            "The hold has both a digest and an arbiter. The arbiter can decide it without the preimage, so it is not safe \
+             for a swap."
+                .to_owned(),
+        ),
         _ => None,
     }
 }

@@ -89,6 +89,7 @@ impl Client {
         self.check_file(file).await?;
         self.check_version(&file.body, file.keys()).await?;
         self.check_consent(&file.body).await?;
+        self.check_deadlines(&file.body).await?;
         self.send_signed(&file.transaction().map_err(Error::invalid)?, Sending::default()).await?.receipt()
     }
 }

@@ -46,8 +46,9 @@ impl WholeStatement {
     /// Reads a proof file whose verification has shown that its readable part is the proven statement.
     fn read_verified(saved: &SavedProof, known: Epoch) -> Result<Self, Error> {
         let result = &json!(saved)["result"];
-        let statement = Statement::deserialize(result).map_err(Error::unverified)?;
+        let mut statement = Statement::deserialize(result).map_err(Error::unverified)?;
         let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
+        evidence.add_actions(&mut statement);
         let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
         let mut unproven = evidence.unproven(&statement);
         unproven.extend(evidence.opening.unproven(latest));

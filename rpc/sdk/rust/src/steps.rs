@@ -2,6 +2,17 @@
 //!
 //! The builders that take text or bytes fail if these exceed the instruction's limit. For the governance
 //! instructions, convert an [`Instruction`] with `into()`.
+//!
+//! The steps of protocol version 4, for membership, issuer's controls and holds, are the variants of [`Operation`].
+//!
+//! ```
+//! use quorate_sdk::steps::Operation;
+//! use quorate_sdk::types::{Step, Word};
+//!
+//! fn release_and_pay(hold: Word) -> Vec<Step> {
+//!     vec![Operation::ReleaseHold { hold }.into(), Operation::PayHold { hold }.into()]
+//! }
+//! ```
 
 #![allow(clippy::missing_errors_doc, reason = "the module's documentation states the errors")]
 
@@ -19,6 +30,7 @@ use quorate_types::{
 };
 
 pub use quorate_rpc_types::contract_calls::contract_address;
+pub use quorate_rpc_types::operations::{Operation, hold_id};
 
 fn bytes<const MAX: usize>(name: &str, value: impl AsRef<[u8]>) -> Result<Bytes<MAX>, Error> {
     Bytes::new(value.as_ref().to_vec())
@@ -105,7 +117,7 @@ pub fn set_account_status(account: AccountId, status: AccountStatus) -> Step {
     Instruction::SetAccountStatus { account, status }.into()
 }
 
-/// Permanently assigns an account to an organisation.
+/// Assigns an account without an organisation to one.
 #[must_use]
 pub fn set_account_organisation(account: AccountId, organisation: OrganisationId) -> Step {
     Instruction::SetAccountOrganisation { account, organisation }.into()

@@ -799,6 +799,189 @@ export interface RecordViewAnswer {
 }
 
 /** The response to a state query. */
+export interface RegistrySettingsViewAnswer {
+  /** Whether the chain has the registry and the escrow, which the first block of protocol version 4 installs. */
+  installed: boolean;
+  /** Whether an account consents to its organisation only explicitly, and not by its first transaction. */
+  explicit_consent: boolean;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
+export interface MembershipViewAnswer {
+  /** The account's address. */
+  address: AccountId;
+  /** The account's organisation, or `null`. */
+  organisation: OrganisationId | null;
+  /** Whether the account has consented, so that the organisation's admins can manage it. */
+  consented: boolean;
+  /** Whether the account has an organisation whose status and quotas do not limit it. */
+  independent: boolean;
+  /** The chain's setting `explicit_consent`. If it is off, an account consents by its first transaction. */
+  explicit_consent: boolean;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
+export interface HoldsViewAnswer {
+  /** The account's address. */
+  address: AccountId;
+  /** The number of holds before this page. */
+  offset: number;
+  /** The number of holds on all pages. */
+  total: number;
+  /** The holds on this page, in no particular order. */
+  holds: Array<HoldView>;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A hold, as returned by `hold`. */
+export interface HoldView {
+  /** The hold's id. */
+  id: Word;
+  /** The account that funded the hold. */
+  payer: PartyView;
+  /** The account that a claim or the arbiter's release pays. */
+  beneficiary: PartyView;
+  /** The account that may decide the hold for either party, or `null`. */
+  arbiter: PartyView | null;
+  /** The asset's id. */
+  asset: AssetId;
+  /** The amount with which the hold was created. */
+  amount: Amount;
+  /** The part of the amount that forced transfers have taken. */
+  seized: Amount;
+  /** The amount that the escrow still keeps for this hold. */
+  remaining: Amount;
+  /** The block time from which the hold can only be refunded, in Unix milliseconds. A deadline after the year 9999 shows as that year's last second. */
+  deadline_ms: TimestampMs;
+  /** The SHA-256 digest whose preimage claims the hold, or `null`. */
+  digest: Word | null;
+  /** The preimage if it has claimed the hold, or `null`. */
+  preimage: Word | null;
+  /** The decision on the hold. */
+  state: HoldState;
+  /** Whether the escrow has paid according to the decision. */
+  paid: boolean;
+}
+
+/** An account that a contract knows by its Ethereum address. */
+export interface PartyView {
+  /** The address that contracts and Ethereum tools use. */
+  ethereum_address: Address;
+  /** The account's own address, or `null` for a native account that is not linked yet. */
+  account: AccountId | null;
+}
+
+/** An amount of an asset in its smallest unit, as a decimal string. */
+export type Amount = string;
+
+/** The decision on a hold. - `open`: The hold is not decided. - `claimed`: The preimage has decided the hold for its beneficiary. - `released`: The arbiter has decided the hold for its beneficiary. - `refunded`: The hold is decided for its payer. */
+export type HoldState = "open" | "claimed" | "released" | "refunded";
+
+/** The response to a state query. */
+export interface AssetControlsViewAnswer {
+  /** The asset's id. */
+  id: AssetId;
+  /** The powers that have not been renounced. */
+  powers: Array<Power>;
+  /** Whether only forced transfers can happen. */
+  paused: boolean;
+  /** The holder of the issuer's office, which has all the asset's powers. */
+  office: PartyView;
+  /** Whether the office's account lacks the role `issuer` or cannot transact. Neither it nor a delegate can then use a power. */
+  suspended: boolean;
+  /** The account to which the office is offered, or `null`. */
+  successor: PartyView | null;
+  /** The accounts to which the office has granted powers. */
+  delegates: Array<DelegateView>;
+  /** The holder in the request, or `null`. */
+  holder: AccountId | null;
+  /** Whether that holder is approved or needs no approval. It is `null` without a holder. */
+  holder_approved: boolean | null;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A power over a controlled asset. - `approve`: Keeps the list of approved holders. Only they may receive the asset. - `pause`: Stops and resumes all transfers except forced ones. - `force`: Moves any balance, with a public reason. - `mint`: Mints the asset. - `freeze`: Freezes and thaws holders. */
+export type Power = "approve" | "pause" | "force" | "mint" | "freeze";
+
+/** A delegate of a controlled asset's office. */
+export interface DelegateView {
+  /** The delegate's account. */
+  delegate: PartyView;
+  /** The delegate's powers. */
+  powers: Array<Power>;
+  /** The amount that the delegate may still mint. */
+  mint_limit: Amount;
+}
+
+/** The response to a state query. */
+export interface HoldViewAnswer {
+  /** The hold's id. */
+  id: Word;
+  /** The account that funded the hold. */
+  payer: PartyView;
+  /** The account that a claim or the arbiter's release pays. */
+  beneficiary: PartyView;
+  /** The account that may decide the hold for either party, or `null`. */
+  arbiter: PartyView | null;
+  /** The asset's id. */
+  asset: AssetId;
+  /** The amount with which the hold was created. */
+  amount: Amount;
+  /** The part of the amount that forced transfers have taken. */
+  seized: Amount;
+  /** The amount that the escrow still keeps for this hold. */
+  remaining: Amount;
+  /** The block time from which the hold can only be refunded, in Unix milliseconds. A deadline after the year 9999 shows as that year's last second. */
+  deadline_ms: TimestampMs;
+  /** The SHA-256 digest whose preimage claims the hold, or `null`. */
+  digest: Word | null;
+  /** The preimage if it has claimed the hold, or `null`. */
+  preimage: Word | null;
+  /** The decision on the hold. */
+  state: HoldState;
+  /** Whether the escrow has paid according to the decision. */
+  paid: boolean;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
 export interface ValidatorsViewAnswer {
   /** The epoch of the validator set. */
   epoch: Epoch;
@@ -970,9 +1153,6 @@ export interface BalanceView {
   /** Whether the asset's issuer has frozen this balance. */
   frozen?: boolean;
 }
-
-/** An amount of an asset in its smallest unit, as a decimal string. */
-export type Amount = string;
 
 /** The status of an account or organisation, which determines whether it can send transactions. - `active`: The account, or the organisation's accounts, can send the transactions that their roles permit. - `frozen`: The account, or the organisation's accounts, can receive assets but cannot send transactions. - `closed`: A closed account can never send or receive again. The accounts of a closed organisation cannot send transactions, but from protocol version 2 the organisation can be reopened. */
 export type AccountStatus = "active" | "frozen" | "closed";
@@ -1321,7 +1501,7 @@ export interface ResultOf {
 /** The outcome of a committed transaction. - `success`: All instructions of the transaction took effect. - `failed`: An instruction failed, so none took effect. The transaction still used up its nonce. */
 export type Outcome = "success" | "failed";
 
-/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. - `reverted`: The contract reverted. The `contract_failed` event has its revert data. - `halted`: The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode. - `engine_fault`: The EVM crashed or returned an impossible result, so its changes were discarded. - `address_taken`: The reserved address is already linked to another account or asset. - `unknown_collection`: The collection does not exist. - `bad_terms`: The terms of a collection are invalid, or its first terms do not hash to its id. - `stale_version`: The vault descriptor's serial is not higher than the stored one, or the terms are not the next version. - `signatures_expired`: The block time is later than the `until_ms` of the terms or the storage receipts. - `bad_signature`: An identity or vault signature in the step is invalid, or its signer is not entitled to sign. - `too_few_signatures`: A signature that the step requires is missing, or its organisation is not active. - `record_exists`: The collection already contains the commitment. - `unknown_record`: The private record that the step requires, replaces or erases does not exist. - `record_not_current`: The private record that the step requires or replaces is replaced, erased or expired. - `condition_time`: A `require_time_before` or `require_time_from` condition is not met. */
+/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset, or the receiver is not an approved holder. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets or an issuer's office, or is a party to a hold. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires, or is paused. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. - `reverted`: The contract reverted. The `contract_failed` event has its revert data. - `halted`: The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode. - `engine_fault`: The EVM crashed or returned an impossible result, so its changes were discarded. - `address_taken`: The reserved address is already linked to another account or asset. - `unknown_collection`: The collection does not exist. - `bad_terms`: The terms of a collection are invalid, or its first terms do not hash to its id. - `stale_version`: The vault descriptor's serial is not higher than the stored one, or the terms are not the next version. - `signatures_expired`: The block time is later than the `until_ms` of the terms or the storage receipts. - `bad_signature`: An identity or vault signature in the step is invalid, or its signer is not entitled to sign. - `too_few_signatures`: A signature that the step requires is missing, or its organisation is not active. - `record_exists`: The collection already contains the commitment. - `unknown_record`: The private record that the step requires, replaces or erases does not exist. - `record_not_current`: The private record that the step requires or replaces is replaced, erased or expired. - `condition_time`: A `require_time_before` or `require_time_from` condition is not met. */
 export type ExecutionError = "insufficient_balance" | "zero_amount" | "balance_overflow" | "not_data_owner" | "unknown_receiver" | "unauthorised" | "not_permitted" | "unknown_account" | "account_exists" | "account_closed" | "unknown_organisation" | "organisation_exists" | "organisation_closed" | "weak_key" | "bad_keys" | "holds_assets" | "unknown_asset" | "asset_exists" | "too_many_decimals" | "supply_exceeded" | "against_rules" | "holder_frozen" | "unknown_data" | "document_exists" | "state_quota" | "condition_balance" | "condition_data" | "condition_height" | "last_admin" | "reverted" | "halted" | "engine_fault" | "address_taken" | "unknown_collection" | "bad_terms" | "stale_version" | "signatures_expired" | "bad_signature" | "too_few_signatures" | "record_exists" | "unknown_record" | "record_not_current" | "condition_time";
 
 /** An effect of a successful instruction, as listed in the transaction's receipt. */
@@ -1608,6 +1788,41 @@ export interface Movement {
   contract?: boolean;
 }
 
+/** A forced transfer, a mint or burn by a call, a change of a hold, or an account's departure from its organisation. Fields that do not apply are omitted. A party's `account` is `null` if only its reserved Ethereum address is known. */
+export interface Action {
+  /** The type of the action. */
+  type: ActionKind;
+  /** The asset's Ethereum address, which is zero for the native asset. */
+  token?: Address | null;
+  /** The asset's id. It can be absent if the transaction changed no balance of that asset. */
+  asset?: AssetId | null;
+  /** The amount that moved, in the asset's smallest unit. The decision on a hold moves nothing. */
+  amount?: Amount | null;
+  /** The holder that lost the amount, the hold's payer, or the account that left its organisation. */
+  from?: PartyView | null;
+  /** The account that received the amount, or the beneficiary of a hold that was created or decided. */
+  to?: PartyView | null;
+  /** The beneficiary of the hold from which a forced transfer took the amount. */
+  beneficiary?: PartyView | null;
+  /** The hold's arbiter. */
+  arbiter?: PartyView | null;
+  /** The issuer or delegate that forced the transfer. */
+  by?: PartyView | null;
+  /** The hold's id. */
+  hold?: Word | null;
+  /** The reason for a forced transfer, which is a user's unescaped text. A reason that is not UTF-8 or that contains a zero byte is given in hexadecimal after `0x`. */
+  reason?: string | null;
+  /** The block time from which a new hold can only be refunded, in Unix milliseconds. */
+  deadline_ms?: TimestampMs | null;
+  /** The SHA-256 digest whose preimage claims a new hold. */
+  digest?: Word | null;
+  /** The preimage that claimed the hold. */
+  preimage?: Word | null;
+}
+
+/** The type of an action. - `forced_transfer`: An issuer or its delegate moved a holder's balance, or a part of a hold. - `token_minted`: A call minted a controlled asset. - `token_burned`: A call burned a controlled asset. - `hold_created`: A payer moved an amount into the escrow. - `hold_claimed`: The preimage decided a hold for its beneficiary. - `hold_released`: The arbiter decided a hold for its beneficiary. - `hold_refunded`: A hold was decided for its payer. - `hold_paid`: The escrow paid a decided hold. - `account_left`: An account left its organisation or was dismissed, and now has none. */
+export type ActionKind = "forced_transfer" | "token_minted" | "token_burned" | "hold_created" | "hold_claimed" | "hold_released" | "hold_refunded" | "hold_paid" | "account_left";
+
 /** The validator set changes that a light client needs, as returned by `light`. */
 export interface LightView {
   /** The last block of each completed epoch together with the next validator set, oldest first and at most 100. The list is empty if the requested epoch has not ended. */
@@ -1705,6 +1920,8 @@ export interface TransactionRow {
   movements: Array<Movement>;
   /** The digests of the documents that the transaction anchored. */
   documents: Array<Digest>;
+  /** The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none. */
+  actions?: Array<Action>;
 }
 
 /** The last block at or before a time. */
@@ -1891,6 +2108,8 @@ export interface StatementAnswer {
   opening: BalanceAt;
   /** The balance after the last block before the end of the period. */
   closing: BalanceAt;
+  /** Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is `false`. A response with a proof lists none, because the verifier derives them from the evidence. */
+  lists_actions?: boolean;
   /** The movements, oldest first. A transfer from the account to itself appears as a debit and a credit. */
   movements: Array<Line>;
   /** The cursor of the next page. It is absent on the last page. */
@@ -1933,6 +2152,8 @@ export interface Line {
   memo: string;
   /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
   contract?: boolean;
+  /** The forced transfers, holds, mints and burns behind a contract call's movement. The movement is a net effect, so their amounts can differ from it. The field is omitted if there are none. */
+  actions?: Array<Action>;
 }
 
 /** The proofs from which a verifier rebuilds a statement. */
@@ -1943,6 +2164,8 @@ export interface Evidence {
   closing: Boundary;
   /** The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest first. */
   blocks: Array<BlockEvidence>;
+  /** The native accounts that the transactions' actions name only by their Ethereum addresses. They need no proof, because such an address is a hash of the account's own. The field is omitted if there are none. */
+  parties?: Array<AccountId>;
 }
 
 /** The proof of the state at a point in time. */
@@ -2472,7 +2695,7 @@ export interface PrivateImportView {
 export type ImportOutcome = "stored" | "already_stored" | "erased" | "expired" | "unknown" | "invalid" | "no_space" | "behind";
 
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */
-export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput;
+export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput | AdmitWalletStepInput | ConsentStepInput | MoveAccountStepInput | DismissAccountStepInput | ControlAssetStepInput | ApproveHolderStepInput | PauseAssetStepInput | ForceTransferStepInput | ForceTransferFromHoldStepInput | SetDelegateStepInput | RenouncePowersStepInput | OfferOfficeStepInput | AcceptOfficeStepInput | ApproveEscrowStepInput | CreateHoldStepInput | ClaimHoldStepInput | ReleaseHoldStepInput | RefundHoldStepInput | PayHoldStepInput | ForgetHoldStepInput;
 
 /** A signature on a transaction in the form that its signer returned, with the name of the key that made it. */
 export interface KeySignature {
@@ -3451,6 +3674,8 @@ export interface TransactionNotice {
   transaction: TransactionView;
   /** Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of contract calls. Nodes of earlier releases omit the field. */
   movements?: Array<Movement>;
+  /** The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none. */
+  actions?: Array<Action>;
 }
 
 /** A block was committed. Subscribe with the query `type = block` to receive these notifications. */
@@ -3889,6 +4114,278 @@ export interface ErasePrivateStepInput {
   actor?: AccountId | null;
 }
 
+/** Registers an Ethereum wallet as a member of the acting admin's organisation. It needs protocol version 4. */
+export interface AdmitWalletStepInput {
+  type: "admit_wallet";
+  /** The wallet's Ethereum address. */
+  wallet: Address;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Lets the actor's organisation manage the account, which includes replacing its keys. It needs protocol version 4. */
+export interface ConsentStepInput {
+  type: "consent";
+  /** The organisation to which the account belongs. */
+  organisation: OrganisationId;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Moves an account to another organisation or to none. The account and each admin who agrees need this same step in one transaction. It needs protocol version 4. */
+export interface MoveAccountStepInput {
+  type: "move_account";
+  /** The account that moves. */
+  account: AccountId;
+  /** The new organisation, or `null` for none. */
+  organisation?: OrganisationId | null;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Removes an account that has not consented from its organisation. It needs protocol version 4. */
+export interface DismissAccountStepInput {
+  type: "dismiss_account";
+  /** The account to remove. */
+  account: AccountId;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Gives the issuer powers over a linked, freezable asset whose whole supply it holds. Powers cannot be added later. It needs protocol version 4. */
+export interface ControlAssetStepInput {
+  type: "control_asset";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The powers that the issuer keeps, which include `mint` and `freeze` only if they are listed. */
+  powers: Array<Power>;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Adds an account to the approved holders of a controlled asset, or removes it. It needs protocol version 4. */
+export interface ApproveHolderStepInput {
+  type: "approve_holder";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The holder's account. */
+  holder: AccountId;
+  /** Whether the account may receive the asset. */
+  approved: boolean;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Pauses a controlled asset, or ends its pause. It needs protocol version 4. */
+export interface PauseAssetStepInput {
+  type: "pause_asset";
+  /** The asset's id. */
+  asset: AssetId;
+  /** Whether only forced transfers can happen. */
+  paused: boolean;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Moves a holder's balance of a controlled asset without its signature. It needs protocol version 4. */
+export interface ForceTransferStepInput {
+  type: "force_transfer";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The account that loses the amount. */
+  holder: AccountId;
+  /** The account that receives the amount. A native account must be linked. */
+  to: AccountId;
+  /** The amount to move. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
+  /** The public reason, such as the number of a court order. It must not be empty. */
+  reason: string;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Takes an amount of a controlled asset out of a hold. It needs protocol version 4. */
+export interface ForceTransferFromHoldStepInput {
+  type: "force_transfer_from_hold";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The hold's id. */
+  hold: Word;
+  /** The account that receives the amount. A native account must be linked. */
+  to: AccountId;
+  /** The amount to move. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
+  /** The public reason, such as the number of a court order. It must not be empty. */
+  reason: string;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Replaces the powers of a controlled asset's delegate. Whoever can replace the delegate's keys can use them too. It needs protocol version 4. */
+export interface SetDelegateStepInput {
+  type: "set_delegate";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The delegate's account, which can be a contract. A native account must be linked. */
+  delegate: AccountId;
+  /** The granted powers. An empty list removes the delegate. */
+  powers: Array<Power>;
+  /** The total that the delegate may mint from now on. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  mint_limit?: string;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Gives up powers over a controlled asset for ever. It needs protocol version 4. */
+export interface RenouncePowersStepInput {
+  type: "renounce_powers";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The powers to give up. */
+  powers: Array<Power>;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Offers the office of a controlled asset to another issuer, or withdraws the offer. It needs protocol version 4. */
+export interface OfferOfficeStepInput {
+  type: "offer_office";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The successor's account, or `null` to withdraw the offer. */
+  to?: AccountId | null;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Takes the office of a controlled asset that was offered to the actor, and cancels all delegations. It needs protocol version 4. */
+export interface AcceptOfficeStepInput {
+  type: "accept_office";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Lets the escrow take an amount for the actor's own holds. Only an issued asset without controls needs this step. It needs protocol version 4. */
+export interface ApproveEscrowStepInput {
+  type: "approve_escrow";
+  /** The asset's id. */
+  asset: AssetId;
+  /** The amount that the following holds may take. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Moves an amount from the actor into the escrow. The hold needs a digest, an arbiter or both. It needs protocol version 4. */
+export interface CreateHoldStepInput {
+  type: "create_hold";
+  /** The id of the native asset or of a linked asset. */
+  asset: AssetId;
+  /** The amount to hold. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`. */
+  amount: string;
+  /** The account that a claim or the arbiter's release pays. A native account must be linked. */
+  beneficiary: AccountId;
+  /** The block time from which the hold can only be refunded, in Unix milliseconds. It is rounded down to a second. */
+  deadline_ms: TimestampMs;
+  /** The SHA-256 digest of the 32 bytes that claim the hold. */
+  digest?: Word | null;
+  /** The account that may decide the hold for either party. */
+  arbiter?: AccountId | null;
+  /** Any value that tells the actor's holds with equal terms apart. The default is zero. */
+  salt?: Word | null;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Decides a hold for its beneficiary, and publishes the preimage. Send it as the only step of its transaction. It needs protocol version 4. */
+export interface ClaimHoldStepInput {
+  type: "claim_hold";
+  /** The hold's id. */
+  hold: Word;
+  /** The 32 bytes that hash to the hold's digest. */
+  preimage: Word;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Decides a hold for its beneficiary, as its arbiter. It needs protocol version 4. */
+export interface ReleaseHoldStepInput {
+  type: "release_hold";
+  /** The hold's id. */
+  hold: Word;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Decides a hold for its payer. Before the deadline, only the beneficiary and the arbiter can. It needs protocol version 4. */
+export interface RefundHoldStepInput {
+  type: "refund_hold";
+  /** The hold's id. */
+  hold: Word;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Pays a decided hold. Any account can do that. It needs protocol version 4. */
+export interface PayHoldStepInput {
+  type: "pay_hold";
+  /** The hold's id. */
+  hold: Word;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Frees the storage of an empty hold after its deadline, as its payer. It needs protocol version 4. */
+export interface ForgetHoldStepInput {
+  type: "forget_hold";
+  /** The hold's id. */
+  hold: Word;
+  /** The gas limit of the `call_contract` step that this becomes. By default, it is estimated. */
+  gas?: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** The parameters and the result of each method. */
 export interface Methods {
   /** Returns an account's balances, nonce, keys, roles and quota. */
@@ -3897,6 +4394,8 @@ export interface Methods {
   assemble_tx: { params: { body: string; signatures: Array<KeySignature> }; result: AssembledView };
   /** Returns an asset's issuer, symbol, rules and supply. */
   asset: { params: { id: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: AssetViewAnswer };
+  /** Returns the powers over a controlled asset, and who holds them. An asset without controls is not found. */
+  asset_controls: { params: { id: string; holder?: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: AssetControlsViewAnswer };
   /** Returns this validator's signed statement of its latest committed block. Query several validators to detect a node that serves outdated state. */
   attest: { params: { challenge: string }; result: SignedAttestation };
   /** Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The responses of a quorum cover every block that was committed before the request. */
@@ -3959,6 +4458,10 @@ export interface Methods {
   header: { params: { height: number | "latest" }; result: HeaderViewAnswer };
   /** Reports whether the node is healthy and blocks can be committed, and gives the cause if not. */
   health: { params: Record<string, never>; result: Health };
+  /** Returns a hold's terms and state. */
+  hold: { params: { id: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: HoldViewAnswer };
+  /** Returns up to 50 holds that are not empty, and that an account has funded or that may still pay it. */
+  holds: { params: { address: AddressLike; offset?: number; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: HoldsViewAnswer };
   /** Returns the last block of each epoch with the next validator set, so that a light client can verify validator set changes. */
   light: { params: { from: number }; result: LightView };
   /** Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not measured. */
@@ -3979,8 +4482,10 @@ export interface Methods {
   list_organisations: { params: { order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: OrganisationViewPage };
   /** Lists the accounts that have published an ABI or sources for a contract's code, by address. Nothing is checked. */
   list_publishers: { params: { code_hash: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: PublisherRowPage };
-  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract or collection. */
-  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; contract?: string; topic?: string; collection?: string; commitment?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
+  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract, collection, action or hold. */
+  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; contract?: string; topic?: string; collection?: string; commitment?: string; action?: "forced_transfer" | "token_minted" | "token_burned" | "hold_created" | "hold_claimed" | "hold_released" | "hold_refunded" | "hold_paid" | "account_left" | null; hold?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
+  /** Returns an account's organisation, and whether the account has consented to it. */
+  membership: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: MembershipViewAnswer };
   /** Lists the peers that the node is connected to. */
   net_info: { params: Record<string, never>; result: NetInfoView };
   /** Returns the number of transactions in the node's mempool. */
@@ -4001,6 +4506,8 @@ export interface Methods {
   query_state: { params: { key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: EntryViewAnswer };
   /** Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability. */
   recovery: { params: Record<string, never>; result: RecoveryView };
+  /** Returns the settings that protocol version 4 adds. */
+  registry_settings: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: RegistrySettingsViewAnswer };
   /** Returns the protocol version of the next block, and the time at which the last governance proposal took effect. */
   rules: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: RulesViewAnswer };
   /** Looks up a current validator by its identity key, and returns its index, keys, address and joining time. */

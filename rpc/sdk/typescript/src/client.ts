@@ -41,6 +41,11 @@ export interface ClientOptions {
    * refuses every other. The default is the environment variable `QUORATE_CONSENT`.
    */
   consent?: string;
+  /**
+   * Whether a new hold with a digest may have less than three hours until its deadline, and a claim less than ten minutes. By
+   * default, such a call throws `InvalidInput` with the reason `short_deadline`.
+   */
+  allowShortDeadlines?: boolean;
 }
 
 /** The options of a stream of events or blocks. */
@@ -79,10 +84,11 @@ export class Client {
 
   /** Creates a client of the nodes with these URLs. It uses the first one until that fails. */
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
-    checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent"]);
+    checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent", "allowShortDeadlines"]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
     const ethereum = options.ethereum === undefined ? [] : [complete(options.ethereum)];
+    this.#consent = new Consent(this, options.consent);
     const core = this.#core;
     core.run("connect", {
       urls: known.map((node) => node?.url),
@@ -91,10 +97,11 @@ export class Client {
       trusted_checkpoint: options.trustedCheckpoint,
       timeout_ms: options.timeoutMs,
       request_timeout_ms: options.requestTimeoutMs,
+      consent: this.#consent.setting,
+      allow_short_deadlines: options.allowShortDeadlines,
     });
     this.native = new Asset(core.run("native") as AssetJson);
     this.#driver = new Driver(core, [...known, ...ethereum]);
-    this.#consent = new Consent(this, options.consent);
   }
 
   /** Calls a method of the API. Those that have proofs, except `statement`, are verified if the client has a genesis document. */

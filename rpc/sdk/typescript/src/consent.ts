@@ -10,14 +10,15 @@ const STANDING = "12";
 
 /** The consent setting of one client, and the accounts that it has already checked. */
 export class Consent {
+  /** The setting, which is empty if the client only warns. The core applies it to the steps that consent explicitly. */
+  readonly setting: string;
   readonly #client: Client;
-  readonly #setting: string;
   readonly #checked = new Set<string>();
 
   constructor(client: Client, setting?: string) {
     this.#client = client;
-    this.#setting = setting || globalThis.process?.env?.QUORATE_CONSENT || "";
-    if (!/^(|refuse|[0-9a-f]{64})$/.test(this.#setting)) {
+    this.setting = setting || globalThis.process?.env?.QUORATE_CONSENT || "";
+    if (!/^(|refuse|[0-9a-f]{64})$/.test(this.setting)) {
       throw new InvalidInput("invalid value for consent or QUORATE_CONSENT: expected `refuse` or an organisation's id");
     }
   }
@@ -35,7 +36,7 @@ export class Consent {
     try {
       organisation = await this.#awaitingConsent(address);
     } catch (error) {
-      if (this.#setting || !(error instanceof QuorateError)) throw error;
+      if (this.setting || !(error instanceof QuorateError)) throw error;
       // Before the first block, all accounts come from the genesis document.
       if (error.reason === "not_provable") return;
       this.#warn(address, `cannot check whether this transaction gives an organisation control of ${new Address(address)}: ${error.message}`);
@@ -43,23 +44,29 @@ export class Consent {
       if (!error.temporary && !(error instanceof NotFound)) this.#remember(address);
       return;
     }
-    if (organisation !== null && organisation !== this.#setting) {
+    if (organisation !== null && organisation !== this.setting) {
       const warning =
         `the account ${new Address(address)} is registered for the organisation ${organisation}, and this transaction gives its consent. ` +
         "The organisation's admins can then replace the account's keys and take its funds. If you did not choose that organisation, " +
         'read "Consent to an organisation" in docs/concepts/accounts.md';
-      if (this.#setting) throw new InvalidInput(`nothing was sent, because the consent setting forbids it: ${warning}`, { reason: "consent_refused" });
+      if (this.setting) throw new InvalidInput(`nothing was sent, because the consent setting forbids it: ${warning}`, { reason: "consent_refused" });
       this.#warn(address, warning);
     }
     this.#remember(address);
   }
 
-  /** Returns the account's organisation if the account has not consented to it yet. */
+  /** Returns the account's organisation if the account's next signature is its consent. */
   async #awaitingConsent(address: string): Promise<string | null> {
     const { nonce, organisation } = await this.#client.call("account", { address });
     if (nonce > 0 || !organisation) return null;
     const standing = await this.#client.call("query_state", { key: STANDING + address });
-    return standing.value?.startsWith(`${STANDING}01`) ? null : organisation;
+    return standing.value?.startsWith(`${STANDING}01`) || (await this.#hasExplicitConsent()) ? null : organisation;
+  }
+
+  /** Checks the setting `explicit_consent`. It counts as off if it cannot be read, as on a node of release 0.5. */
+  async #hasExplicitConsent(): Promise<boolean> {
+    const settings = await this.#client.call("registry_settings").catch(() => null);
+    return settings?.explicit_consent ?? false;
   }
 
   #warn(address: string, warning: string): void {

@@ -18,6 +18,12 @@ export function hexText(value: string | Uint8Array | undefined): string | undefi
   return value instanceof Uint8Array ? toHex(value) : value;
 }
 
+/** Returns 32 bytes, or their hexadecimal digits, with the prefix `0x`. */
+export function wordText(value: string | Uint8Array | undefined): string | undefined {
+  const digits = hexText(value);
+  return typeof digits === "string" && !digits.startsWith("0x") ? `0x${digits}` : digits;
+}
+
 function deployment({ initCode, salt }: Deployment): { factory: string; input: string; address: string } {
   const digits = typeof salt === "bigint" ? salt.toString(16).padStart(64, "0") : hexText(salt);
   return shared().run("deployment", { init_code: hexText(initCode), salt: digits }) as ReturnType<typeof deployment>;

@@ -42,3 +42,8 @@ export function decode(chainId: string, transaction: Uint8Array): api.EncodedTxV
 export function assetId(symbol: string, issuer: AddressLike): string {
   return shared().run("asset_id", { symbol, issuer }) as string;
 }
+
+/** Returns the id of the hold that a step of `steps.createHold` creates in a transaction from `sender`. */
+export function holdId(step: api.StepInput, sender: AddressLike): string {
+  return shared().run("hold_id", { step, sender }) as string;
+}

@@ -36,6 +36,8 @@ export interface Movement {
   memo: string;
   /** Whether the movement is the net effect of a contract call. */
   contract: boolean;
+  /** The forced transfers, holds and other actions of protocol version 4 behind the movement, if it has any. */
+  actions?: api.Action[];
 }
 
 /** The balances and movements of one asset on one account in a period. */
@@ -80,6 +82,7 @@ export class Statement {
       balance: this.asset.units(BigInt(line.balance)),
       memo: decoder.decode(fromHex(line.memo)),
       contract: line.contract ?? false,
+      ...(line.actions && { actions: line.actions }),
     }));
     this.verified = whole.verified;
     this.unproven = whole.unproven;

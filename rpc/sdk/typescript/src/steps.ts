@@ -1,6 +1,6 @@
 // Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
 import type * as api from "./api.js";
-import { hexText } from "./contracts.js";
+import { hexText, wordText } from "./contracts.js";
 import { type AddressLike, type Amount, type Asset, amountFields, assetId, bytesFields, makeStep } from "./values.js";
 
 export { deployContract } from "./contracts.js";
@@ -318,4 +318,206 @@ export function erasePrivate(step: {
   actor?: AddressLike;
 }): api.StepInput {
   return makeStep(step, ["collection", "commitment", "signatures", "actor"], { type: "erase_private", collection: step.collection, commitment: step.commitment, signatures: step.signatures, actor: step.actor });
+}
+
+/** Registers an Ethereum wallet as a member of the acting admin's organisation. It needs protocol version 4. */
+export function admitWallet(step: {
+  wallet: api.Address;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["wallet", "gas", "actor"], { type: "admit_wallet", wallet: step.wallet, gas: step.gas, actor: step.actor });
+}
+
+/** Lets the actor's organisation manage the account, which includes replacing its keys. It needs protocol version 4. */
+export function consent(step: {
+  organisation: api.OrganisationId;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["organisation", "gas", "actor"], { type: "consent", organisation: step.organisation, gas: step.gas, actor: step.actor });
+}
+
+/** Moves an account to another organisation or to none. The account and each admin who agrees need this same step in one transaction. It needs protocol version 4. */
+export function moveAccount(step: {
+  account: AddressLike;
+  organisation?: api.OrganisationId | null;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "organisation", "gas", "actor"], { type: "move_account", account: step.account, organisation: step.organisation, gas: step.gas, actor: step.actor });
+}
+
+/** Removes an account that has not consented from its organisation. It needs protocol version 4. */
+export function dismissAccount(step: {
+  account: AddressLike;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "gas", "actor"], { type: "dismiss_account", account: step.account, gas: step.gas, actor: step.actor });
+}
+
+/** Gives the issuer powers over a linked, freezable asset whose whole supply it holds. Powers cannot be added later. It needs protocol version 4. */
+export function controlAsset(step: {
+  asset: Asset | string;
+  powers: Array<api.Power>;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "powers", "gas", "actor"], { type: "control_asset", asset: assetId(step.asset), powers: step.powers, gas: step.gas, actor: step.actor });
+}
+
+/** Adds an account to the approved holders of a controlled asset, or removes it. It needs protocol version 4. */
+export function approveHolder(step: {
+  asset: Asset | string;
+  holder: AddressLike;
+  approved: boolean;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "holder", "approved", "gas", "actor"], { type: "approve_holder", asset: assetId(step.asset), holder: step.holder, approved: step.approved, gas: step.gas, actor: step.actor });
+}
+
+/** Pauses a controlled asset, or ends its pause. It needs protocol version 4. */
+export function pauseAsset(step: {
+  asset: Asset | string;
+  paused: boolean;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "paused", "gas", "actor"], { type: "pause_asset", asset: assetId(step.asset), paused: step.paused, gas: step.gas, actor: step.actor });
+}
+
+/** Moves a holder's balance of a controlled asset without its signature. It needs protocol version 4. */
+export function forceTransfer(step: {
+  holder: AddressLike;
+  to: AddressLike;
+  amount: Amount;
+  reason: string;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["holder", "to", "amount", "reason", "gas", "actor"], { type: "force_transfer", holder: step.holder, to: step.to, ...amountFields("amount", step.amount), reason: step.reason, gas: step.gas, actor: step.actor });
+}
+
+/** Takes an amount of a controlled asset out of a hold. It needs protocol version 4. */
+export function forceTransferFromHold(step: {
+  hold: string | Uint8Array;
+  to: AddressLike;
+  amount: Amount;
+  reason: string;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["hold", "to", "amount", "reason", "gas", "actor"], { type: "force_transfer_from_hold", hold: wordText(step.hold), to: step.to, ...amountFields("amount", step.amount), reason: step.reason, gas: step.gas, actor: step.actor });
+}
+
+/** Replaces the powers of a controlled asset's delegate. Whoever can replace the delegate's keys can use them too. It needs protocol version 4. */
+export function setDelegate(step: {
+  asset: Asset | string;
+  delegate: AddressLike;
+  powers: Array<api.Power>;
+  mintLimit?: bigint;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "delegate", "powers", "mintLimit", "gas", "actor"], { type: "set_delegate", asset: assetId(step.asset), delegate: step.delegate, powers: step.powers, mint_limit: step.mintLimit?.toString(), gas: step.gas, actor: step.actor });
+}
+
+/** Gives up powers over a controlled asset for ever. It needs protocol version 4. */
+export function renouncePowers(step: {
+  asset: Asset | string;
+  powers: Array<api.Power>;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "powers", "gas", "actor"], { type: "renounce_powers", asset: assetId(step.asset), powers: step.powers, gas: step.gas, actor: step.actor });
+}
+
+/** Offers the office of a controlled asset to another issuer, or withdraws the offer. It needs protocol version 4. */
+export function offerOffice(step: {
+  asset: Asset | string;
+  to?: AddressLike;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "to", "gas", "actor"], { type: "offer_office", asset: assetId(step.asset), to: step.to, gas: step.gas, actor: step.actor });
+}
+
+/** Takes the office of a controlled asset that was offered to the actor, and cancels all delegations. It needs protocol version 4. */
+export function acceptOffice(step: {
+  asset: Asset | string;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "gas", "actor"], { type: "accept_office", asset: assetId(step.asset), gas: step.gas, actor: step.actor });
+}
+
+/** Lets the escrow take an amount for the actor's own holds. Only an issued asset without controls needs this step. It needs protocol version 4. */
+export function approveEscrow(step: {
+  amount: Amount;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["amount", "gas", "actor"], { type: "approve_escrow", ...amountFields("amount", step.amount), gas: step.gas, actor: step.actor });
+}
+
+/** Moves an amount from the actor into the escrow. The hold needs a digest, an arbiter or both. It needs protocol version 4. */
+export function createHold(step: {
+  amount: Amount;
+  beneficiary: AddressLike;
+  deadlineMs: number | string | Date;
+  digest?: string | Uint8Array;
+  arbiter?: AddressLike;
+  salt?: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["amount", "beneficiary", "deadlineMs", "digest", "arbiter", "salt", "gas", "actor"], { type: "create_hold", ...amountFields("amount", step.amount), beneficiary: step.beneficiary, deadline_ms: step.deadlineMs, digest: wordText(step.digest), arbiter: step.arbiter, salt: wordText(step.salt), gas: step.gas, actor: step.actor });
+}
+
+/** Decides a hold for its beneficiary, and publishes the preimage. Send it as the only step of its transaction. It needs protocol version 4. */
+export function claimHold(step: {
+  hold: string | Uint8Array;
+  preimage: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["hold", "preimage", "gas", "actor"], { type: "claim_hold", hold: wordText(step.hold), preimage: wordText(step.preimage), gas: step.gas, actor: step.actor });
+}
+
+/** Decides a hold for its beneficiary, as its arbiter. It needs protocol version 4. */
+export function releaseHold(step: {
+  hold: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["hold", "gas", "actor"], { type: "release_hold", hold: wordText(step.hold), gas: step.gas, actor: step.actor });
+}
+
+/** Decides a hold for its payer. Before the deadline, only the beneficiary and the arbiter can. It needs protocol version 4. */
+export function refundHold(step: {
+  hold: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["hold", "gas", "actor"], { type: "refund_hold", hold: wordText(step.hold), gas: step.gas, actor: step.actor });
+}
+
+/** Pays a decided hold. Any account can do that. It needs protocol version 4. */
+export function payHold(step: {
+  hold: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["hold", "gas", "actor"], { type: "pay_hold", hold: wordText(step.hold), gas: step.gas, actor: step.actor });
+}
+
+/** Frees the storage of an empty hold after its deadline, as its payer. It needs protocol version 4. */
+export function forgetHold(step: {
+  hold: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["hold", "gas", "actor"], { type: "forget_hold", hold: wordText(step.hold), gas: step.gas, actor: step.actor });
 }

@@ -24,12 +24,12 @@ fn abi(arguments: &Value) -> Result<Abi, Error> {
     Abi::parse(&argument::<String>(arguments, "abi")?).map_err(invalid("ABI"))
 }
 
-/// Reads the arguments `contract` and `abi`. A native asset's ERC-20 address needs no ABI.
+/// Reads the arguments `contract` and `abi`. An asset's token, the registry and the escrow need no ABI.
 pub(crate) fn contract(arguments: &Value) -> Result<Contract, Error> {
     let address: Address = argument(arguments, "contract")?;
-    match (arguments["abi"].is_null(), address.is_asset()) {
-        (true, true) => Ok(Contract::new(address, Abi::asset().clone())),
-        (true, false) => Err(Error::invalid("a contract needs its ABI, unless it is a linked asset")),
+    match (arguments["abi"].is_null(), Abi::built_in(address)) {
+        (true, Some(abi)) => Ok(Contract::new(address, abi.clone())),
+        (true, None) => Err(Error::invalid("a contract needs its ABI, unless it is a linked asset")),
         (false, _) => Ok(Contract::new(address, abi(arguments)?)),
     }
 }

@@ -43,6 +43,7 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "encode_step" => {
             |arguments| Ok(json!(hex::encode(encode(&argument::<StepInput>(arguments, "step")?.0))))
         }
+        "hold_id" => hold_id,
         "encode" => encode_body,
         "assemble" => assemble,
         "decode" => decode_transaction,
@@ -82,6 +83,12 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
 
 pub(crate) fn steps(arguments: &Value) -> Result<Vec<Step>, Error> {
     Ok(argument::<Vec<StepInput>>(arguments, "steps")?.into_iter().map(|input| input.0).collect())
+}
+
+fn hold_id(arguments: &Value) -> Outcome {
+    let StepInput(step) = argument(arguments, "step")?;
+    let id = quorate_sdk::steps::hold_id(&step, argument(arguments, "sender")?);
+    Ok(json!(id.ok_or_else(|| Error::invalid("the step does not create a hold"))?))
 }
 
 fn encode_body(arguments: &Value) -> Outcome {

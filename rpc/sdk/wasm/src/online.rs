@@ -13,6 +13,7 @@ use quorate_sdk::api::folder::FileAt;
 use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
+use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
 use quorate_sdk::types::{Height, PublicKey, Transaction};
 use quorate_sdk::{Account, Asset, Client, Error, ErrorKind, Host, SendOptions, Settings, Signer, sign_file};
@@ -102,6 +103,9 @@ fn connect(arguments: &Value) -> Outcome {
     settings.genesis =
         (!arguments["genesis"].is_null()).then(|| text_file(arguments, "genesis")).transpose()?;
     settings.trusted_checkpoint = checkpoint(arguments)?;
+    settings.consent = argument::<Option<String>>(arguments, "consent")?.unwrap_or_default().parse()?;
+    settings.allow_short_deadlines =
+        argument::<Option<bool>>(arguments, "allow_short_deadlines")?.unwrap_or_default();
     for (name, setting) in
         [("timeout_ms", &mut settings.timeout), ("request_timeout_ms", &mut settings.request_timeout)]
     {
@@ -157,6 +161,11 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         CollectionOf::METHOD => state::<CollectionOf>(client, arguments).await,
         CollectionRecord::METHOD => state::<CollectionRecord>(client, arguments).await,
         CollectionRecords::METHOD => state::<CollectionRecords>(client, arguments).await,
+        RegistrySettings::METHOD => state::<RegistrySettings>(client, arguments).await,
+        Membership::METHOD => state::<Membership>(client, arguments).await,
+        AssetControls::METHOD => state::<AssetControls>(client, arguments).await,
+        HoldOf::METHOD => state::<HoldOf>(client, arguments).await,
+        HoldsOf::METHOD => state::<HoldsOf>(client, arguments).await,
         FileAt::METHOD => state::<FileAt>(client, arguments).await,
         Block::METHOD => block::<Block>(client, arguments).await,
         BlockByHash::METHOD => block::<BlockByHash>(client, arguments).await,

@@ -11,6 +11,7 @@ use quorate_sdk::api::contract_calls::{
     ESTIMATED_GAS, contract_address, deployment, revert_data, revert_details, revert_reason,
 };
 use quorate_sdk::api::contracts::ContractSettingsOf;
+use quorate_sdk::api::operations::explain_system_failure;
 use quorate_sdk::types::codec::Bytes;
 use quorate_sdk::types::contracts::{CREATE2_FACTORY, account_address};
 use quorate_sdk::types::receipt::ExecutionError;
@@ -97,10 +98,10 @@ impl Provider<'_> {
             return Ok(Err(if data.is_empty() {
                 json!({ "code": REJECTED, "message": message })
             } else {
-                reverted(&data)
+                reverted(&data, None)
             }));
         }
-        Ok(Err(failure(&receipt)))
+        Ok(Err(failure(call, &receipt)))
     }
 
     async fn send(&self, transaction: &Value) -> Result<Reply, Error> {
@@ -201,15 +202,18 @@ fn instruction(transaction: &Value, gas: u64) -> Result<Instruction, Error> {
     deployment(&input, salt, value, gas).map_err(Error::invalid)
 }
 
-fn reverted(data: &[u8]) -> Value {
-    let reason = revert_reason(data).map(|reason| format!(": {reason}")).unwrap_or_default();
+fn reverted(data: &[u8], cause: Option<String>) -> Value {
+    let reason = revert_reason(data).or(cause).map(|reason| format!(": {reason}")).unwrap_or_default();
     json!({ "code": REVERTED, "message": format!("execution reverted{reason}"), "data": hex::encode_prefixed(data) })
 }
 
 /// Describes a failed simulation in geth's words, which libraries parse.
-fn failure(receipt: &ReceiptView) -> Value {
+fn failure(call: &Instruction, receipt: &ReceiptView) -> Value {
     let message = match receipt.error {
-        Some(ExecutionError::Reverted) => return reverted(revert_data(receipt).unwrap_or_default()),
+        Some(ExecutionError::Reverted) => {
+            let cause = explain_system_failure(&[call.clone().into()], receipt);
+            return reverted(revert_data(receipt).unwrap_or_default(), cause);
+        }
         Some(ExecutionError::InsufficientBalance) => "insufficient funds for transfer".to_owned(),
         error => {
             let cause = error.map(|error| error.to_string()).unwrap_or_default();

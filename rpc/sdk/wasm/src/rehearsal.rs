@@ -5,6 +5,7 @@ use quorate_sdk::api::At;
 use quorate_sdk::api::block::ReceiptView;
 use quorate_sdk::api::contract_calls::{Estimated, GasEstimate, factory_grant};
 use quorate_sdk::api::contracts::ContractRead;
+use quorate_sdk::api::version_4::needs_version_4;
 use quorate_sdk::types::codec::Bytes;
 use quorate_sdk::types::contracts::{CREATE2_FACTORY, account_address};
 use quorate_sdk::types::text::shown;
@@ -17,8 +18,14 @@ pub(crate) async fn gas_limit(
     sender: AccountId,
     call: &Instruction,
 ) -> Result<Result<u64, ReceiptView>, Error> {
-    check_callee(client, call).await?;
     let body = TransactionBody::new(client.chain_id().await?, sender, Nonce::ZERO, vec![call.clone()])?;
+    if needs_version_4(&body.instructions).is_some() {
+        client.check_version(&body, Vec::new()).await?;
+        // Even a simulation reveals a claim's preimage to the node.
+        client.check_deadlines(&body).await?;
+    } else {
+        check_callee(client, call).await?;
+    }
     let Some(mut estimate) = GasEstimate::new(&body) else {
         return Ok(Ok(call.gas_limit().unwrap_or_default()));
     };

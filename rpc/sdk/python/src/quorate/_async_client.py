@@ -15,7 +15,7 @@ from typing_extensions import Self
 from . import api
 from . import steps as builders
 from ._abi import CompilerOutput, compiler_text, succeeded, to_core
-from ._async_consent import AsyncConsent
+from ._async_consent import AsyncConsent, consent_setting
 from ._async_driver import AsyncDriver
 from ._async_methods import AsyncMethods
 from ._async_private import AsyncVault
@@ -49,6 +49,7 @@ class AsyncClient:
         timeout: float = 60,
         request_timeout: float = 10,
         consent: str | None = None,
+        allow_short_deadlines: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -65,12 +66,16 @@ class AsyncClient:
         Before a transaction gives an account's consent to its organisation, the logger `quorate` gets a warning. With
         `consent="refuse"`, the call raises `InvalidInput` with the reason `consent_refused` instead. An organisation's id
         consents to that organisation, and refuses every other. The default is the environment variable `QUORATE_CONSENT`.
+
+        A new hold with a digest needs three hours until its deadline, and a claim needs ten minutes. Otherwise the call raises
+        `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
         known = [node if isinstance(node, Node) else Node(node, token, tls) for node in listed]
         for node in known:
             check_token(node)
+        consent = consent_setting(consent)
         core = Core()
         core.run(
             "connect",
@@ -80,6 +85,8 @@ class AsyncClient:
             trusted_checkpoint=trusted_checkpoint,
             timeout_ms=round(timeout * 1000),
             request_timeout_ms=round(request_timeout * 1000),
+            consent=consent,
+            allow_short_deadlines=allow_short_deadlines,
         )
         self._core, self._driver = core, AsyncDriver(core, known)
         self._vault_drivers: dict[Node, AsyncDriver] = {}

@@ -43,6 +43,10 @@ class AsyncMethods:
         """Returns an asset's issuer, symbol, rules and supply."""
         return cast("api.AssetViewAnswer", await self._call("asset", {"id": id, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
+    async def asset_controls(self, id: str, holder: AddressLike | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.AssetControlsViewAnswer:
+        """Returns the powers over a controlled asset, and who holds them. An asset without controls is not found."""
+        return cast("api.AssetControlsViewAnswer", await self._call("asset_controls", {"id": id, "holder": holder, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
     async def attest(self, challenge: str) -> api.SignedAttestation:
         """Returns this validator's signed statement of its latest committed block. Query several validators to detect a
         node that serves outdated state."""
@@ -172,6 +176,14 @@ class AsyncMethods:
         """Reports whether the node is healthy and blocks can be committed, and gives the cause if not."""
         return cast("api.Health", await self._call("health", {}))
 
+    async def hold(self, id: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.HoldViewAnswer:
+        """Returns a hold's terms and state."""
+        return cast("api.HoldViewAnswer", await self._call("hold", {"id": id, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def holds(self, address: AddressLike, offset: int | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.HoldsViewAnswer:
+        """Returns up to 50 holds that are not empty, and that an account has funded or that may still pay it."""
+        return cast("api.HoldsViewAnswer", await self._call("holds", {"address": address, "offset": offset, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
     async def light(self, from_: int) -> api.LightView:
         """Returns the last block of each epoch with the next validator set, so that a light client can verify validator
         set changes."""
@@ -247,14 +259,18 @@ class AsyncMethods:
         """Yields the items of all pages of `list_publishers`, without verifying them."""
         return self._items("list_publishers", "items", {"code_hash": code_hash, "order": order, "cursor": cursor, "limit": limit})
 
-    async def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
+    async def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, action: Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"] | None = None, hold: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
         """Lists committed transactions with their amounts and memos, by period, account, asset, memo, document,
-        contract or collection."""
-        return cast("api.TransactionRowPage", await self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+        contract, collection, action or hold."""
+        return cast("api.TransactionRowPage", await self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "action": action, "hold": hold, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
 
-    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> AsyncIterator[api.TransactionRow]:
+    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, action: Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"] | None = None, hold: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> AsyncIterator[api.TransactionRow]:
         """Yields the items of all pages of `list_transactions`, without verifying them."""
-        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "action": action, "hold": hold, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+
+    async def membership(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.MembershipViewAnswer:
+        """Returns an account's organisation, and whether the account has consented to it."""
+        return cast("api.MembershipViewAnswer", await self._call("membership", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
     async def net_info(self) -> api.NetInfoView:
         """Lists the peers that the node is connected to."""
@@ -299,6 +315,10 @@ class AsyncMethods:
     async def recovery(self) -> api.RecoveryView:
         """Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability."""
         return cast("api.RecoveryView", await self._call("recovery", {}))
+
+    async def registry_settings(self, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.RegistrySettingsViewAnswer:
+        """Returns the settings that protocol version 4 adds."""
+        return cast("api.RegistrySettingsViewAnswer", await self._call("registry_settings", {"height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
     async def rules(self, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.RulesViewAnswer:
         """Returns the protocol version of the next block, and the time at which the last governance proposal took

@@ -16,7 +16,7 @@ from typing_extensions import Self
 from . import api
 from . import steps as builders
 from ._abi import CompilerOutput, compiler_text, succeeded, to_core
-from ._consent import Consent
+from ._consent import Consent, consent_setting
 from ._driver import Driver
 from ._methods import Methods
 from ._private import Vault
@@ -50,6 +50,7 @@ class Client:
         timeout: float = 60,
         request_timeout: float = 10,
         consent: str | None = None,
+        allow_short_deadlines: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -66,12 +67,16 @@ class Client:
         Before a transaction gives an account's consent to its organisation, the logger `quorate` gets a warning. With
         `consent="refuse"`, the call raises `InvalidInput` with the reason `consent_refused` instead. An organisation's id
         consents to that organisation, and refuses every other. The default is the environment variable `QUORATE_CONSENT`.
+
+        A new hold with a digest needs three hours until its deadline, and a claim needs ten minutes. Otherwise the call raises
+        `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
         known = [node if isinstance(node, Node) else Node(node, token, tls) for node in listed]
         for node in known:
             check_token(node)
+        consent = consent_setting(consent)
         core = Core()
         core.run(
             "connect",
@@ -81,6 +86,8 @@ class Client:
             trusted_checkpoint=trusted_checkpoint,
             timeout_ms=round(timeout * 1000),
             request_timeout_ms=round(request_timeout * 1000),
+            consent=consent,
+            allow_short_deadlines=allow_short_deadlines,
         )
         self._core, self._driver = core, Driver(core, known)
         self._vault_drivers: dict[Node, Driver] = {}

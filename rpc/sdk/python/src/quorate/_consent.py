@@ -18,15 +18,21 @@ CHECKED_ACCOUNTS = 65_536
 STANDING = "12"
 
 
+def consent_setting(given: str | None) -> str:
+    """Returns a client's consent setting, which is empty if it only warns. The core applies it to the steps that consent explicitly."""
+    setting = given or os.environ.get("QUORATE_CONSENT", "")
+    if not re.fullmatch("|refuse|[0-9a-f]{64}", setting):
+        raise InvalidInput("invalid value for consent or QUORATE_CONSENT: expected `refuse` or an organisation's id")
+    return setting
+
+
 class Consent:
     """The consent setting of one client, and the accounts that it has already checked."""
 
-    def __init__(self, methods: Methods, setting: str | None) -> None:
+    def __init__(self, methods: Methods, setting: str) -> None:
         self._methods = methods
-        self._setting = setting or os.environ.get("QUORATE_CONSENT", "")
+        self._setting = setting
         self._checked: set[str] = set()
-        if not re.fullmatch("|refuse|[0-9a-f]{64}", self._setting):
-            raise InvalidInput("invalid value for consent or QUORATE_CONSENT: expected `refuse` or an organisation's id")
 
     def check(self, sender: str, step_lists: Iterable[object]) -> None:
         """Warns or fails if the sender, given in hexadecimal, or the actor of a step would consent to its organisation."""
@@ -61,12 +67,21 @@ class Consent:
         self._remember(address)
 
     def _awaiting_consent(self, address: str) -> str | None:
-        """Returns the account's organisation if the account has not consented to it yet."""
+        """Returns the account's organisation if the account's next signature is its consent."""
         account = self._methods.account(address)
         if account["nonce"] > 0 or account["organisation"] is None:
             return None
         standing = self._methods.query_state(STANDING + address)
-        return None if (standing["value"] or "").startswith(STANDING + "01") else account["organisation"]
+        has_agreed = (standing["value"] or "").startswith(STANDING + "01")
+        return None if has_agreed or self._has_explicit_consent() else account["organisation"]
+
+    def _has_explicit_consent(self) -> bool:
+        """Checks the setting `explicit_consent`. It counts as off if it cannot be read, as on a node of release 0.5."""
+        try:
+            settings = self._methods.registry_settings()
+        except QuorateError:
+            return False
+        return settings["explicit_consent"]
 
     def _warn(self, address: str, warning: str) -> None:
         # A concurrent call may have warned meanwhile. `warnings.warn` would raise an error in programs that run with `-W error`.

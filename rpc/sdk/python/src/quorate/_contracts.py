@@ -17,6 +17,12 @@ def hex_text(name: str, value: str | bytes | None) -> str | None:
     return value.hex() if isinstance(value, (bytes, bytearray)) else value and value.strip()
 
 
+def word_text(name: str, value: str | bytes | None) -> str | None:
+    """Returns 32 bytes, or their hexadecimal digits, with the prefix `0x`."""
+    digits = hex_text(name, value)
+    return digits and "0x" + digits.removeprefix("0x")
+
+
 def _salt_text(salt: int | bytes) -> str | None:
     return f"{salt:064x}" if isinstance(salt, int) else hex_text("salt", salt)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from . import api
@@ -31,6 +31,8 @@ class Movement:
     memo: str
     #: Whether the movement is the net effect of a contract call.
     contract: bool = False
+    #: The forced transfers, holds and other actions of protocol version 4 behind the movement.
+    actions: tuple[api.Action, ...] = field(default=(), hash=False)
 
     @staticmethod
     def from_json(line: api.Line, asset: Asset) -> Movement:
@@ -45,6 +47,7 @@ class Movement:
             balance=asset.units(int(line["balance"])),
             memo=bytes.fromhex(line["memo"]).decode(errors="replace"),
             contract=line.get("contract", False),
+            actions=tuple(line.get("actions", ())),
         )
 
 

@@ -881,6 +881,205 @@ class RecordViewAnswer(TypedDict):
     """The proof of the data. It is present only if the request set `prove`."""
 
 
+class RegistrySettingsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    installed: bool
+    """Whether the chain has the registry and the escrow, which the first block of protocol version 4 installs."""
+    explicit_consent: bool
+    """Whether an account consents to its organisation only explicitly, and not by its first transaction."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class MembershipViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: AccountId
+    """The account's address."""
+    organisation: OrganisationId | None
+    """The account's organisation, or `null`."""
+    consented: bool
+    """Whether the account has consented, so that the organisation's admins can manage it."""
+    independent: bool
+    """Whether the account has an organisation whose status and quotas do not limit it."""
+    explicit_consent: bool
+    """The chain's setting `explicit_consent`. If it is off, an account consents by its first transaction."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class PartyView(TypedDict):
+    """An account that a contract knows by its Ethereum address."""
+
+    ethereum_address: Address
+    """The address that contracts and Ethereum tools use."""
+    account: AccountId | None
+    """The account's own address, or `null` for a native account that is not linked yet."""
+
+
+Amount: TypeAlias = str
+
+
+HoldState: TypeAlias = Literal["open", "claimed", "released", "refunded"]
+
+
+class HoldView(TypedDict):
+    """A hold, as returned by `hold`."""
+
+    id: Word
+    """The hold's id."""
+    payer: PartyView
+    """The account that funded the hold."""
+    beneficiary: PartyView
+    """The account that a claim or the arbiter's release pays."""
+    arbiter: PartyView | None
+    """The account that may decide the hold for either party, or `null`."""
+    asset: AssetId
+    """The asset's id."""
+    amount: Amount
+    """The amount with which the hold was created."""
+    seized: Amount
+    """The part of the amount that forced transfers have taken."""
+    remaining: Amount
+    """The amount that the escrow still keeps for this hold."""
+    deadline_ms: TimestampMs
+    """The block time from which the hold can only be refunded, in Unix milliseconds. A deadline after the year 9999
+    shows as that year's last second."""
+    digest: Word | None
+    """The SHA-256 digest whose preimage claims the hold, or `null`."""
+    preimage: Word | None
+    """The preimage if it has claimed the hold, or `null`."""
+    state: HoldState
+    """The decision on the hold."""
+    paid: bool
+    """Whether the escrow has paid according to the decision."""
+
+
+class HoldsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: AccountId
+    """The account's address."""
+    offset: int
+    """The number of holds before this page."""
+    total: int
+    """The number of holds on all pages."""
+    holds: list[HoldView]
+    """The holds on this page, in no particular order."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+Power: TypeAlias = Literal["approve", "pause", "force", "mint", "freeze"]
+
+
+class DelegateView(TypedDict):
+    """A delegate of a controlled asset's office."""
+
+    delegate: PartyView
+    """The delegate's account."""
+    powers: list[Power]
+    """The delegate's powers."""
+    mint_limit: Amount
+    """The amount that the delegate may still mint."""
+
+
+class AssetControlsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    id: AssetId
+    """The asset's id."""
+    powers: list[Power]
+    """The powers that have not been renounced."""
+    paused: bool
+    """Whether only forced transfers can happen."""
+    office: PartyView
+    """The holder of the issuer's office, which has all the asset's powers."""
+    suspended: bool
+    """Whether the office's account lacks the role `issuer` or cannot transact. Neither it nor a delegate can then use a
+    power."""
+    successor: PartyView | None
+    """The account to which the office is offered, or `null`."""
+    delegates: list[DelegateView]
+    """The accounts to which the office has granted powers."""
+    holder: AccountId | None
+    """The holder in the request, or `null`."""
+    holder_approved: bool | None
+    """Whether that holder is approved or needs no approval. It is `null` without a holder."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class HoldViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    id: Word
+    """The hold's id."""
+    payer: PartyView
+    """The account that funded the hold."""
+    beneficiary: PartyView
+    """The account that a claim or the arbiter's release pays."""
+    arbiter: PartyView | None
+    """The account that may decide the hold for either party, or `null`."""
+    asset: AssetId
+    """The asset's id."""
+    amount: Amount
+    """The amount with which the hold was created."""
+    seized: Amount
+    """The part of the amount that forced transfers have taken."""
+    remaining: Amount
+    """The amount that the escrow still keeps for this hold."""
+    deadline_ms: TimestampMs
+    """The block time from which the hold can only be refunded, in Unix milliseconds. A deadline after the year 9999
+    shows as that year's last second."""
+    digest: Word | None
+    """The SHA-256 digest whose preimage claims the hold, or `null`."""
+    preimage: Word | None
+    """The preimage if it has claimed the hold, or `null`."""
+    state: HoldState
+    """The decision on the hold."""
+    paid: bool
+    """Whether the escrow has paid according to the decision."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
 class Seat(TypedDict):
     """A validator together with its index in the validator set."""
 
@@ -1022,9 +1221,6 @@ class EpochsView(TypedDict):
 
 
 Nonce: TypeAlias = int
-
-
-Amount: TypeAlias = str
 
 
 class BalanceView(TypedDict):
@@ -2509,6 +2705,27 @@ Movement = TypedDict("Movement", {
 })
 
 
+ActionKind: TypeAlias = Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"]
+
+
+Action = TypedDict("Action", {
+    "type": ActionKind,
+    "token": NotRequired[Address | None],
+    "asset": NotRequired[AssetId | None],
+    "amount": NotRequired[Amount | None],
+    "from": NotRequired[PartyView | None],
+    "to": NotRequired[PartyView | None],
+    "beneficiary": NotRequired[PartyView | None],
+    "arbiter": NotRequired[PartyView | None],
+    "by": NotRequired[PartyView | None],
+    "hold": NotRequired[Word | None],
+    "reason": NotRequired[str | None],
+    "deadline_ms": NotRequired[TimestampMs | None],
+    "digest": NotRequired[Word | None],
+    "preimage": NotRequired[Word | None],
+})
+
+
 class TransactionNotice(TypedDict):
     """A transaction that matches the query was committed."""
 
@@ -2530,6 +2747,9 @@ class TransactionNotice(TypedDict):
     movements: NotRequired[list[Movement]]
     """Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
     payments of contract calls. Nodes of earlier releases omit the field."""
+    actions: NotRequired[list[Action]]
+    """The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are
+    none."""
 
 
 class BlockNotice(TypedDict):
@@ -2655,6 +2875,9 @@ class TransactionRow(TypedDict):
     """The amounts that the transaction transferred, minted, burned or moved in contract calls, in order."""
     documents: list[Digest]
     """The digests of the documents that the transaction anchored."""
+    actions: NotRequired[list[Action]]
+    """The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are
+    none."""
 
 
 class TransactionRowPage(TypedDict):
@@ -2888,6 +3111,9 @@ class Line(TypedDict):
     contract: NotRequired[bool]
     """Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
     `false`."""
+    actions: NotRequired[list[Action]]
+    """The forced transfers, holds, mints and burns behind a contract call's movement. The movement is a net effect, so
+    their amounts can differ from it. The field is omitted if there are none."""
 
 
 class Boundary(TypedDict):
@@ -2922,6 +3148,9 @@ class Evidence(TypedDict):
     blocks: list[BlockEvidence]
     """The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest
     first."""
+    parties: NotRequired[list[AccountId]]
+    """The native accounts that the transactions' actions name only by their Ethereum addresses. They need no proof,
+    because such an address is a hash of the account's own. The field is omitted if there are none."""
 
 
 class StatementAnswer(TypedDict):
@@ -2948,6 +3177,9 @@ class StatementAnswer(TypedDict):
     """The balance after the last block before the period."""
     closing: BalanceAt
     """The balance after the last block before the end of the period."""
+    lists_actions: NotRequired[bool]
+    """Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is
+    `false`. A response with a proof lists none, because the verifier derives them from the evidence."""
     movements: list[Line]
     """The movements, oldest first. A transfer from the account to itself appears as a debit and a credit."""
     next: NotRequired[str | None]
@@ -4038,7 +4270,334 @@ class ErasePrivateStepInput(TypedDict):
     transaction's sender."""
 
 
-StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput
+class AdmitWalletStepInput(TypedDict):
+    """Registers an Ethereum wallet as a member of the acting admin's organisation. It needs protocol version 4."""
+
+    type: Literal["admit_wallet"]
+    wallet: Address
+    """The wallet's Ethereum address."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ConsentStepInput(TypedDict):
+    """Lets the actor's organisation manage the account, which includes replacing its keys. It needs protocol version
+    4."""
+
+    type: Literal["consent"]
+    organisation: OrganisationId
+    """The organisation to which the account belongs."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class MoveAccountStepInput(TypedDict):
+    """Moves an account to another organisation or to none. The account and each admin who agrees need this same step in
+    one transaction. It needs protocol version 4."""
+
+    type: Literal["move_account"]
+    account: AccountId
+    """The account that moves."""
+    organisation: NotRequired[OrganisationId | None]
+    """The new organisation, or `null` for none."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class DismissAccountStepInput(TypedDict):
+    """Removes an account that has not consented from its organisation. It needs protocol version 4."""
+
+    type: Literal["dismiss_account"]
+    account: AccountId
+    """The account to remove."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ControlAssetStepInput(TypedDict):
+    """Gives the issuer powers over a linked, freezable asset whose whole supply it holds. Powers cannot be added later.
+    It needs protocol version 4."""
+
+    type: Literal["control_asset"]
+    asset: AssetId
+    """The asset's id."""
+    powers: list[Power]
+    """The powers that the issuer keeps, which include `mint` and `freeze` only if they are listed."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ApproveHolderStepInput(TypedDict):
+    """Adds an account to the approved holders of a controlled asset, or removes it. It needs protocol version 4."""
+
+    type: Literal["approve_holder"]
+    asset: AssetId
+    """The asset's id."""
+    holder: AccountId
+    """The holder's account."""
+    approved: bool
+    """Whether the account may receive the asset."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class PauseAssetStepInput(TypedDict):
+    """Pauses a controlled asset, or ends its pause. It needs protocol version 4."""
+
+    type: Literal["pause_asset"]
+    asset: AssetId
+    """The asset's id."""
+    paused: bool
+    """Whether only forced transfers can happen."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ForceTransferStepInput(TypedDict):
+    """Moves a holder's balance of a controlled asset without its signature. It needs protocol version 4."""
+
+    type: Literal["force_transfer"]
+    asset: AssetId
+    """The asset's id."""
+    holder: AccountId
+    """The account that loses the amount."""
+    to: AccountId
+    """The account that receives the amount. A native account must be linked."""
+    amount: str
+    """The amount to move. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR`
+    and `525 units`."""
+    reason: str
+    """The public reason, such as the number of a court order. It must not be empty."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ForceTransferFromHoldStepInput(TypedDict):
+    """Takes an amount of a controlled asset out of a hold. It needs protocol version 4."""
+
+    type: Literal["force_transfer_from_hold"]
+    asset: AssetId
+    """The asset's id."""
+    hold: Word
+    """The hold's id."""
+    to: AccountId
+    """The account that receives the amount. A native account must be linked."""
+    amount: str
+    """The amount to move. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR`
+    and `525 units`."""
+    reason: str
+    """The public reason, such as the number of a court order. It must not be empty."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetDelegateStepInput(TypedDict):
+    """Replaces the powers of a controlled asset's delegate. Whoever can replace the delegate's keys can use them too.
+    It needs protocol version 4."""
+
+    type: Literal["set_delegate"]
+    asset: AssetId
+    """The asset's id."""
+    delegate: AccountId
+    """The delegate's account, which can be a contract. A native account must be linked."""
+    powers: list[Power]
+    """The granted powers. An empty list removes the delegate."""
+    mint_limit: NotRequired[str]
+    """The total that the delegate may mint from now on. A plain whole number counts smallest units. The method
+    `prepare_tx` also accepts `5.25 EUR` and `525 units`."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RenouncePowersStepInput(TypedDict):
+    """Gives up powers over a controlled asset for ever. It needs protocol version 4."""
+
+    type: Literal["renounce_powers"]
+    asset: AssetId
+    """The asset's id."""
+    powers: list[Power]
+    """The powers to give up."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class OfferOfficeStepInput(TypedDict):
+    """Offers the office of a controlled asset to another issuer, or withdraws the offer. It needs protocol version
+    4."""
+
+    type: Literal["offer_office"]
+    asset: AssetId
+    """The asset's id."""
+    to: NotRequired[AccountId | None]
+    """The successor's account, or `null` to withdraw the offer."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class AcceptOfficeStepInput(TypedDict):
+    """Takes the office of a controlled asset that was offered to the actor, and cancels all delegations. It needs
+    protocol version 4."""
+
+    type: Literal["accept_office"]
+    asset: AssetId
+    """The asset's id."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ApproveEscrowStepInput(TypedDict):
+    """Lets the escrow take an amount for the actor's own holds. Only an issued asset without controls needs this step.
+    It needs protocol version 4."""
+
+    type: Literal["approve_escrow"]
+    asset: AssetId
+    """The asset's id."""
+    amount: str
+    """The amount that the following holds may take. A plain whole number counts smallest units. The method `prepare_tx`
+    also accepts `5.25 EUR` and `525 units`."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class CreateHoldStepInput(TypedDict):
+    """Moves an amount from the actor into the escrow. The hold needs a digest, an arbiter or both. It needs protocol
+    version 4."""
+
+    type: Literal["create_hold"]
+    asset: AssetId
+    """The id of the native asset or of a linked asset."""
+    amount: str
+    """The amount to hold. A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR`
+    and `525 units`."""
+    beneficiary: AccountId
+    """The account that a claim or the arbiter's release pays. A native account must be linked."""
+    deadline_ms: TimestampMs
+    """The block time from which the hold can only be refunded, in Unix milliseconds. It is rounded down to a second."""
+    digest: NotRequired[Word | None]
+    """The SHA-256 digest of the 32 bytes that claim the hold."""
+    arbiter: NotRequired[AccountId | None]
+    """The account that may decide the hold for either party."""
+    salt: NotRequired[Word | None]
+    """Any value that tells the actor's holds with equal terms apart. The default is zero."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ClaimHoldStepInput(TypedDict):
+    """Decides a hold for its beneficiary, and publishes the preimage. Send it as the only step of its transaction. It
+    needs protocol version 4."""
+
+    type: Literal["claim_hold"]
+    hold: Word
+    """The hold's id."""
+    preimage: Word
+    """The 32 bytes that hash to the hold's digest."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ReleaseHoldStepInput(TypedDict):
+    """Decides a hold for its beneficiary, as its arbiter. It needs protocol version 4."""
+
+    type: Literal["release_hold"]
+    hold: Word
+    """The hold's id."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RefundHoldStepInput(TypedDict):
+    """Decides a hold for its payer. Before the deadline, only the beneficiary and the arbiter can. It needs protocol
+    version 4."""
+
+    type: Literal["refund_hold"]
+    hold: Word
+    """The hold's id."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class PayHoldStepInput(TypedDict):
+    """Pays a decided hold. Any account can do that. It needs protocol version 4."""
+
+    type: Literal["pay_hold"]
+    hold: Word
+    """The hold's id."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ForgetHoldStepInput(TypedDict):
+    """Frees the storage of an empty hold after its deadline, as its payer. It needs protocol version 4."""
+
+    type: Literal["forget_hold"]
+    hold: Word
+    """The hold's id."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes. By default, it is estimated."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput | AdmitWalletStepInput | ConsentStepInput | MoveAccountStepInput | DismissAccountStepInput | ControlAssetStepInput | ApproveHolderStepInput | PauseAssetStepInput | ForceTransferStepInput | ForceTransferFromHoldStepInput | SetDelegateStepInput | RenouncePowersStepInput | OfferOfficeStepInput | AcceptOfficeStepInput | ApproveEscrowStepInput | CreateHoldStepInput | ClaimHoldStepInput | ReleaseHoldStepInput | RefundHoldStepInput | PayHoldStepInput | ForgetHoldStepInput
 
 
 class KeySignature(TypedDict):

@@ -11,7 +11,7 @@ from ._core import shared
 from ._signatures import key_name, key_signature, signing_input
 from ._values import AddressLike
 
-__all__ = ["assemble", "asset_id", "contract_address", "decode", "encode", "encode_step", "key_name", "signing_input"]
+__all__ = ["assemble", "asset_id", "contract_address", "decode", "encode", "encode_step", "hold_id", "key_name", "signing_input"]
 
 
 def encode_step(step: api.StepInput) -> bytes:
@@ -41,3 +41,8 @@ def decode(chain_id: str, transaction: bytes) -> api.EncodedTxView:
 def asset_id(symbol: str, issuer: AddressLike) -> str:
     """Returns the id that an issuer's asset with this symbol has."""
     return cast("str", shared().run("asset_id", symbol=symbol, issuer=issuer))
+
+
+def hold_id(step: api.StepInput, sender: AddressLike) -> str:
+    """Returns the id of the hold that a step of `steps.create_hold` creates in a transaction from `sender`."""
+    return cast("str", shared().run("hold_id", step=step, sender=sender))

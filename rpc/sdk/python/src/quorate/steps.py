@@ -7,7 +7,7 @@ from datetime import date
 
 from . import api
 from ._contracts import deploy_contract as deploy_contract  # noqa: PLC0414 (the alias exports it)
-from ._contracts import hex_text
+from ._contracts import hex_text, word_text
 from ._values import AddressLike, Amount, Asset, amount_fields, asset_id, bytes_fields, make_step, units_text
 
 
@@ -193,3 +193,113 @@ def erase_private(collection: api.CollectionId, commitment: api.Commitment, sign
     """Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this
     step for `private_erase`, and any actor can send it."""
     return make_step({"type": "erase_private", "collection": collection, "commitment": commitment, "signatures": signatures, "actor": actor})
+
+
+def admit_wallet(wallet: api.Address, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Registers an Ethereum wallet as a member of the acting admin's organisation. It needs protocol version 4."""
+    return make_step({"type": "admit_wallet", "wallet": wallet, "gas": gas, "actor": actor})
+
+
+def consent(organisation: api.OrganisationId, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Lets the actor's organisation manage the account, which includes replacing its keys. It needs protocol version
+    4."""
+    return make_step({"type": "consent", "organisation": organisation, "gas": gas, "actor": actor})
+
+
+def move_account(account: AddressLike, *, organisation: api.OrganisationId | None = None, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Moves an account to another organisation or to none. The account and each admin who agrees need this same step in
+    one transaction. It needs protocol version 4."""
+    return make_step({"type": "move_account", "account": account, "organisation": organisation, "gas": gas, "actor": actor})
+
+
+def dismiss_account(account: AddressLike, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Removes an account that has not consented from its organisation. It needs protocol version 4."""
+    return make_step({"type": "dismiss_account", "account": account, "gas": gas, "actor": actor})
+
+
+def control_asset(asset: Asset | str, powers: list[api.Power], *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Gives the issuer powers over a linked, freezable asset whose whole supply it holds. Powers cannot be added later.
+    It needs protocol version 4."""
+    return make_step({"type": "control_asset", "asset": asset_id(asset), "powers": powers, "gas": gas, "actor": actor})
+
+
+def approve_holder(asset: Asset | str, holder: AddressLike, approved: bool, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Adds an account to the approved holders of a controlled asset, or removes it. It needs protocol version 4."""
+    return make_step({"type": "approve_holder", "asset": asset_id(asset), "holder": holder, "approved": approved, "gas": gas, "actor": actor})
+
+
+def pause_asset(asset: Asset | str, paused: bool, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Pauses a controlled asset, or ends its pause. It needs protocol version 4."""
+    return make_step({"type": "pause_asset", "asset": asset_id(asset), "paused": paused, "gas": gas, "actor": actor})
+
+
+def force_transfer(holder: AddressLike, to: AddressLike, amount: Amount, reason: str, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Moves a holder's balance of a controlled asset without its signature. It needs protocol version 4."""
+    return make_step({"type": "force_transfer", "holder": holder, "to": to, **amount_fields("amount", amount), "reason": reason, "gas": gas, "actor": actor})
+
+
+def force_transfer_from_hold(hold: str | bytes, to: AddressLike, amount: Amount, reason: str, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Takes an amount of a controlled asset out of a hold. It needs protocol version 4."""
+    return make_step({"type": "force_transfer_from_hold", "hold": word_text("hold", hold), "to": to, **amount_fields("amount", amount), "reason": reason, "gas": gas, "actor": actor})
+
+
+def set_delegate(asset: Asset | str, delegate: AddressLike, powers: list[api.Power], *, mint_limit: int | None = None, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Replaces the powers of a controlled asset's delegate. Whoever can replace the delegate's keys can use them too.
+    It needs protocol version 4."""
+    return make_step({"type": "set_delegate", "asset": asset_id(asset), "delegate": delegate, "powers": powers, "mint_limit": units_text(mint_limit), "gas": gas, "actor": actor})
+
+
+def renounce_powers(asset: Asset | str, powers: list[api.Power], *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Gives up powers over a controlled asset for ever. It needs protocol version 4."""
+    return make_step({"type": "renounce_powers", "asset": asset_id(asset), "powers": powers, "gas": gas, "actor": actor})
+
+
+def offer_office(asset: Asset | str, *, to: AddressLike | None = None, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Offers the office of a controlled asset to another issuer, or withdraws the offer. It needs protocol version
+    4."""
+    return make_step({"type": "offer_office", "asset": asset_id(asset), "to": to, "gas": gas, "actor": actor})
+
+
+def accept_office(asset: Asset | str, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Takes the office of a controlled asset that was offered to the actor, and cancels all delegations. It needs
+    protocol version 4."""
+    return make_step({"type": "accept_office", "asset": asset_id(asset), "gas": gas, "actor": actor})
+
+
+def approve_escrow(amount: Amount, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Lets the escrow take an amount for the actor's own holds. Only an issued asset without controls needs this step.
+    It needs protocol version 4."""
+    return make_step({"type": "approve_escrow", **amount_fields("amount", amount), "gas": gas, "actor": actor})
+
+
+def create_hold(amount: Amount, beneficiary: AddressLike, deadline_ms: int | str | date, *, digest: str | bytes | None = None, arbiter: AddressLike | None = None, salt: str | bytes | None = None, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Moves an amount from the actor into the escrow. The hold needs a digest, an arbiter or both. It needs protocol
+    version 4."""
+    return make_step({"type": "create_hold", **amount_fields("amount", amount), "beneficiary": beneficiary, "deadline_ms": deadline_ms, "digest": word_text("digest", digest), "arbiter": arbiter, "salt": word_text("salt", salt), "gas": gas, "actor": actor})
+
+
+def claim_hold(hold: str | bytes, preimage: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Decides a hold for its beneficiary, and publishes the preimage. Send it as the only step of its transaction. It
+    needs protocol version 4."""
+    return make_step({"type": "claim_hold", "hold": word_text("hold", hold), "preimage": word_text("preimage", preimage), "gas": gas, "actor": actor})
+
+
+def release_hold(hold: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Decides a hold for its beneficiary, as its arbiter. It needs protocol version 4."""
+    return make_step({"type": "release_hold", "hold": word_text("hold", hold), "gas": gas, "actor": actor})
+
+
+def refund_hold(hold: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Decides a hold for its payer. Before the deadline, only the beneficiary and the arbiter can. It needs protocol
+    version 4."""
+    return make_step({"type": "refund_hold", "hold": word_text("hold", hold), "gas": gas, "actor": actor})
+
+
+def pay_hold(hold: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Pays a decided hold. Any account can do that. It needs protocol version 4."""
+    return make_step({"type": "pay_hold", "hold": word_text("hold", hold), "gas": gas, "actor": actor})
+
+
+def forget_hold(hold: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Frees the storage of an empty hold after its deadline, as its payer. It needs protocol version 4."""
+    return make_step({"type": "forget_hold", "hold": word_text("hold", hold), "gas": gas, "actor": actor})

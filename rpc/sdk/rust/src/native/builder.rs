@@ -75,6 +75,12 @@ impl ClientBuilder {
         self
     }
 
+    /// Skips [`Client::check_deadlines`], which demands a margin before the deadline of a hash-locked hold.
+    pub const fn allow_short_deadlines(mut self) -> Self {
+        self.settings.allow_short_deadlines = true;
+        self
+    }
+
     /// Passes warnings to a function, instead of printing them on standard error.
     pub const fn on_warning(mut self, warn: fn(&str)) -> Self {
         self.settings.on_warning = Some(warn);

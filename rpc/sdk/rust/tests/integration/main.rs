@@ -4,5 +4,6 @@
 
 mod amounts;
 mod client_logic;
+mod operations;
 mod private_guards;
 mod sdk;

@@ -7,6 +7,7 @@ import { Client, InvalidInput, Rejected, Signer, TransactionFailed, Unverified }
 import { WALLET, abi, admin, artifact, asset, bytecode, client, ethereum, funded, genesis, token, url } from "./setup.js";
 
 const LIMIT = 2n ** 200n + 1n;
+const ESCROW = "0x51756f7261746500000000000000000000000002";
 
 test("the SDK deploys, calls, decodes and proves with exact values", async () => {
   const { contract: vault } = await admin.deploy(artifact, [admin, LIMIT], { salt: 5n });
@@ -56,6 +57,8 @@ test("the provider rejects what a native transaction cannot do", async () => {
     [{ to: "" }, /`to` is malformed/],
     [{ data: "0x00", input: "0x01" }, /differ/],
     [{ authorizationList: [{}] }, /does not support/],
+    [{ to: ESCROW, value: "0x1" }, /needs protocol version 4/],
+    [{ to: ESCROW, value: "0x1", gas: "0x10000" }, /needs protocol version 4/],
   ]) {
     await assert.rejects(request({ method: "eth_sendTransaction", params: [{ to: WALLET, ...fields }] }), { code: -32003, message });
   }
