@@ -13,9 +13,9 @@ use quorate_types::receipt::Event;
 use quorate_types::text::shown;
 use serde_json::{Value, json};
 
-/// Returns the built-in ERC-20 ABI if the address belongs to a ledger asset, and otherwise the user's ABI.
+/// Returns the built-in ABI of a ledger asset, the registry or the escrow, and otherwise the user's ABI.
 pub(crate) fn abi_at(address: Address, given: &Abi) -> &Abi {
-    if address.is_asset() { Abi::asset() } else { given }
+    Abi::built_in(address).unwrap_or(given)
 }
 
 /// Returns the logs that contracts emitted in a transaction.
@@ -23,14 +23,15 @@ pub fn logs_of(receipt: &ReceiptView) -> impl Iterator<Item = &Log> {
     receipt.events.iter().flat_map(Event::logs)
 }
 
-fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
+/// Decodes a log with the built-in ABI of its address, or else with the user's.
+pub fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
     abi_at(log.address, abi).decode_log(&log.topics, &log.data)
 }
 
 /// Returns a log's address, followed by lines with its event or else with its topics and data.
 pub(crate) fn log_text(log: &Log, abi: Option<&Abi>) -> String {
     let mut lines = vec![log.address.checksummed()];
-    if let Some(event) = abi.and_then(|abi| event(log, abi)) {
+    if let Some(event) = event(log, abi.unwrap_or(&Abi::default())) {
         lines.push(event.to_string());
     } else {
         lines.extend(log.topics.iter().map(|topic| format!("topic {topic}")));

@@ -36,6 +36,7 @@ mod sdk;
 mod session;
 pub mod statement;
 pub mod support;
+pub mod system_state;
 mod trust;
 pub mod tx;
 pub mod validator;

@@ -10,7 +10,7 @@ use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_procedures::amounts::Units;
 use quorate_procedures::proof::explanation::{
-    Explanation, explain_contract, explain_disclosure, file_in_words,
+    Explanation, explain_contract, explain_disclosure, explain_system_state, file_in_words,
 };
 use quorate_procedures::proof::saving;
 use quorate_procedures::proof::verifier::{Verifier, check_copy, read_file};
@@ -37,7 +37,8 @@ pub(crate) enum ProofCommand {
 pub(crate) struct SaveArgs {
     /// The API method to call: account, asset, organisation, data, document, file, query_state, validators,
     /// seat, rules, consensus_params, contract_settings, ethereum_address, contract_code, vaults, collection,
-    /// collection_record, collection_records, block, header, block_results, tx or statement. For contract storage, use
+    /// collection_record, collection_records, registry_settings, membership, asset_controls, hold, holds,
+    /// block, header, block_results, tx or statement. For contract storage, use
     /// `quorate contract prove`. For the fields of private records, use `quorate private disclose`.
     method: String,
     /// The method's parameters, such as address=quorate1… or height=12.
@@ -113,7 +114,7 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
 
 /// The names of the API parameters that are numbers. All others are passed as text, even if they consist of
 /// digits.
-const NUMBERS: [&str; 6] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit"];
+const NUMBERS: [&str; 7] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit", "offset"];
 
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let text = read_file(&args.file)?;
@@ -142,6 +143,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let (layout, variable) = (args.layout.read()?, args.variable.as_deref());
     let explanation = explain_contract(&saved, &verified.value, layout.as_ref(), variable, &args.abis.abis)?;
     let explanation = explanation.or_else(|| explain_disclosure(&verified));
+    let explanation = explanation.or_else(|| explain_system_state(&saved.method, &verified));
     if is_statement && (args.export.is_requested() || !output.is_json()) {
         return args.export.write(StatementPages::verified(&verified.value)?, output);
     }

@@ -3,6 +3,7 @@
 
 mod lists;
 mod source;
+mod system_state;
 mod text_output;
 
 pub(super) use lists::{Paging, Period};
@@ -16,7 +17,8 @@ use quorate_platform::output::Output;
 use quorate_procedures::Session;
 use quorate_procedures::amounts::{AssetArg, Units};
 use quorate_procedures::links::AccountArg;
-use quorate_procedures::query::{address_at, bad_response, token_address, validator_names, validators};
+use quorate_procedures::query::{address_at, token_address, validator_names, validators};
+use quorate_procedures::system_state::{Rows, account_rows, asset_rows};
 use quorate_procedures::tx::awaiting_consent;
 use quorate_rpc_client::types::block::{Block, BlockView, TransactionAnswer, Tx, parse_id_or_hash};
 use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf};
@@ -100,7 +102,7 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Show an asset's symbol, issuer, supply, rules and ERC-20 address.
+    /// Show an asset's symbol, issuer, supply, rules, controls and address.
     Asset {
         /// The asset's id, its ERC-20 address, or its symbol if no other asset has it.
         asset: AssetArg,
@@ -121,6 +123,8 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         source: Source,
     },
+    #[command(flatten)]
+    System(system_state::SystemQuery),
     #[command(flatten)]
     List(lists::ListCommand),
     /// Show the current validator set.
@@ -220,6 +224,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             let call = |height| Data { height, ..Data::new(*namespace, key) };
             source.show(&moment.read(&source.session()?, call)?, |view| Ok(text_output::data(view)), output)
         }
+        QueryCommand::System(query) => system_state::run(query, output),
         QueryCommand::List(command) => lists::run(command, output),
         QueryCommand::Validators { source } => {
             source.show(&validators(&source.session()?)?, |set| Ok(text_output::validators(set)), output)
@@ -259,22 +264,28 @@ fn account(address: AccountArg, moment: &Moment, source: &Source, output: Output
     let session = source.session()?;
     let address = address.find(&session.node)?;
     let account = moment.read(&session, |height| Account { height, ..Account::new(address) })?;
-    let consent = |view: &_| consent_row(view, account.found.height, &session);
-    source.show(&account, |view| Ok(text_output::account(view, consent(view), &Units::of(&session)?)), output)
+    let height = account.found.height;
+    let text = |view: &AccountView| {
+        let mut standing = Vec::from_iter(consent_row(view, height, &session));
+        standing.extend(or_warning(account_rows(&session, address, At::Height(height)), "consent and holds"));
+        Ok(text_output::account(view, standing, &Units::of(&session)?))
+    };
+    source.show(&account, text, output)
 }
 
 /// Prints an asset. With a genesis document, it verifies that the asset has the given symbol.
 fn show_asset(asset: &AssetArg, moment: &Moment, source: &Source, output: Output) -> Result<(), CliError> {
     let session = source.session()?;
-    let id = asset.find(&session.node)?;
-    if session.trust.is_some() && matches!(asset, AssetArg::Symbol(_)) {
-        let proven = session.find(Asset::new(id))?;
-        let proven = proven.ok_or_else(|| bad_response("it lists an asset that does not exist"))?;
-        asset.check_symbol(&proven.symbol)?;
-    }
+    let id = asset.find_verified(&session)?;
     let asset = moment.read(&session, |height| Asset { height, ..Asset::new(id) })?;
     let token = || token_address(&session, id, asset.found.height);
-    source.show(&asset, |view| Ok(text_output::asset(view, token()?)), output)
+    let controls = || or_warning(asset_rows(&session, id, At::Height(asset.found.height)), "controls");
+    source.show(&asset, |view| Ok(text_output::asset(view, token()?, controls())), output)
+}
+
+/// Replaces further rows that cannot be read with a warning, so that the main result is still shown.
+fn or_warning(rows: Result<Rows, CliError>, subject: &str) -> Rows {
+    rows.unwrap_or_else(|error| vec![("warning", format!("cannot read the {subject}: {error}"))])
 }
 
 /// Returns a warning for an account that has an organisation, but had not consented to it at this height.

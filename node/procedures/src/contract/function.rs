@@ -31,7 +31,8 @@ pub struct FunctionCall {
 }
 
 impl FunctionCall {
-    /// Encodes a call of the function with a name or a signature. A signature or a linked asset needs no ABI file.
+    /// Encodes a call of the function with a name or a signature. A signature, a linked asset or a system contract
+    /// needs no ABI file.
     pub fn new(
         node: &Client,
         address: Address,
@@ -40,7 +41,7 @@ impl FunctionCall {
         abi_files: &[PathBuf],
     ) -> Result<Self, Error> {
         let given = abis(abi_files)?;
-        if abi_files.is_empty() && !address.is_asset() && !function.contains('(') {
+        if abi_files.is_empty() && Abi::built_in(address).is_none() && !function.contains('(') {
             return reject(format!(
                 "the types of {function:?} are unknown. Add --abi FILE, or give a signature such as \
                  '{function}(address,uint256)'"

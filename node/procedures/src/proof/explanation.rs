@@ -1,9 +1,11 @@
-//! Explains a verified proof: contract storage, code or logs with the user's layout or ABI, a file in a shared folder, or
-//! a disclosure, which proves chosen fields of private records to an outsider.
+//! Explains a verified proof: contract storage, code or logs with the user's layout or ABI, controls and holds, a file in
+//! a shared folder, or a disclosure, which proves chosen fields of private records to an outsider.
 
 use crate::abi_files::abis;
+use crate::amounts::Units;
 use crate::contract_output::{logs, variable_rows};
 use crate::error::{Error, reject};
+use crate::system_state::{controls_text, hold_text, holds_text, membership_text, settings_text};
 use quorate_abi::storage::{Layout, read_proven};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::Call;
@@ -13,6 +15,7 @@ use quorate_rpc_client::types::contracts::{
 };
 use quorate_rpc_client::types::folder::FileView;
 use quorate_rpc_client::types::private::{Disclosed, DisclosedField, DisclosedRecord, RecordView};
+use quorate_rpc_client::types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_rpc_client::{SavedProof, Verified};
 use quorate_types::{Address, TimestampMs, Word};
 use serde::Deserialize;
@@ -125,6 +128,22 @@ pub(crate) fn explain_code(result: &Value) -> Result<Explanation, Error> {
     let mut rows = contract_rows(code.address, code.code_hash);
     rows.push(("code", format!("{} bytes, which --json prints", code.code.len())));
     Ok(Explanation { text: table(&rows), fields: Vec::new() })
+}
+
+/// Explains a verified proof of the settings, an account's consent, an asset's controls or holds. Returns `None` for any
+/// other method, and for an item that is proven not to exist.
+pub fn explain_system_state(method: &str, verified: &Verified<Value>) -> Option<Explanation> {
+    let Verified { value, timestamp_ms, .. } = verified;
+    let units = Units::unknown();
+    let text = match method {
+        RegistrySettings::METHOD => settings_text(&view(value).ok()?),
+        Membership::METHOD => membership_text(&view(value).ok()?),
+        AssetControls::METHOD => controls_text(&view(value).ok()?, &units),
+        HoldOf::METHOD => hold_text(&view(value).ok()?, *timestamp_ms, &units),
+        HoldsOf::METHOD => holds_text(&view(value).ok()?, *timestamp_ms, &units),
+        _ => return None,
+    };
+    Some(Explanation { text, fields: Vec::new() })
 }
 
 const LIMITS: &str = "The file proves who wrote the fields and when, but not that they are true. A storage receipt does \

@@ -2,6 +2,7 @@
 //!
 //! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
 
+use super::control_failures;
 use crate::contract_output::{missing_function, revert_text};
 use crate::error::{Error, reject};
 use crate::links::{name, unlinked_asset, unlinked_receiver};
@@ -13,8 +14,11 @@ use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::{ESTIMATED_GAS, created_address, factory_grant, revert_data};
 use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
+use quorate_rpc_client::types::operations::explain_system_failure;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode};
+use quorate_types::contracts::{
+    CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, ESCROW, LinkKind, asset_address,
+};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::{AccountId, AssetId, Instruction, Step, Word};
@@ -27,6 +31,9 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error
             && let Some(address) = to.wallet_address()
             && has_code(node, address, At::Latest) == Some(true)
         {
+            if address == ESCROW {
+                return reject("cannot transfer to the escrow. To fund a hold, use `quorate tx create-hold`");
+            }
             return reject(format!(
                 "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
                  code. Use `quorate tx call --to {0} --value AMOUNT`",
@@ -47,7 +54,13 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
         return Ok(());
     }
     if address.is_asset() {
-        return reject(unlinked_asset(*address));
+        let links_it = |step: &Step| match step.instruction {
+            Instruction::LinkAddress { kind: LinkKind::Asset, id } => {
+                asset_address(AssetId(id.0)) == *address
+            }
+            _ => false,
+        };
+        return if steps.iter().any(links_it) { Ok(()) } else { reject(unlinked_asset(*address)) };
     }
     reject(format!(
         "there is no contract at {}, so the call would run no code. Check the address and --rpc, or pay an account with \
@@ -79,9 +92,11 @@ pub(super) fn failure_of(
     let details = revert_data(receipt).map(|data| format!(" with {}", revert_text(data, abi)));
     let reason = receipt.error.map_or_else(|| "no reason given".to_owned(), failure_with_advice)
         + &details.unwrap_or_default();
+    let meaning = explain_system_failure(steps, receipt).map(|meaning| format!(": {meaning}"));
+    let reason = reason + &meaning.unwrap_or_default();
     let is_unexplained = matches!(receipt.error, Some(ExecutionError::Reverted | ExecutionError::Halted))
         && revert_data(receipt).is_none();
-    let step = receipt.instruction.and_then(|index| steps.get(usize::from(index))).filter(|_| is_unexplained);
+    let step = failed_step(steps, receipt).filter(|_| is_unexplained);
     let cause = step.and_then(|step| cause(node, step.actor.unwrap_or(sender), &step.instruction, abi));
     let cause = cause.or_else(|| match &step?.instruction {
         Instruction::CallContract { address, input, .. }
@@ -91,9 +106,29 @@ pub(super) fn failure_of(
         }
         _ => None,
     });
+    let cause = cause.or_else(|| {
+        let step = failed_step(steps, receipt)?;
+        control_failures::explain(node, step.actor.unwrap_or(sender), &step.instruction, receipt.error?)
+    });
     match cause.or_else(|| unlinked_receiver(node, revert_data(receipt)?, At::Latest)) {
         Some(cause) => format!("{reason}. {cause}"),
         None => reason,
+    }
+}
+
+fn failed_step<'a>(steps: &'a [Step], receipt: &ReceiptView) -> Option<&'a Step> {
+    steps.get(usize::from(receipt.instruction?))
+}
+
+/// Returns the sentence that follows the cause of a failed simulation, with its leading full stop.
+pub(super) fn simulation_advice(steps: &[Step], receipt: &ReceiptView) -> &'static str {
+    match failed_step(steps, receipt).map(|step| &step.instruction) {
+        _ if receipt.error == Some(ExecutionError::InsufficientBalance) => {
+            ". Check the amount and the sender's balance"
+        }
+        // The commands for controls, holds and membership take no gas limit.
+        Some(Instruction::CallContract { address, .. }) if Abi::built_in(*address).is_some() => "",
+        _ => ". If it can succeed later, give a gas limit to skip the simulation",
     }
 }
 

@@ -19,7 +19,12 @@ fn policy() -> Result<Consent, Error> {
     Ok(std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy().parse()?)
 }
 
-/// Returns an account's organisation if the account, as read at `height`, has not consented to it.
+/// Fails if a step consents or moves to an organisation that `QUORATE_CONSENT` forbids.
+pub(super) fn check_explicit(body: &TransactionBody) -> Result<(), Error> {
+    Ok(policy()?.check_steps(body)?)
+}
+
+/// Returns an account's organisation if the account, as read at `height`, would consent to it by its next signature.
 pub fn awaiting_consent(
     session: &Session,
     account: &AccountView,

@@ -1,6 +1,7 @@
 //! Reads, signs and describes transaction files. A signer is shown a description of the bytes that are signed.
 
 use super::consent;
+use super::holds::created_holds;
 use crate::error::{Error, reject};
 use crate::sdk::run;
 use crate::session::{Session, User};
@@ -113,6 +114,7 @@ pub fn sign(
         consent::check_offline(&file.body, &signers, user)?;
     }
     if !keys.is_empty() {
+        consent::check_explicit(&file.body)?;
         file.check_signatures().map_err(Error::Usage)?;
         add_signatures(file, keys)?;
         review.approvals.iter_mut().for_each(|approvals| approvals.recount(file));
@@ -174,6 +176,11 @@ pub fn describe(path: &Path, file: &TransactionFile, review: &Review, user: &dyn
     rows.extend(wallets(&file.body).into_iter().map(|line| ("wallet", line)));
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });
+    let holds = created_holds(&file.body);
+    if !holds.is_empty() {
+        rows.extend(holds.iter().map(|id| ("hold", id.to_string())));
+        json["holds"] = json!(holds);
+    }
     let mut next = format!(
         "\nTo add a signature:  quorate tx sign {0} --online --key FILE\nTo submit it:        quorate tx submit {0} --rpc URL --wait\n",
         path.display()

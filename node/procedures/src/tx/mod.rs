@@ -1,18 +1,23 @@
 //! Builds, signs and sends transactions.
 //!
 //! A [`Sender`] turns steps into a body, and sends it or prepares a [`file`](mod@file) for other signers. Anybody can then
-//! [`submit`] that file. The SDK chooses nonces, retries and decides the outcome.
+//! [`submit`] that file. The SDK chooses nonces, retries and decides the outcome. A [`StepBuilder`] supplies the steps of
+//! the operations of protocol version 4.
 
 pub mod attach;
+mod builder;
 pub mod bytecode;
 mod checks;
 mod consent;
+mod control_failures;
 pub mod file;
+pub mod holds;
 mod report;
 pub mod review;
 mod sender;
 pub mod steps;
 
+pub use builder::StepBuilder;
 pub use consent::{awaiting_consent, check_consent};
 pub use quorate_sdk::{Sent, signer_name};
 pub use report::{describe, status};

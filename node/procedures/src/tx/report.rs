@@ -1,6 +1,7 @@
 //! Describes the outcome of a transaction as text and as JSON.
 
 use super::checks::failure_of;
+use super::holds::{created_holds, hold_rows};
 use crate::contract_output::{abi_at, log_json, log_text, logs_of, results_text};
 use crate::error::{Error, reject};
 use crate::receipts::private_event_row;
@@ -35,7 +36,8 @@ pub fn describe(
     };
     let Receipt { committed, repeated, .. } = match sent {
         Ok(Sent::Accepted(id)) => {
-            return Ok((id.to_string(), with_contracts(json!({ "id": id }), &created(steps)), None));
+            let text = format!("{id}\n{}", table(&hold_rows(body)));
+            return Ok((text.trim_end().to_owned(), with_created(json!({ "id": id }), body), None));
         }
         Err(Error::Sdk(ref error)) if let Some(status) = error.status() => {
             report_repetition();
@@ -59,8 +61,11 @@ pub fn describe(
     let deployed = if failed.is_none() { created(steps) } else { Vec::new() };
     rows.extend(deployed.iter().map(|address| ("contract", address.checksummed())));
     rows.extend(contract_rows(receipt, abi));
-    let mut json = with_contracts(json!(committed), &deployed);
+    let mut json = if failed.is_none() { with_created(json!(committed), body) } else { json!(committed) };
     rows.extend(abi.and_then(|abi| add_decoded(&mut json, node, steps, &committed, abi)));
+    if failed.is_none() {
+        rows.extend(hold_rows(body));
+    }
     rows.push((
         "receipt",
         failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}")),
@@ -93,9 +98,15 @@ pub(super) fn receipt(sent: Result<Sent, Error>) -> Result<Receipt, Error> {
     }
 }
 
-fn with_contracts(mut json: Value, contracts: &[Address]) -> Value {
+/// Adds the fields `contracts` and `holds` if a transaction creates any.
+fn with_created(mut json: Value, body: &TransactionBody) -> Value {
+    let contracts = created(&body.instructions);
     if !contracts.is_empty() {
         json["contracts"] = json!(contracts);
+    }
+    let holds = created_holds(body);
+    if !holds.is_empty() {
+        json["holds"] = json!(holds);
     }
     json
 }

@@ -60,11 +60,12 @@ pub fn contract_steps(steps: &[Step], abi: Option<&Abi>, artifacts: &[Artifact])
 }
 
 fn call(address: Address, input: &[u8], abi: &Abi, is_given: bool) -> Option<String> {
-    let source = if address.is_asset() { "the asset's ERC-20 interface" } else { "your ABI" };
+    let is_built_in = Abi::built_in(address).is_some();
+    let source = if is_built_in { "its built-in interface" } else { "your ABI" };
     let callee = address.checksummed();
     match abi_at(address, abi).decode_call(input) {
         Some(call) => Some(format!("according to {source}, the call to {callee} is {call}")),
-        None => (!input.is_empty() && (is_given || address.is_asset()))
+        None => (!input.is_empty() && (is_given || is_built_in))
             .then(|| format!("warning: the call to {callee} matches no function of {source}")),
     }
 }

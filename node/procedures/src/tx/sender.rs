@@ -1,7 +1,7 @@
 //! Signs transactions with an account's keys, and sends them through the SDK.
 
-use super::checks::{check_callee, check_grants, check_transfers, failure_of};
-use super::consent::{check_consent, consenting};
+use super::checks::{check_callee, check_grants, check_transfers, failure_of, simulation_advice};
+use super::consent::{check_consent, check_explicit, consenting};
 use super::file::{add_signatures, to_transaction};
 use super::report::receipt;
 use crate::error::{Error, bad};
@@ -17,7 +17,6 @@ use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect, unique_marker};
 use quorate_sdk::{Account, Approvals, Sending, Sent, TransactionFile, find_mistakes};
 use quorate_types::codec::List;
-use quorate_types::receipt::ExecutionError;
 use quorate_types::{
     AccountId, ChainId, Height, Instruction, Nonce, PublicKey, Step, TransactionBody, TransactionId,
 };
@@ -143,6 +142,7 @@ impl<'a> Sender<'a> {
 
     fn check(&self, body: &TransactionBody) -> Result<(), Error> {
         run(self.session.sdk()?.check_version(body, self.signers()))?;
+        check_explicit(body)?;
         check_transfers(&self.session.node, &body.instructions)
     }
 
@@ -170,13 +170,9 @@ impl<'a> Sender<'a> {
     fn explain(&self, body: &TransactionBody, error: Error) -> Error {
         match error {
             Error::Sdk(error) if let Some(receipt) = error.simulation() => {
-                let advice = if receipt.error == Some(ExecutionError::InsufficientBalance) {
-                    "Check the amount and the sender's balance"
-                } else {
-                    "If it can succeed later, give a gas limit to skip the simulation"
-                };
+                let advice = simulation_advice(&body.instructions, &receipt);
                 Error::Usage(format!(
-                    "the transaction was not sent, because it fails in a simulation: {}. {advice}",
+                    "the transaction was not sent, because it fails in a simulation: {}{advice}",
                     failure_of(&self.session.node, body.account, &body.instructions, &receipt, self.abi)
                 ))
             }
@@ -209,6 +205,7 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     let sdk = session.sdk()?;
     run(sdk.check_version(&file.body, file.keys()))?;
     // Wallets and offline signers have not been warned.
+    check_explicit(&file.body)?;
     check_consent(session, consenting(&file.body), &file.keys())?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;

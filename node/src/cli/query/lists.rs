@@ -14,12 +14,12 @@ use quorate_rpc_client::types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
     ListOrganisations, ListTransactions, Page,
 };
-use quorate_rpc_client::types::movements::{Movement, TransactionRow, display_text};
+use quorate_rpc_client::types::movements::{ActionKind, Movement, TransactionRow, display_text};
 use quorate_rpc_client::types::state::{AssetView, OrganisationView, PER_PAGE_MAX};
 use quorate_rpc_client::types::{Call, Time};
 use quorate_types::codec::Bytes;
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Digest, OrganisationId};
+use quorate_types::{AccountId, Digest, OrganisationId, Word};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -108,12 +108,18 @@ pub(crate) struct Filter {
     /// An asset's id, or its symbol if no other asset has it.
     #[arg(long)]
     asset: Option<AssetArg>,
-    /// Whole words that all occur in the memo of one transfer, in any order and case.
+    /// Whole words that all occur in the memo of one transfer or the reason of a forced one, in any order and case.
     #[arg(long, value_name = "WORDS")]
     memo: Option<String>,
     /// The digest of a document that the transaction anchored, in hexadecimal.
     #[arg(long)]
     digest: Option<Digest>,
+    /// An action of protocol version 4, such as forced_transfer, hold_created, hold_claimed or hold_paid.
+    #[arg(long, value_name = "TYPE")]
+    action: Option<ActionKind>,
+    /// The id of a hold that the transaction created, decided, paid or took from.
+    #[arg(long, value_name = "ID")]
+    hold: Option<Word>,
     #[command(flatten)]
     period: Period,
 }
@@ -178,6 +184,8 @@ fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), 
     call.asset = filter.asset.as_ref().map(|asset| asset.find(&paging.node.client()?)).transpose()?;
     call.memo.clone_from(&filter.memo);
     call.digest = filter.digest;
+    call.action = filter.action;
+    call.hold = filter.hold;
     (call.from, call.to) = (filter.period.from, filter.period.to);
     let units = Units::of(&Session::new(paging.node.client()?, None))?;
     paging.print(&call, "", |row| transaction(row, &units), output)
@@ -195,6 +203,10 @@ fn transaction(row: &TransactionRow, units: &Units) -> String {
     kinds.dedup();
     lines.push(format!("  {} sent by {}", shown(&kinds.join(", ")), row.sender.bech32m()));
     lines.extend(row.movements.iter().map(|one| movement(one, units)));
+    for action in &row.actions {
+        let unit = action.asset.and_then(|asset| units.unit(asset).ok()?);
+        lines.push(format!("  {}", action.describe(unit.map(|unit| unit.decimals))));
+    }
     lines.extend(row.documents.iter().map(|digest| format!("  document {digest}")));
     lines.join("\n")
 }

@@ -1,9 +1,12 @@
 //! Formats the results of `quorate query` as text.
 
+use quorate_abi::Abi;
 use quorate_platform::output::table;
 use quorate_procedures::amounts::{Unit, Units};
+use quorate_procedures::contract_output;
 use quorate_procedures::links::issuer_name;
 use quorate_procedures::receipts::{failure, private_event_row};
+use quorate_procedures::system_state::Rows;
 use quorate_procedures::tx::signer_name;
 use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
 use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
@@ -126,11 +129,7 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     table(&rows)
 }
 
-pub(super) fn account(
-    account: &AccountView,
-    consent: Option<(&'static str, String)>,
-    units: &Units,
-) -> String {
+pub(super) fn account(account: &AccountView, standing: Rows, units: &Units) -> String {
     let mut rows = vec![
         ("address", account.address.bech32m()),
         ("in hex", account.address.to_string()),
@@ -144,7 +143,7 @@ pub(super) fn account(
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
     }
-    rows.extend(consent);
+    rows.extend(standing);
     for key in &account.keys {
         rows.push(("key", format!("{}, weight {} of {}", key.key, key.weight, account.threshold)));
     }
@@ -176,7 +175,7 @@ pub(super) fn nonces(view: &PendingNonceView) -> String {
     table(&rows) + advice
 }
 
-pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>) -> String {
+pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>, controls: Rows) -> String {
     let unit = Unit::new(&asset.symbol, asset.decimals);
     let most = asset
         .supply_max
@@ -198,6 +197,7 @@ pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>) -> St
         let link = if token.linked { "linked" } else { "not linked" };
         rows.push(("ERC-20", format!("{}, {link}", token.ethereum_address.checksummed())));
     }
+    rows.extend(controls);
     table(&rows)
 }
 
@@ -366,7 +366,11 @@ fn contract_rows(answer: &TransactionAnswer, units: &Units) -> Vec<(&'static str
             Event::ContractRan { gas_used, contracts, logs, balances, .. } => {
                 rows.push(("gas used", gas_used.to_string()));
                 rows.extend(contracts.iter().map(|address| ("created", address.checksummed())));
-                rows.extend(logs.iter().map(|log| ("log", json!(log).to_string())));
+                for log in logs.iter() {
+                    rows.push(("log", json!(log).to_string()));
+                    let decoded = contract_output::event(log, &Abi::default());
+                    rows.extend(decoded.map(|decoded| ("", decoded.to_string())));
+                }
                 for change in balances.iter() {
                     let [before, after] =
                         [change.before, change.after].map(|amount| units.words(change.asset, amount));

@@ -42,6 +42,7 @@ fn invocations(examples: &str) -> Vec<Vec<String>> {
     let id = SecretKey::from_seed(&[1; 32]).public().to_string();
     let mut text = examples.replace("\\\n", " ").replace("$CHECKPOINT", &format!("1:{id}"));
     text = text.replace("$CONTRACT", "0x5FbDB2315678afecb367f032d93F642f64180aa3");
+    text = text.replace("$HOLD", &format!("0x{id}"));
     for variable in ["$ALICE", "$BOB", "$CAROL", "$ASSET", "$FOLDER", "$ORGANISATION", "$PEER", "$TX"] {
         text = text.replace(variable, &id);
     }

@@ -6,6 +6,7 @@ use crate::cli::trust::Trust;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
+use quorate_procedures::tx::StepBuilder;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
@@ -19,6 +20,24 @@ pub(crate) struct SendingArgs {
     /// Wait until the transaction is committed, and print its height and receipt.
     #[arg(long)]
     pub(super) wait: bool,
+}
+
+#[derive(Debug, Default, Args)]
+pub(crate) struct Margin {
+    /// Create a hash-locked hold with less than three hours left, or claim one in its last ten minutes. A claim that comes
+    /// too late publishes the preimage and gets nothing.
+    #[arg(long)]
+    pub(super) allow_short_deadline: bool,
+}
+
+impl Margin {
+    /// Returns the steps, unless one is closer to a hold's deadline than the user allows.
+    pub(super) fn checked(&self, builder: &StepBuilder, steps: Vec<Step>) -> Result<Vec<Step>, CliError> {
+        if !self.allow_short_deadline {
+            builder.check_deadlines(&steps)?;
+        }
+        Ok(steps)
+    }
 }
 
 /// The options for building and signing a transaction.

@@ -105,10 +105,10 @@ pub(crate) enum InstructionCommand {
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Permanently assign an account to an organisation.
+    /// Assign an account to its first organisation.
     ///
     /// The account must not belong to an organisation yet. If it has ever sent a transaction, it must sign
-    /// this one too.
+    /// this one too. Only `quorate tx move-account` changes the organisation later, from protocol version 4.
     SetOrganisation {
         /// The address of the account to change.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
@@ -162,11 +162,12 @@ pub(crate) enum InstructionCommand {
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Mint more of an asset, as its issuer.
+    /// Mint more of an asset, as its issuer or with the power mint.
     Mint {
-        /// The asset's id.
-        #[arg(long, value_name = "ID")]
-        asset: AssetId,
+        /// The asset's id, its ERC-20 address or its symbol. A symbol selects the asset that the sender has issued, or else a
+        /// controlled asset whose symbol no other asset has.
+        #[arg(long, value_name = "ASSET")]
+        asset: AssetArg,
         /// The address of the receiving account.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         to: AccountId,
@@ -191,7 +192,8 @@ pub(crate) enum InstructionCommand {
     },
     /// Block or unblock an account's transfers of one asset.
     FreezeHolder {
-        /// The asset's id, its ERC-20 address, or the symbol of an asset that the sender has issued.
+        /// The asset's id, its ERC-20 address or its symbol. A symbol selects the asset that the sender has issued, or else a
+        /// controlled asset whose symbol no other asset has.
         #[arg(long, value_name = "ASSET")]
         asset: AssetArg,
         /// The address of the account that holds the asset.
@@ -384,14 +386,15 @@ impl InstructionCommand {
                     supply_max.as_ref().map(|most| units.read_in(most, Some(&unit))).transpose()?;
                 Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply }
             }
-            Self::Mint { asset, to, ref amount, .. } => {
+            Self::Mint { ref asset, to, ref amount, .. } => {
+                let asset = asset.managed_by(sender, units)?;
                 Instruction::Mint { asset, to, amount: units.read(amount, Some(asset), sender)?.1 }
             }
             Self::Burn { asset, ref amount, .. } => {
                 Instruction::Burn { asset, amount: units.read(amount, Some(asset), sender)?.1 }
             }
             Self::FreezeHolder { ref asset, holder, thaw, .. } => {
-                let asset = asset.of_issuer(sender, "freeze holders of", units)?;
+                let asset = asset.managed_by(sender, units)?;
                 Instruction::FreezeHolder { asset, holder, frozen: !thaw }
             }
             Self::Put { ref data_key, ref value, ref file, namespace, .. } => {

@@ -6,7 +6,10 @@
 mod arguments;
 mod commands;
 mod contracts;
+mod controls;
 mod files;
+mod holds;
+mod membership;
 mod status;
 #[cfg(test)]
 mod tests;
@@ -14,20 +17,24 @@ mod tests;
 use super::abi_files::AbiFiles;
 use super::terminal::Terminal;
 use crate::error::CliError;
-use arguments::SendingArgs;
+use arguments::{Margin, SendingArgs};
 pub(super) use arguments::{SigningArgs, account_id, open_keys, sender};
 use clap::Subcommand;
 use commands::InstructionCommand;
 use contracts::ContractCommand;
 pub(super) use contracts::{CallArgs as ContractCallArgs, salt as parse_salt};
+use controls::ControlCommand;
 use files::FileCommand;
+use holds::HoldCommand;
+use membership::MembershipCommand;
 use quorate_abi::Abi;
 use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
 use quorate_procedures::amounts::Units;
-use quorate_procedures::tx::{Sender, Sent, describe, file, review, steps, submit};
+use quorate_procedures::tx::holds::check_deadlines;
+use quorate_procedures::tx::{Sender, Sent, StepBuilder, describe, file, review, steps, submit};
 use quorate_rpc_client::Client;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
 use std::path::PathBuf;
@@ -38,6 +45,12 @@ pub(crate) enum TxCommand {
     Instruction(InstructionCommand),
     #[command(flatten)]
     Contract(ContractCommand),
+    #[command(flatten)]
+    Membership(MembershipCommand),
+    #[command(flatten)]
+    Control(ControlCommand),
+    #[command(flatten)]
+    Hold(HoldCommand),
     /// Submit several instructions from a JSON file as one transaction.
     ///
     /// Either all instructions take effect or none does. The file holds a list of instructions in the API's
@@ -56,6 +69,8 @@ pub(crate) enum TxCommand {
         #[arg(value_name = "FILE", required = true)]
         files: Vec<PathBuf>,
         #[command(flatten)]
+        margin: Margin,
+        #[command(flatten)]
         signing: SigningArgs,
     },
     #[command(flatten)]
@@ -65,6 +80,8 @@ pub(crate) enum TxCommand {
     Submit {
         /// The transaction file with all required signatures.
         file: PathBuf,
+        #[command(flatten)]
+        margin: Margin,
         #[command(flatten)]
         sending: SendingArgs,
         #[command(flatten)]
@@ -84,22 +101,38 @@ pub(crate) enum TxCommand {
 }
 
 pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
+    // With any ABI, the JSON output has the decoded logs of the system contracts.
+    let built_in = Some(&Abi::default());
     match command {
-        TxCommand::Instruction(command) => make(command.signing(), None, output, |account, units| {
-            Ok(vec![command.instruction(account, units)?.into()])
+        TxCommand::Instruction(command) => make(command.signing(), None, output, |builder| {
+            Ok(vec![command.instruction(builder.sender, builder.units)?.into()])
         }),
-        TxCommand::Contract(command) => make(command.signing(), None, output, |account, units| {
-            Ok(vec![command.instruction(account, units)?.into()])
+        TxCommand::Contract(command) => make(command.signing(), None, output, |builder| {
+            Margin::default()
+                .checked(builder, vec![command.instruction(builder.sender, builder.units)?.into()])
         }),
-        TxCommand::Steps { files, signing } => make(&signing, None, output, |account, units| {
+        TxCommand::Membership(command) => {
+            make(command.signing(), built_in, output, |builder| command.steps(builder))
+        }
+        TxCommand::Control(command) => {
+            make(&command.target().signing, built_in, output, |builder| command.steps(builder))
+        }
+        TxCommand::Hold(command) => {
+            make(command.signing(), built_in, output, |builder| command.steps(builder))
+        }
+        TxCommand::Steps { files, margin, signing } => make(&signing, None, output, |builder| {
             let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
-            units.read_steps(&lists.collect::<Result<Vec<_>, _>>()?.concat(), account)
+            let written = lists.collect::<Result<Vec<_>, _>>()?.concat();
+            margin.checked(builder, builder.units.read_steps(&written, builder.sender)?)
         }),
         TxCommand::File(command) => files::run(&command, output),
-        TxCommand::Submit { file, sending, abis } => {
+        TxCommand::Submit { file, margin, sending, abis } => {
             let session = Session::new(sending.node.client()?, None).reporting(Terminal::new(output));
             let file = file::read(&file)?;
-            // The logs and results of linked assets are decoded without --abi.
+            if !margin.allow_short_deadline {
+                check_deadlines(&session, &file.body)?;
+            }
+            // The logs and results of linked assets and system contracts are decoded without --abi.
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
             print(submit(&session, &file, sending.wait), &session, &file.body, abi.as_ref(), output)
@@ -116,7 +149,7 @@ pub(super) fn send_with_abi(
     abi: &Abi,
     output: Output,
 ) -> Result<(), CliError> {
-    make(args, Some(abi), output, |_, _| Ok(vec![call.into()]))
+    make(args, Some(abi), output, |builder| Margin::default().checked(builder, vec![call.into()]))
 }
 
 /// Makes and signs a transaction, then sends it or writes it to a file.
@@ -124,7 +157,7 @@ fn make(
     args: &SigningArgs,
     abi: Option<&Abi>,
     output: Output,
-    steps: impl FnOnce(AccountId, &Units) -> Result<Vec<Step>, CliError>,
+    steps: impl FnOnce(&StepBuilder) -> Result<Vec<Step>, CliError>,
 ) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
@@ -134,7 +167,11 @@ fn make(
         (Sender::new(&session, account, &keys, args.chain_id)?, Units::of(&session)?);
     sender.abi = abi;
     units.strict = args.strict_amounts;
-    let mut steps = steps(account, &units)?;
+    let mut builder = StepBuilder::new(&session, &units, account);
+    builder.signers = keys.iter().map(OpenKey::public).collect();
+    builder.signers.retain(|key| Some(AccountId::from(*key)) != args.sponsor);
+    builder.is_repeatable = args.idempotency_key.is_some();
+    let mut steps = steps(&builder)?;
     review::announce(&session, &units, account, &steps);
     if !steps.is_empty() {
         steps.splice(0..0, args.conditions()?);

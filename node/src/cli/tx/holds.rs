@@ -1,0 +1,183 @@
+//! The subcommands of `quorate tx` that create, decide and pay holds.
+
+use super::arguments::{Margin, SigningArgs, account_id};
+use super::contracts::salt;
+use crate::error::{CliError, reject};
+use clap::{ArgGroup, Args, Subcommand};
+use quorate_platform::clock::now;
+use quorate_procedures::amounts::WrittenAmount;
+use quorate_procedures::tx::StepBuilder;
+use quorate_procedures::tx::holds::{Secret, parse_word};
+use quorate_rpc_client::types::Time;
+use quorate_rpc_client::types::operations::Operation;
+use quorate_rpc_client::types::system_state::deadline_time;
+use quorate_types::{AccountId, AssetId, Step, Word};
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The options that add a step which can fail. A failed claim would publish the preimage and decide nothing.
+const FALLIBLE_OPTIONS: [&str; 4] =
+    ["idempotency_key", "require_time_before", "require_time_from", "require_private"];
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum HoldCommand {
+    /// Lock an amount for a beneficiary, and print the hold's id.
+    ///
+    /// Before the deadline, the digest's preimage or the arbiter can decide the hold for the beneficiary. After it, anybody
+    /// can refund the hold. The command adds the links and the allowance that the escrow needs.
+    ///
+    /// The chain needs protocol version 4 with contracts enabled.
+    #[command(name = "create-hold")]
+    Create {
+        #[command(flatten)]
+        terms: Box<Terms>,
+        #[command(flatten)]
+        signing: SigningArgs,
+    },
+    /// Decide a hold for its beneficiary by publishing the preimage.
+    ///
+    /// Any account can claim. Even a failed claim publishes the preimage, so the command checks the hold first, and
+    /// accepts no condition or idempotency key. Afterwards, run `quorate tx pay-hold`.
+    #[command(name = "claim-hold")]
+    Claim {
+        /// A file with the 32-byte preimage in hex, as `quorate tx create-hold --new-secret` writes it.
+        #[arg(long, value_name = "FILE", conflicts_with_all = FALLIBLE_OPTIONS)]
+        preimage_file: PathBuf,
+        /// Claim the rest of a hold from which a forced transfer has taken a part.
+        #[arg(long)]
+        allow_seized: bool,
+        #[command(flatten)]
+        margin: Margin,
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Decide a hold for its beneficiary, as its arbiter.
+    ///
+    /// This is possible only before the deadline. Afterwards, run `quorate tx pay-hold`.
+    #[command(name = "release-hold")]
+    Release(Target),
+    /// Decide a hold for its payer.
+    ///
+    /// The beneficiary and the arbiter can refund at any time, and any account can from the deadline on. Afterwards, run
+    /// `quorate tx pay-hold`.
+    #[command(name = "refund-hold")]
+    Refund(Target),
+    /// Pay out a hold that was claimed, released or refunded.
+    ///
+    /// Any account can do this. If a pause, a freeze or a missing approval prevents the payment, the decision stands, and
+    /// you can try again later.
+    #[command(name = "pay-hold")]
+    Pay(Target),
+    /// Free the storage of an empty hold after its deadline, as its payer.
+    #[command(name = "forget-hold")]
+    Forget(Target),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Target {
+    /// The hold's id.
+    hold: Word,
+    #[command(flatten)]
+    signing: SigningArgs,
+}
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("condition").required(true).multiple(true))]
+#[command(group = ArgGroup::new("end").required(true))]
+pub(crate) struct Terms {
+    /// The beneficiary's address.
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+    to: AccountId,
+    /// The amount, such as "5.25 EUR" or "525 units".
+    #[arg(long, value_name = "AMOUNT")]
+    amount: WrittenAmount,
+    /// The asset's id [default: the sender's asset with the amount's symbol, or the native asset UNIT if there is no
+    /// symbol].
+    #[arg(long, value_name = "ID")]
+    asset: Option<AssetId>,
+    /// The time from which the hold can only be refunded, such as 2027-03-31T17:00+02:00. A day stands for its start in UTC.
+    #[arg(long, value_name = "TIME", group = "end")]
+    deadline: Option<Time>,
+    /// The time from now until the deadline, such as 48h or 30days.
+    #[arg(long, value_name = "DURATION", group = "end", conflicts_with = "idempotency_key")]
+    #[arg(value_parser = humantime::parse_duration)]
+    expires_in: Option<Duration>,
+    /// The address of an account that may release or refund the hold.
+    #[arg(long, value_name = "ADDRESS", group = "condition", value_parser = account_id)]
+    arbiter: Option<AccountId>,
+    /// The SHA-256 digest of the 32 bytes that claim the hold.
+    #[arg(long, value_name = "HEX", group = "condition", value_parser = parse_word)]
+    digest: Option<Word>,
+    /// Lock the hold with a random secret. Before anything is sent, the secret is written to this new file, which only you
+    /// can read.
+    #[arg(long, value_name = "FILE", group = "condition", conflicts_with_all = ["digest", "idempotency_key"])]
+    new_secret: Option<PathBuf>,
+    /// A number, or 0x and 64 hex digits. Choose another salt for a second hold with the same terms [default: 0].
+    #[arg(long, value_name = "SALT", value_parser = salt)]
+    salt: Option<Word>,
+    #[command(flatten)]
+    margin: Margin,
+}
+
+impl Terms {
+    fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, CliError> {
+        let (asset, amount) = builder.units.read(&self.amount, self.asset, builder.sender)?;
+        let deadline_seconds = match (self.deadline, self.expires_in) {
+            (Some(time), _) => time.start().0 / 1_000,
+            (_, Some(span)) => now().0.div_ceil(1_000).saturating_add(span.as_secs()),
+            _ => return reject("give --deadline or --expires-in"),
+        };
+        let secret = self.new_secret.is_some().then(Secret::generate).transpose()?;
+        let steps = builder.steps(Operation::CreateHold {
+            asset,
+            amount,
+            beneficiary: self.to,
+            deadline_ms: deadline_time(deadline_seconds),
+            digest: secret.as_ref().map(Secret::digest).or(self.digest),
+            arbiter: self.arbiter,
+            salt: self.salt,
+        })?;
+        let steps = self.margin.checked(builder, steps)?;
+        if let Some((secret, path)) = secret.zip(self.new_secret.as_ref()) {
+            secret.save(path)?;
+            let note = format!("saved the secret in {}. Its digest is {}", path.display(), secret.digest());
+            builder.session.user.progress(&note);
+        }
+        Ok(steps)
+    }
+}
+
+impl HoldCommand {
+    pub(super) const fn signing(&self) -> &SigningArgs {
+        match self {
+            Self::Create { signing, .. } => signing,
+            Self::Claim { target, .. }
+            | Self::Release(target)
+            | Self::Refund(target)
+            | Self::Pay(target)
+            | Self::Forget(target) => &target.signing,
+        }
+    }
+
+    pub(super) fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, CliError> {
+        match self {
+            Self::Create { terms, .. } => terms.steps(builder),
+            Self::Claim { preimage_file, allow_seized, margin, target } => {
+                if target.signing.out.is_some() {
+                    builder
+                        .session
+                        .user
+                        .warn("the transaction file shows the preimage to everybody who can read it");
+                }
+                margin.checked(
+                    builder,
+                    builder.claim(target.hold, &Secret::read(preimage_file)?, *allow_seized)?,
+                )
+            }
+            Self::Release(target) => builder.steps(Operation::ReleaseHold { hold: target.hold }),
+            Self::Refund(target) => builder.steps(Operation::RefundHold { hold: target.hold }),
+            Self::Pay(target) => builder.steps(Operation::PayHold { hold: target.hold }),
+            Self::Forget(target) => builder.steps(Operation::ForgetHold { hold: target.hold }),
+        }
+    }
+}
