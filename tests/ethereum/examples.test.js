@@ -1,18 +1,18 @@
 // Runs the commands of docs/building/contracts.md and bond-escrow.md, and then tests the example contracts with ethers and viem.
 
+import "./registry.test.js";
+import "./swap.test.js";
 import "./system-contracts.test.js";
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { ContractFactory, JsonRpcProvider, Wallet, ZeroAddress, id as keccak } from "ethers";
 import { ContractFunctionRevertedError, createWalletClient, getContract, http, publicActions } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { localhost } from "viem/chains";
-import { PROGRAM, startDevnet, until } from "./devnet.js";
-import { Project } from "./project.js";
+import { startDevnet, until } from "./devnet.js";
+import { Project, page } from "./project.js";
 
-const page = (name) => readFileSync(join(process.env.QUORATE_ROOT, "docs/building", name), "utf8");
 const GUIDE = page("contracts.md");
 const devnet = await startDevnet();
 const project = new Project(devnet);
@@ -23,18 +23,7 @@ after(async () => {
   await devnet.stop();
 });
 
-/** Runs the `sh` blocks of a text. Each line of its `text` blocks must be printed, with `…` as a wildcard. */
-async function follow(section, preamble = "") {
-  const blocks = (language) => [...section.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, body]) => body);
-  const output = await project.shell(preamble + blocks("sh").join(""));
-  const expected = blocks("text").flatMap((block) => block.split("\n").map((line) => line.trim())).filter(Boolean);
-  assert.notEqual(expected.length, 0);
-  for (const line of expected) {
-    assert.match(output, new RegExp(line.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&").replaceAll("…", ".*")));
-  }
-}
-
-const followGuide = (heading) => follow(GUIDE.split("\n## ").find((text) => text.startsWith(`${heading}\n`)));
+const followGuide = (heading) => project.follow(GUIDE.split("\n## ").find((text) => text.startsWith(`${heading}\n`)));
 
 async function deploy(name, wallet, ...args) {
   const { abi, bytecode } = project.artifact(name);
@@ -52,13 +41,7 @@ test("the guide's Hardhat commands work", () => followGuide("Deploy with Hardhat
 
 test("the guide's Foundry commands work", () => followGuide("Deploy with Foundry"));
 
-test("the bond tutorial's commands work", async () => {
-  mkdirSync(project.path(".quorate"));
-  symlinkSync(devnet.directory, project.path(".quorate/devnet"));
-  symlinkSync(PROGRAM, project.path(".quorate/quorate"));
-  const tutorial = page("bond-escrow.md");
-  await follow(tutorial.slice(tutorial.indexOf("\n## 1. ")), 'exec 2>&1; PATH="$PWD/.quorate:$PATH"\n');
-});
+test("the bond tutorial's commands work", () => project.followTutorial("bond-escrow.md", devnet));
 
 test("ethers deploys and transfers an ERC-20, and every validator returns the log", async () => {
   const sender = new Wallet(devnet.keys[4], providers[1]);

@@ -1,11 +1,16 @@
 // Copies the example project, and runs commands in it as a user would.
 
+import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { PROGRAM } from "./devnet.js";
 
 const HERE = import.meta.dirname;
+
+/** Returns the text of a page in docs/building. */
+export const page = (name) => readFileSync(join(process.env.QUORATE_ROOT, "docs/building", name), "utf8");
 
 /** Runs a program, and returns its standard output. A failure includes both output streams. */
 export async function run(program, args, options) {
@@ -52,6 +57,26 @@ export class Project {
   /** Runs Bash commands until one fails, and returns their output. */
   shell(commands) {
     return run("bash", ["-euo", "pipefail", "-c", commands], { cwd: this.directory, env: this.env });
+  }
+
+  /** Runs the `sh` blocks of a text. Each line of its `text` blocks must be printed, with `…` as a wildcard. */
+  async follow(section, preamble = "") {
+    const blocks = (language) => [...section.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, body]) => body);
+    const output = await this.shell(preamble + blocks("sh").join(""));
+    const expected = blocks("text").flatMap((block) => block.split("\n").map((line) => line.trim())).filter(Boolean);
+    assert.notEqual(expected.length, 0);
+    for (const line of expected) {
+      assert.match(output, new RegExp(line.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&").replaceAll("…", ".*")));
+    }
+  }
+
+  /** Follows a tutorial from its first numbered step, as if the devnet had been started in this directory. */
+  followTutorial(name, devnet) {
+    mkdirSync(this.path(".quorate"));
+    symlinkSync(devnet.directory, this.path(".quorate/devnet"));
+    symlinkSync(PROGRAM, this.path(".quorate/quorate"));
+    const tutorial = page(name);
+    return this.follow(tutorial.slice(tutorial.indexOf("\n## 1. ")), 'exec 2>&1; PATH="$PWD/.quorate:$PATH"\n');
   }
 
   /** Returns the ABI and the bytecode of a contract that Hardhat has compiled. */

@@ -25,7 +25,12 @@ from transcript import Example, parse
 ROOT = Path(__file__).resolve().parents[2]
 BASE_PORT = int(os.environ.get("QUORATE_TEST_PORT", "11000"))
 #: These commands keep running, so they are started in the background and their output is read up to `ready`.
-DEVNET_COMMANDS = ("quorate devnet", "quorate devnet --private", "cargo run -- devnet")
+DEVNET_COMMANDS = (
+    "quorate devnet",
+    "quorate devnet --private",
+    "quorate devnet --validators 1 --protocol-version 4",
+    "cargo run -- devnet",
+)
 COMMAND_SECONDS = 90
 STOP_SECONDS = 30
 POLL_SECONDS = 0.2
@@ -152,7 +157,7 @@ def main() -> int:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(130))
     tutorials = sorted(ROOT.glob("docs/getting-started/*.md"))
-    tutorials += [ROOT / "docs/building/statements.md", ROOT / "docs/building/private-invoice.md"]
+    tutorials += [ROOT / f"docs/building/{name}.md" for name in ("statements", "private-invoice", "bond-register")]
     pages = options.pages or [ROOT / "README.md", *tutorials]
     examples = {page: parse(page.read_text(encoding="utf-8")) for page in pages}
     results = [check_page(options.program.resolve(), page, found) for page, found in examples.items() if found]
