@@ -13,7 +13,7 @@ use quorate_types::state::{ContractReader, Roles, StateReader};
 use quorate_types::transaction::KeyWitness;
 use quorate_types::*;
 
-fn upgrade(world: &World, parameters: Parameters, rules: u16, ahead_ms: u64) -> Transaction {
+pub(crate) fn upgrade(world: &World, parameters: Parameters, rules: u16, ahead_ms: u64) -> Transaction {
     let approvals = world.approvals(Decision::Parameters(&parameters, rules), ahead_ms);
     world.native(1, vec![Instruction::SetParameters { parameters: Box::new(parameters), rules, approvals }])
 }

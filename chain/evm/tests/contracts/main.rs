@@ -1,4 +1,4 @@
-//! The rules of protocol version 3, tested on whole blocks with the real EVM.
+//! The rules of protocol versions 3 and 4, tested on whole blocks with the real EVM.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -15,5 +15,6 @@ mod puppet;
 mod resources;
 mod token;
 mod traces;
+mod version4;
 mod witnesses;
 mod world;

@@ -2,8 +2,7 @@
 
 use crate::bytecode::*;
 use crate::world::*;
-use quorate_types::execution::{Call, ContractEngine, Environment, RunResult};
-use quorate_types::state::{ContractReader, StateReader};
+use quorate_types::execution::{Call, ContractEngine, RunResult};
 use quorate_types::{Address, Word};
 
 /// A quarter of the stack that Rust gives a thread.
@@ -12,16 +11,8 @@ const STACK_BYTES: usize = 512 * 1024;
 const GAS_OF_CALL: u64 = 1 << 24;
 
 fn output(world: &World, to: Address, input: &[u8]) -> Vec<u8> {
-    let (contracts, parameters) = (world.contracts_entry().unwrap(), world.parameters().unwrap());
-    let environment = Environment::new(
-        &contracts,
-        &parameters,
-        world.parent.height,
-        world.next_time(),
-        world.parent.result,
-    );
     let call = Call::new(wallet(1), Some(to), Word::ZERO, GAS_OF_CALL, input);
-    match world.executor.run(world, &environment, &call).unwrap().result {
+    match world.executor.run(world, &world.environment(), &call).unwrap().result {
         RunResult::Success(effects) => effects.output,
         failure => panic!("{failure:?}"),
     }

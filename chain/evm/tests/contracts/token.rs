@@ -3,7 +3,7 @@
 use crate::world::*;
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::{LinkKind, asset_address};
-use quorate_types::execution::{Call, ContractEngine, Environment, RunResult};
+use quorate_types::execution::{Call, ContractEngine, RunResult};
 use quorate_types::state::*;
 use quorate_types::*;
 
@@ -82,17 +82,9 @@ impl Token {
     }
 
     pub(crate) fn read(self, world: &World, signature: &str, arguments: &[Word]) -> Vec<u8> {
-        let (entry, parameters) = (world.contracts_entry().unwrap(), world.parameters().unwrap());
-        let environment = Environment::new(
-            &entry,
-            &parameters,
-            world.parent.height,
-            world.next_time(),
-            world.parent.result,
-        );
         let input = abi(signature, arguments);
         let call = Call::new(Address::default(), Some(self.address), Word::ZERO, GAS_LIMIT, &input);
-        match world.executor.run(world, &environment, &call).unwrap().result {
+        match world.executor.run(world, &world.environment(), &call).unwrap().result {
             RunResult::Success(effects) => effects.output,
             other => panic!("{signature} failed: {other:?}"),
         }

@@ -8,7 +8,9 @@ use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::decision::{Approvals, Decision};
 use quorate_types::execution::fixture::check_state;
-use quorate_types::execution::{BlockError, InvalidTransaction, Parent, execute_block_with, validate_block};
+use quorate_types::execution::{
+    BlockError, Environment, InvalidTransaction, Parent, execute_block_with, validate_block,
+};
 use quorate_types::genesis::GenesisState;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
@@ -67,6 +69,10 @@ pub(crate) struct World {
 }
 
 impl StateReader for World {
+    fn chain_id(&self) -> Option<ChainId> {
+        Some(CHAIN)
+    }
+
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         Ok(self.entries.get(key).cloned())
     }
@@ -122,6 +128,13 @@ impl World {
         TimestampMs(self.parent.timestamp_ms.0 + 10_000)
     }
 
+    /// Returns the environment for a call outside a block.
+    pub(crate) fn environment(&self) -> Environment {
+        let (contracts, parameters) = (self.contracts_entry().unwrap(), self.parameters().unwrap());
+        Environment::new(&contracts, &parameters, self.parent.height, self.next_time(), self.parent.result)
+            .under(self.rules_entry().unwrap().version)
+    }
+
     pub(crate) fn block(&self, transactions: Vec<Transaction>) -> Block {
         let header = Header {
             version: self.rules_entry().unwrap().version,
@@ -150,8 +163,17 @@ impl World {
     }
 
     pub(crate) fn commit(&mut self, transactions: Vec<Transaction>) -> Vec<Receipt> {
+        self.commit_with(transactions, false)
+    }
+
+    /// Commits a block. If `trusts_signatures` is true, its validation does not verify the transactions' signatures.
+    pub(crate) fn commit_with(
+        &mut self,
+        transactions: Vec<Transaction>,
+        trusts_signatures: bool,
+    ) -> Vec<Receipt> {
         let (block, parameters) = (self.block(transactions), self.parameters().unwrap());
-        self.validate(&block).unwrap();
+        validate_block(self, &parameters, CHAIN, &self.parent, &block, |_| trusts_signatures).unwrap();
         let executed = execute_block_with(&self.executor, self, &parameters, &block).unwrap();
         for (key, value) in executed.changes {
             match value {
