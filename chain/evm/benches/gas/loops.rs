@@ -21,6 +21,8 @@ pub(crate) enum Counter {
     /// The loop counter selects the EVM address of a native account that does not hold the asset, which takes
     /// the most reads.
     Linked,
+    /// The loop counter selects the address of one of the largest contracts, after those that the loop loads first.
+    Large,
     /// The loop counter selects an unused slot or address.
     Unused,
 }
@@ -36,10 +38,11 @@ pub(crate) struct Loop {
     pub(crate) loads_code: bool,
 }
 
-/// The number of maximum-size contracts that a call with the highest gas limit may load (C26).
+/// The number of maximum-size contracts that a call with the highest gas limit loads within its allowance (C26).
 pub(crate) const LOADED: u128 = 682;
 
 pub(crate) const ASSET: AssetId = AssetId([9; 32]);
+pub(crate) const CONTROLLED_ASSET: AssetId = AssetId([10; 32]);
 
 /// The loop ends when less gas than this is left, so that its effects are written.
 const RESERVE: u32 = 700_000;
@@ -184,6 +187,7 @@ fn state_and_opcodes() -> Vec<Loop> {
         opcodes("cold BALANCE, absent", Unused, &[DUP1, BALANCE, POP]),
         opcodes("cold CALL of a contract", Contract, &call(0)),
         opcodes("cold SLOAD", Slot, &[DUP1, SLOAD, POP]).after_large_code(),
+        opcodes("code beyond the allowance", Large, &[DUP1, EXTCODESIZE, POP]).after_large_code(),
         opcodes("CALL with value", Account, &call(1)),
         opcodes("CALL that creates an account", Unused, &call(1)),
         opcodes("CREATE2, empty", Unused, &create(0)),
@@ -202,10 +206,10 @@ fn state_and_opcodes() -> Vec<Loop> {
 
 /// Returns a benchmark loop that calls a native asset at its ERC-20 address. `arguments` stores the arguments
 /// from offset 32, and the others are 0.
-fn asset(name: &str, signature: &str, arguments: &[u8]) -> Loop {
+fn asset(name: &str, id: AssetId, signature: &str, arguments: &[u8]) -> Loop {
     let selector = [&[PUSH4][..], &Word::keccak(signature.as_bytes()).0[..4], &[PUSH0, MSTORE]].concat();
     let call =
-        [&[PUSH0, PUSH0, PUSH1, 100, PUSH1, 28, PUSH0, PUSH20][..], &asset_address(ASSET).0, &[GAS, CALL]]
+        [&[PUSH0, PUSH0, PUSH1, 100, PUSH1, 28, PUSH0, PUSH20][..], &asset_address(id).0, &[GAS, CALL]]
             .concat();
     // Halts unless the call succeeded, by copying more return data than there is.
     let check = [ISZERO, PUSH1, 64, MUL, PUSH0, PUSH0, RETURNDATACOPY];
@@ -216,8 +220,10 @@ fn assets() -> Vec<Loop> {
     let one = [DUP1, PUSH1, 32, MSTORE];
     let two = [&one[..], &[PUSH1, 1, ADD, DUP1, PUSH1, 64, MSTORE]].concat();
     vec![
-        asset("asset, cold balanceOf", "balanceOf(address)", &one),
-        asset("asset, cold transferFrom", "transferFrom(address,address,uint256)", &two),
+        asset("asset, cold balanceOf", ASSET, "balanceOf(address)", &one),
+        asset("asset, cold transferFrom", ASSET, "transferFrom(address,address,uint256)", &two),
+        asset("controlled asset, cold canSend", CONTROLLED_ASSET, "canSend(address)", &one),
+        asset("controlled asset, cold canReceive", CONTROLLED_ASSET, "canReceive(address)", &one),
     ]
 }
 

@@ -11,7 +11,7 @@
 
 mod loops;
 
-use loops::{ASSET, Counter, LOADED, Loop};
+use loops::{ASSET, CONTROLLED_ASSET, Counter, LOADED, Loop};
 use quorate_evm::EvmExecutor;
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions};
@@ -47,6 +47,8 @@ const OWNER: u128 = 5 << 40;
 const CONTRACTS_FROM: u128 = 6 << 40;
 /// The number of contracts in the state, which is enough for the five runs of one benchmark loop.
 const CONTRACTS: u128 = 5 * STRIDE;
+/// The number of linked native accounts, which is enough for the runs of the four loops that call an asset.
+const LINKED: u128 = 4 * CONTRACTS;
 
 fn address(number: u128) -> Address {
     Address::from_word(number.into())
@@ -76,9 +78,8 @@ fn linked(number: u128) -> Address {
     address
 }
 
-/// Adds a native asset with an ERC-20 address, and enough native accounts with EVM addresses for the runs of
-/// both benchmark loops that call it.
-fn add_asset(state: &mut BTreeMap<StateKey, StateValue>) {
+/// Adds two linked assets, of which one is controlled, and the linked native accounts.
+fn add_assets(state: &mut BTreeMap<StateKey, StateValue>) {
     let (issuer, symbol) = (Some(key().public().into()), Text::new("EUR").unwrap());
     let asset = Asset {
         issuer,
@@ -88,9 +89,14 @@ fn add_asset(state: &mut BTreeMap<StateKey, StateValue>) {
         supply_max: None,
         supply: Amount(0),
     };
-    state.insert(StateKey::Asset(ASSET), StateValue::Asset(asset));
-    state.insert(StateKey::Link(asset_address(ASSET)), StateValue::Link(ids::Digest(ASSET.0)));
-    for number in 0..2 * CONTRACTS {
+    for id in [ASSET, CONTROLLED_ASSET] {
+        state.insert(StateKey::Asset(id), StateValue::Asset(asset.clone()));
+        state.insert(StateKey::Link(asset_address(id)), StateValue::Link(ids::Digest(id.0)));
+    }
+    // An office in slot 1 makes the asset's address run `ControlledToken.sol`.
+    let office = StateValue::Slot(address(OWNER).into(), address(OWNER).account());
+    state.insert(StateKey::Slot(asset_address(CONTROLLED_ASSET), 1.into()), office);
+    for number in 0..LINKED {
         let id = Word::keccak(&number.to_be_bytes()).0;
         state.insert(StateKey::Link(linked(number)), StateValue::Link(ids::Digest(id)));
         state.insert(StateKey::Account(AccountId(id)), StateValue::Account(Account::default()));
@@ -116,9 +122,9 @@ fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
         state.insert(StateKey::Account(account), StateValue::Account(Account::default()));
         state.insert(StateKey::Slot(address(OWNER), n.into()), StateValue::Slot(1.into(), account));
     }
-    add_asset(&mut state);
+    add_assets(&mut state);
     state.insert(StateKey::Account(key().public().into()), StateValue::Account(funded(Roles::MEMBER)));
-    state.insert(StateKey::Rules, StateValue::Rules(RulesEntry { version: 3, decided: TimestampMs(1) }));
+    state.insert(StateKey::Rules, StateValue::Rules(RulesEntry { version: 4, decided: TimestampMs(1) }));
     let settings = ContractSettings::new(ContractMode::Open, 1);
     state.insert(StateKey::Contracts, StateValue::Contracts(ContractsEntry::new(settings, 0)));
     let parameters = Parameters { account_work_per_second: u64::MAX, ..Parameters::default() };
@@ -128,14 +134,17 @@ fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
 /// Runs a benchmark loop once, and returns the microseconds per work unit (the measure of transaction cost).
 /// `unread` is the first state entry that no run has used.
 fn run(ledger: &mut Ledger, number: u128, one: &Loop, unread: u128) -> f64 {
+    // A call can pay for almost as much code again as its allowance covers (V17).
+    let loadable = 2 * LOADED;
+    let large = LARGE_FROM + unread / STRIDE % (STRIDE / loadable) * loadable;
     let first = match one.counter {
         Counter::Slot => address(unread),
         Counter::Account => address(ACCOUNTS_FROM + unread),
         Counter::Contract => address(CONTRACTS_FROM + unread % CONTRACTS),
-        Counter::Linked => linked(unread % (2 * CONTRACTS)),
+        Counter::Linked => linked(unread % LINKED),
+        Counter::Large => address(large + LOADED),
         Counter::Unused => address(UNUSED_FROM + unread),
     };
-    let large = LARGE_FROM + unread / STRIDE % (STRIDE / LOADED) * LOADED;
     let input = Bytes::new([&Word::from(first).0[..], &Word::from(large).0, &one.input].concat()).unwrap();
     let step = Instruction::CallContract {
         address: address(OWNER),
