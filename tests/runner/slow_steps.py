@@ -27,6 +27,8 @@ def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
     tests = ["tests:network:release_upgrade::*"]
     if version == "0.4.0":
         tests.append("tests:network:contract_upgrade::a_chain_of_the_previous_release_*")
+    if version == "0.5.0":
+        tests.append("tests:network:version4::the_previous_release_*")
     return {
         f"build-{version}": compiling(f"builds release {version}", f"tests/releases/build.sh {version} {commit}"),
         f"upgrade-{version}": Step(

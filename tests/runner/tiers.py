@@ -20,6 +20,7 @@ FULL_ONLY = [
     "tests:network:bases::r47_*",
     "tests:network:bases::r56_*",
     "tests:network:bases::r57_*",
+    "tests:network:contract_upgrade::a_chain_reaches_version_4_*",
     "tests:network:bench::*",
     "tests:network:command_checks::renew_*",
     "tests:network:contract_load::*",

@@ -1,4 +1,4 @@
-//! A running chain upgrades to protocol version 3 and enables contracts. Its contract state then goes through every procedure that
+//! A running chain upgrades to protocol version 3 or 4 and enables contracts. Its contract state then goes through every procedure that
 //! copies or rebuilds a ledger.
 
 use crate::bases::PRUNING;
@@ -33,13 +33,18 @@ struct Consortium {
 
 #[test]
 fn a_chain_of_version_2_enables_contracts_and_keeps_their_state() {
-    Consortium::start(program(), "--protocol-version 2").upgrade(false);
+    Consortium::start(program(), "--protocol-version 2").upgrade(false, 3);
+}
+
+#[test]
+fn a_chain_reaches_version_4_under_load_and_keeps_it() {
+    Consortium::start(program(), "--protocol-version 2").upgrade(false, 4);
 }
 
 #[test]
 #[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.4.0` runs it"]
 fn a_chain_of_the_previous_release_is_upgraded_under_load_and_runs_a_contract() {
-    Consortium::start(&previous_program(), "").upgrade(true);
+    Consortium::start(&previous_program(), "").upgrade(true, 3);
 }
 
 impl Consortium {
@@ -53,7 +58,7 @@ impl Consortium {
         Self { nodes, wallet: EthereumWallet::new([7; 32], &chain, EVM_CHAIN_ID), chain, devnet }
     }
 
-    fn upgrade(mut self, replaces_programs: bool) {
+    fn upgrade(mut self, replaces_programs: bool, version: u16) {
         let (chain, mut counter) = (self.devnet.chain(), None);
         let mut load = Load::fund(&chain, &mut self.devnet.wallets());
         let payments = load.during(&chain, |wait_for_payments| {
@@ -63,6 +68,9 @@ impl Consortium {
             }
             self.activate_contracts();
             counter = Some(self.deploy_with_the_role());
+            if version == 4 {
+                crate::version4::upgrade(&self.devnet);
+            }
             wait_for_payments(8);
         });
         println!("{} payments were committed during the upgrade", payments.len());
@@ -76,7 +84,7 @@ impl Consortium {
         self.replay_from_genesis();
         let count = self.prune_and_transfer_the_state(counter);
         self.restore_a_backup(counter);
-        self.recover_from_a_disaster(counter, count + 1);
+        self.recover_from_a_disaster(counter, count + 1, version);
     }
 
     /// Returns the arguments of a command line. `@NAME` is a file beside the devnet, and `~INDEX` is a validator's directory.
@@ -211,7 +219,7 @@ impl Consortium {
         assert!(self.verify("@restored") >= height);
     }
 
-    fn recover_from_a_disaster(&mut self, counter: Address, count: u64) {
+    fn recover_from_a_disaster(&mut self, counter: Address, count: u64, version: u16) {
         self.nodes.iter_mut().for_each(Node::stop);
         let (rpc, p2p, home) =
             (self.devnet.spare_port(0), self.devnet.spare_port(1), self.devnet.beside("heir"));
@@ -234,6 +242,12 @@ impl Consortium {
         self.wallet.chain = successor.genesis.chain_id();
         let [next, number, height] = self.wallet.count(&successor, 0, counter);
         assert_eq!((next, number), (count + 1, successor.genesis.predecessor().unwrap().height.0 + height));
+        assert_eq!(successor.genesis.rules(), 3);
+        assert_eq!(successor.nodes[0].call::<Value>("rules", &json!({})).unwrap()["version"], version);
+        assert_eq!(
+            successor.nodes[0].call::<Value>("registry_settings", &json!({})).unwrap()["explicit_consent"],
+            version == 4
+        );
         heir.stop();
         self.verify("@heir");
     }
