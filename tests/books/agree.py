@@ -32,6 +32,7 @@ from databases import Database, Sqlite, postgres_server
 from devnet import FIRST_PORT, free_ports, started
 from index_failures import check_failures, check_migrated_parameter, fails, index
 from kills import Indexer, kill_repeatedly
+from register import check_register
 from workload import Workload
 
 STARTED = time.monotonic()
@@ -104,6 +105,8 @@ def main() -> None:
         report(f"statements, {' and '.join(one.name for one in databases)} and proofs agree: {listed(counts)}")
         for database in databases:
             check_migrated_parameter(net, database)
+        check_register(net.program, directory, server, options.port + 20)
+        report("forced transfers, holds and membership match the node, also after a migration and on a successor chain")
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import random
 import re
 import urllib.request
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from datetime import datetime, timezone
 from fractions import Fraction
 from pathlib import Path
@@ -33,6 +33,9 @@ TABLES = {
 #: The workload has no private data. `rpc/tests/integration/native_api_v3/private_sql.rs` checks these tables and steps.
 PRIVATE_TABLES = {"collections", "private_records"}
 PRIVATE_STEPS = {"require_private", "set_vaults", "set_collection", "put_private", "erase_private"}
+#: The workload runs on protocol version 3. `register.py` checks these tables and queries.
+ACTION_TABLES = {"actions", "holds"}
+ACTION_QUERIES = [query for query in QUERIES if any(f"FROM {name}" in query for name in ACTION_TABLES)]
 LAST_MS = 4 * 10**12
 ROLES = ("admin", "issuer", "member", "auditor", "deployer")
 
@@ -48,12 +51,12 @@ def same(what: object, found: Any, expected: Any) -> None:
     assert found == expected, f"{what}:\n   found {found}\nexpected {expected}"
 
 
-def read_tables(database: Database) -> Tables:
+def read_tables(database: Database, may_be_empty: Container[str] = PRIVATE_TABLES | ACTION_TABLES) -> Tables:
     """Returns all rows, except for the indexer's status. Checks that the manual lists every column."""
     tables = {}
     for name, (columns, key) in TABLES.items():
         tables[name] = database.rows(f"SELECT * FROM {name} ORDER BY {', '.join(key)}")
-        if name in PRIVATE_TABLES and not tables[name]:
+        if name in may_be_empty and not tables[name]:
             continue
         assert tables[name], f"the workload has left {name} empty"
         same(f"the columns of {name}", list(tables[name][0]), columns)
@@ -158,6 +161,8 @@ def check_manual(databases: list[Database], tables: Tables) -> int:
     parameters = {"account": busiest[0], "asset": busiest[1], "start": "2000-01-01", "end": sql_time(LAST_MS)}
     count = 0
     for query in QUERIES:
+        if query in ACTION_QUERIES:
+            continue
         if query.startswith("-- sqlite3 shell"):
             shown = run("sqlite3", "-json", "-readonly", databases[0].location, input=query).stdout
             results = [[plain(row) for row in json.loads(shown)]]

@@ -21,7 +21,7 @@ from devnet import ENVIRONMENT, run, until
 Row = dict[str, Any]
 
 PASSWORD = "only-for-tests"
-AMOUNTS = {"amount", "balance", "sender_balance", "recipient_balance", "supply", "supply_max", "size", "held"}
+AMOUNTS = {"amount", "balance", "sender_balance", "recipient_balance", "supply", "supply_max", "size", "held", "remaining"}
 BYTES = {"memo", "key", "value", "metadata"}
 JSON = {"instructions", "data", "keys", "members"}
 

@@ -80,7 +80,9 @@ def check_false_blocks(net: Devnet, database: Database, port: int) -> None:
         assert indexed_height(database) == height - 1
 
 
+UNDO_VERSION_5 = "DROP TABLE actions; DROP TABLE holds; DROP TABLE ethereum_addresses; DELETE FROM quorate_migrations WHERE version = 5"
 UNDO_VERSION_3 = (
+    f"{UNDO_VERSION_5}; "
     "DROP TABLE collections; DROP TABLE private_records; DELETE FROM quorate_migrations WHERE version = 4; "
     "DROP INDEX transactions_by_ethereum_hash; ALTER TABLE transactions DROP COLUMN ethereum_hash; "
     "ALTER TABLE accounts DROP COLUMN is_deployer; ALTER TABLE chain DROP COLUMN is_open; DELETE FROM quorate_migrations WHERE version = 3"

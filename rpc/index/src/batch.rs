@@ -3,7 +3,10 @@
 use crate::private_data::PrivateChange;
 use crate::store::Change;
 use crate::tables::{Row, Table, Value};
-use quorate_types::{AccountId, AssetId, BlockHash, Height, ResultHash};
+use quorate_rpc_client::types::movements::Action;
+use quorate_rpc_client::types::system_state::HoldView;
+use quorate_types::contracts::{account_address, asset_address};
+use quorate_types::{AccountId, Address, AssetId, BlockHash, Height, ResultHash};
 use std::collections::BTreeMap;
 
 /// A block together with the hashes by which the next block refers to it.
@@ -40,6 +43,35 @@ pub(crate) enum Implicit {
     /// Contracts were enabled, so this preinstalled contract exists.
     Preinstalled(AccountId, Height),
 }
+
+/// A fact from which the indexer derives the tables of actions and holds.
+#[derive(Debug)]
+pub(crate) enum ActionFact {
+    /// An Ethereum address is reserved for the account or asset with this id.
+    Address(Address, [u8; 32]),
+    /// The registry and the escrow exist at this height.
+    SystemContracts(Height),
+    /// The chain began with this hold, after a disaster recovery.
+    InheritedHold(Box<HoldView>),
+    /// A block has an action. Its place is the index of its transaction, of its event, and within that event.
+    Action(Height, [usize; 3], Box<Action>),
+}
+
+impl ActionFact {
+    /// Returns the reserved address of an account, unless it is a wallet or a contract.
+    pub(crate) fn of_account(id: AccountId) -> Option<Self> {
+        let address = account_address(id);
+        address.is_reserved().then_some(Self::Address(address, id.0))
+    }
+
+    /// Returns the reserved address of an asset, unless it is the native one.
+    pub(crate) fn of_asset(id: AssetId) -> Option<Self> {
+        (id != AssetId::NATIVE).then(|| Self::Address(asset_address(id), id.0))
+    }
+}
+
+/// The organisation of an account that has left. An update cannot set null, so the writer replaces this value afterwards.
+pub(crate) const NO_ORGANISATION: Value = Value::Word("");
 
 /// The net changes to the tables of current state, with at most one for each row.
 #[derive(Debug, Default)]
@@ -96,6 +128,8 @@ pub(crate) struct Rows {
     pub(crate) implicit: Vec<Implicit>,
     /// The changes to collections and private records, in the order of the chain.
     pub(crate) private: Vec<PrivateChange>,
+    /// The facts about actions and holds, in the order of the chain.
+    pub(crate) actions: Vec<ActionFact>,
 }
 
 /// The rows of the blocks after `parent`, up to and including `last`.
@@ -124,6 +158,7 @@ impl Batch {
         self.rows.movements.extend(next.rows.movements);
         self.rows.implicit.extend(next.rows.implicit);
         self.rows.private.extend(next.rows.private);
+        self.rows.actions.extend(next.rows.actions);
         for ((table, _), (change, row)) in next.rows.changes.0 {
             self.rows.changes.add(table, change, row);
         }

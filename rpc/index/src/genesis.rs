@@ -1,18 +1,24 @@
 //! Converts the state at height 0 into rows. After a disaster recovery, that is the whole last state of the old chain.
 
-use crate::batch::{Movement, Rows};
+use crate::batch::{ActionFact, Movement, Rows};
 use crate::error::IndexError;
 use crate::private_data::{collection_row, record_row};
 use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
 use crate::tables::Value::{self, Bool, Id, Integer, Null, Text};
 use crate::tables::{
-    ACCOUNTS, ASSETS, CHAIN, COLLECTIONS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS,
-    PRIVATE_RECORDS,
+    ACCOUNT_NAMES, ACCOUNTS, ASSETS, CHAIN, COLLECTIONS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS,
+    ORGANISATIONS, PRIVATE_RECORDS,
 };
 use quorate_genesis::Genesis;
+use quorate_rpc_client::types::state::{After, StateCall};
+use quorate_rpc_client::types::system_state::HoldOf;
+use quorate_types::contracts::ESCROW;
 use quorate_types::genesis::GenesisState;
-use quorate_types::state::{DataEntry, StateKey, StateValue};
+use quorate_types::state::{
+    ContractReader, DataEntry, Holdings, StateError, StateKey, StateReader, StateValue,
+};
 use quorate_types::{AccountId, Amount, AssetId, Height};
+use std::collections::BTreeSet;
 
 /// The rows of a large state are written in parts of this many entries, to limit memory.
 const ENTRIES_PER_PART: usize = 5_000;
@@ -34,9 +40,15 @@ pub(crate) fn write_rows(
             write(std::mem::take(&mut rows))?;
         }
     }
+    write(std::mem::take(&mut rows))?;
+    write_holds(state, &mut write)?;
     for account in genesis.accounts() {
         if let Some(name) = &account.name {
-            rows.changes.update(&ACCOUNTS, vec![Id(account.address.0)], &[("name", Text(name.to_string()))]);
+            rows.changes.update(
+                &ACCOUNT_NAMES,
+                vec![Id(account.address.0)],
+                &[("name", Text(name.to_string()))],
+            );
         }
     }
     let result = state.result().map_err(|error| IndexError::Inconsistent(error.to_string()))?;
@@ -58,6 +70,44 @@ pub(crate) fn write_rows(
         &CHAIN,
         vec![chain, name, predecessor, Integer(0), Integer(0), Integer(0), Integer(0), Bool(is_open)],
     );
+    write(rows)
+}
+
+struct Entries<'a>(&'a GenesisState);
+
+impl StateReader for Entries<'_> {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        Ok(self.0.entries.get(key).cloned())
+    }
+}
+
+impl Holdings for Entries<'_> {
+    fn held(&self, _: AccountId) -> Result<BTreeSet<AssetId>, StateError> {
+        Err(StateError::Store("the indexer does not list an account's assets".to_owned()))
+    }
+}
+
+/// Passes the inherited holds that are not empty to `write`.
+fn write_holds(
+    state: &GenesisState,
+    mut write: impl FnMut(Rows) -> Result<(), IndexError>,
+) -> Result<(), IndexError> {
+    let unreadable = |error: StateError| IndexError::Inconsistent(error.to_string());
+    if Entries(state).code_hash(ESCROW).map_err(unreadable)?.is_none() {
+        return Ok(());
+    }
+    let after = After { height: Height::ZERO, timestamp_ms: state.timestamp_ms };
+    let mut rows = Rows { actions: vec![ActionFact::SystemContracts(Height::ZERO)], ..Rows::default() };
+    for entry in &state.entries {
+        // The escrow lists such a hold under its payer, so its id is the value of a slot.
+        let (StateKey::Slot(ESCROW, _), StateValue::Slot(id, _)) = entry else { continue };
+        let hold = HoldOf::new(*id).read(&Entries(state), after).map_err(unreadable)?;
+        rows.actions
+            .extend(hold.filter(|hold| hold.remaining.0 > 0).map(Box::new).map(ActionFact::InheritedHold));
+        if rows.actions.len() == ENTRIES_PER_PART {
+            write(std::mem::take(&mut rows))?;
+        }
+    }
     write(rows)
 }
 
@@ -87,6 +137,7 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
         }
         (StateKey::Account(address), StateValue::Account(account)) => {
             rows.changes.put(&ACCOUNTS, account_row(*address, account, height));
+            rows.actions.extend(ActionFact::of_account(*address));
             add_holding(rows, *address, AssetId::NATIVE, account.balance, false);
         }
         (StateKey::Balance(account, asset), StateValue::Balance(holding)) => {
@@ -96,7 +147,8 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
             add_holding(rows, *account, *asset, Amount(0), note.frozen);
         }
         (StateKey::Asset(id), StateValue::Asset(asset)) => {
-            rows.changes.put(&ASSETS, asset_row(*id, asset, height))
+            rows.changes.put(&ASSETS, asset_row(*id, asset, height));
+            rows.actions.extend(ActionFact::of_asset(*id));
         }
         (StateKey::Data(namespace, key), StateValue::Data(entry)) => {
             rows.changes.put(&DATA_ENTRIES, data_row(*namespace, key, entry));

@@ -21,6 +21,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod actions;
+mod backfill;
 mod batch;
 mod database;
 mod error;
@@ -36,6 +38,7 @@ mod rows;
 mod sqlite;
 mod store;
 mod tables;
+mod writer;
 
 pub use error::IndexError;
 pub use follow::{Options, Progress, Report, run};

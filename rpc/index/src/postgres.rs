@@ -11,11 +11,12 @@ use std::sync::atomic::AtomicBool;
 use tokio_postgres::SimpleQueryMessage;
 use tokio_postgres::types::Type;
 
-const MIGRATIONS: [&str; 4] = [
+const MIGRATIONS: [&str; 5] = [
     include_str!("../migrations/postgres/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/postgres/0003_contracts.sql"),
     include_str!("../migrations/postgres/0004_private_data.sql"),
+    include_str!("../migrations/postgres/0005_actions.sql"),
 ];
 /// The statements that start a write transaction. The advisory lock's key is "quorate" in ASCII. The timeouts
 /// keep a hanging indexer from blocking another one for ever.
@@ -133,7 +134,7 @@ impl Store for Postgres<'_> {
         self.0.run(async |client| client.batch_execute(sql).await)
     }
 
-    fn first_row(&mut self, sql: &str) -> Result<Vec<String>, IndexError> {
+    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>, IndexError> {
         let texts = |message: &SimpleQueryMessage| match message {
             SimpleQueryMessage::Row(row) => {
                 Some((0..row.len()).map(|index| row.get(index).unwrap_or_default().to_owned()).collect())
@@ -141,7 +142,7 @@ impl Store for Postgres<'_> {
             _ => None,
         };
         let messages = self.0.run(async |client| client.simple_query(sql).await)?;
-        Ok(messages.iter().find_map(texts).unwrap_or_default())
+        Ok(messages.iter().filter_map(texts).collect())
     }
 
     fn append(&mut self, table: &Table, rows: &[Row]) -> Result<(), IndexError> {

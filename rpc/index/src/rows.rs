@@ -3,11 +3,11 @@
 //! Events record what took effect, but omit details such as a memo. Those come from the instruction that emitted the event,
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
-use crate::batch::{Batch, Changes, Implicit, Link, Movement, Rows};
+use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, Movement, NO_ORGANISATION, Rows};
 use crate::private_data::PrivateChange;
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
-use quorate_rpc_client::types::movements::Movement as Moved;
+use quorate_rpc_client::types::movements::{Action, ActionKind, Movement as Moved};
 use quorate_types::contracts::PREINSTALLED;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::state::{Account, AccountStatus, Asset, DataEntry, Document, Organisation, Roles};
@@ -15,6 +15,9 @@ use quorate_types::{
     AccountId, AssetId, CertifiedHeader, Digest, Header, Height, Instruction, OrganisationId, Step,
     Transaction, Word,
 };
+
+/// The protocol version whose first block installs the registry and the escrow, without an event.
+pub(crate) const SYSTEM_CONTRACTS_VERSION: u16 = 4;
 
 fn role_columns(roles: Roles) -> [(&'static str, Value); 5] {
     let names = [
@@ -38,7 +41,7 @@ pub(crate) fn organisation_row(id: OrganisationId, organisation: &Organisation, 
 
 pub(crate) fn account_row(address: AccountId, account: &Account, height: Height) -> Row {
     let organisation = Value::optional_id(account.organisation.map(|id| id.0));
-    let mut row = vec![Id(address.0), Null, organisation, Value::name(&account.status)];
+    let mut row = vec![Id(address.0), organisation, Value::name(&account.status)];
     let [roles @ .., is_deployer] = role_columns(account.roles).map(|(_, value)| value);
     row.extend(roles);
     row.extend([
@@ -110,6 +113,9 @@ pub(crate) fn of_block<'a>(
         Value::integer(header.proposer.0),
         Value::integer(header.transaction_count),
     ]);
+    if header.version >= SYSTEM_CONTRACTS_VERSION {
+        batch.rows.actions.push(ActionFact::SystemContracts(header.height));
+    }
     for (index, (transaction, receipt)) in executed.enumerate() {
         batch.bytes += transaction.bytes().len();
         if transaction.gas_limit() > 0 {
@@ -161,6 +167,9 @@ fn add_transaction(
         add_movements(rows, event, step, height, (index, event_index));
         add_implicit(&mut rows.implicit, event, step, height);
         rows.private.extend(PrivateChange::of_event(header, event, step.map(|step| &step.instruction)));
+        if let Some(account) = add_actions(&mut rows.actions, event, height, (index, event_index)) {
+            rows.changes.update(&ACCOUNTS, vec![Id(account.0)], &[("organisation", NO_ORGANISATION)]);
+        }
         match step {
             Some(step) => {
                 apply_instruction(&mut rows.changes, header, body.actor(step), event, &step.instruction)
@@ -244,6 +253,29 @@ fn add_movements(rows: &mut Rows, event: &Event, step: Option<&Step>, height: He
             memo,
         });
     }
+}
+
+/// Notes an event's actions, and the reserved address of a new account or asset. Returns the account that has left its
+/// organisation, if any.
+pub(crate) fn add_actions(
+    facts: &mut Vec<ActionFact>,
+    event: &Event,
+    height: Height,
+    place: (usize, usize),
+) -> Option<AccountId> {
+    facts.extend(match *event {
+        Event::AccountRegistered { account, .. } => ActionFact::of_account(account),
+        Event::AssetCreated { asset, .. } => ActionFact::of_asset(asset),
+        _ => None,
+    });
+    let mut departed = None;
+    for (index, action) in Action::of_logs(event.logs()).into_iter().enumerate() {
+        if action.kind == ActionKind::AccountLeft {
+            departed = action.from.and_then(|party| party.account);
+        }
+        facts.push(ActionFact::Action(height, [place.0, place.1, index], Box::new(action)));
+    }
+    departed
 }
 
 /// Notes the accounts that an event may have created, and the chain parameter `open`, which decides their

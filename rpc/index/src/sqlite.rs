@@ -4,17 +4,18 @@ use crate::error::IndexError;
 use crate::store::{Change, Store};
 use crate::tables::{Row, Table, Value, joined};
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection, ErrorCode, OptionalExtension, Statement};
+use rusqlite::{Connection, ErrorCode, Statement};
 use std::fs::{File, TryLockError};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-const MIGRATIONS: [&str; 4] = [
+const MIGRATIONS: [&str; 5] = [
     include_str!("../migrations/sqlite/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/sqlite/0003_contracts.sql"),
     include_str!("../migrations/sqlite/0004_private_data.sql"),
+    include_str!("../migrations/sqlite/0005_actions.sql"),
 ];
 /// How long a statement waits for another writer before it fails and the indexer retries.
 const LOCK_WAIT: Duration = Duration::from_secs(10);
@@ -197,7 +198,7 @@ impl Store for Sqlite {
         self.with(|connection| connection.execute_batch(sql))
     }
 
-    fn first_row(&mut self, sql: &str) -> Result<Vec<String>, IndexError> {
+    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>, IndexError> {
         let text = |row: &rusqlite::Row<'_>, index: usize| match row.get_ref(index)? {
             ValueRef::Integer(number) => Ok(number.to_string()),
             _ => row.get(index),
@@ -205,8 +206,7 @@ impl Store for Sqlite {
         self.with(|connection| {
             let mut statement = connection.prepare_cached(sql)?;
             let columns = 0..statement.column_count();
-            let row = statement.query_row([], |row| columns.map(|index| text(row, index)).collect());
-            Ok(row.optional()?.unwrap_or_default())
+            statement.query_map([], |row| columns.clone().map(|index| text(row, index)).collect())?.collect()
         })
     }
 

@@ -2,6 +2,13 @@
 
 use crate::error::IndexError;
 use crate::tables::{Row, Table};
+use std::str::FromStr;
+
+/// Parses a value that a query has returned as text.
+pub(crate) fn parsed<T: FromStr>(text: Option<&String>) -> Result<T, IndexError> {
+    let value = text.and_then(|text| text.parse().ok());
+    value.ok_or_else(|| IndexError::Inconsistent("a stored number or hash is missing or invalid".to_owned()))
+}
 
 /// A change to rows that are identified by their primary key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,7 +22,8 @@ pub(crate) enum Change {
 
 /// A connection. After an error it must be dropped, which rolls back its transaction.
 ///
-/// SQL text comes only from this crate. Values from the chain are always passed as parameters or bulk data.
+/// SQL text comes only from this crate. Values from the chain are passed as parameters or bulk data, except for the
+/// parsed numbers and ids at which a query continues.
 pub(crate) trait Store {
     /// Returns the statements of all migrations, starting with version 1.
     fn migrations(&self) -> &'static [&'static str];
@@ -35,8 +43,13 @@ pub(crate) trait Store {
     /// Runs statements that have no parameters.
     fn execute(&mut self, sql: &str) -> Result<(), IndexError>;
 
+    /// Returns a query's rows as text. The values must not be null.
+    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>, IndexError>;
+
     /// Returns a query's first row as text, or nothing if there is no row. The values must not be null.
-    fn first_row(&mut self, sql: &str) -> Result<Vec<String>, IndexError>;
+    fn first_row(&mut self, sql: &str) -> Result<Vec<String>, IndexError> {
+        Ok(self.rows(sql)?.into_iter().next().unwrap_or_default())
+    }
 
     /// Inserts new rows.
     fn append(&mut self, table: &Table, rows: &[Row]) -> Result<(), IndexError>;

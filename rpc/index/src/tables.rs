@@ -148,7 +148,6 @@ pub(crate) const ACCOUNTS: Table = Table {
     key_length: 1,
     columns: &[
         "address",
-        "name",
         "organisation",
         "status",
         "is_admin",
@@ -161,6 +160,9 @@ pub(crate) const ACCOUNTS: Table = Table {
         "is_deployer",
     ],
 };
+/// The names from the genesis document. They are written separately, so that an adopted account keeps its name.
+pub(crate) const ACCOUNT_NAMES: Table =
+    Table { name: "accounts", key_length: 1, columns: &["address", "name"] };
 pub(crate) const ASSETS: Table = Table {
     name: "assets",
     key_length: 1,
@@ -204,6 +206,46 @@ pub(crate) const PRIVATE_RECORDS: Table = Table {
         "expiry_ms",
         "replaced_by",
         "erased",
+        "height",
+    ],
+};
+pub(crate) const ETHEREUM_ADDRESSES: Table =
+    Table { name: "ethereum_addresses", key_length: 1, columns: &["address", "id"] };
+pub(crate) const ACTIONS: Table = Table {
+    name: "actions",
+    key_length: 4,
+    columns: &[
+        "height",
+        "tx_index",
+        "event_index",
+        "action_index",
+        "type",
+        "asset",
+        "sender",
+        "recipient",
+        "amount",
+        "hold",
+        "forced_by",
+        "reason",
+    ],
+};
+pub(crate) const HOLDS: Table = Table {
+    name: "holds",
+    key_length: 1,
+    columns: &[
+        "id",
+        "asset",
+        "payer",
+        "beneficiary",
+        "arbiter",
+        "arbiter_address",
+        "amount",
+        "remaining",
+        "deadline_ms",
+        "digest",
+        "preimage",
+        "state",
+        "paid",
         "height",
     ],
 };

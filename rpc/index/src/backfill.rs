@@ -1,0 +1,88 @@
+//! Fills the tables of schema version 5 from the rows that an earlier release has written.
+//!
+//! Release 0.5.0 can index blocks of protocol version 4. It stores their logs, but misses their actions, the system accounts,
+//! and that an account has left its organisation.
+
+use crate::batch::{ActionFact, NO_ORGANISATION, Rows};
+use crate::error::IndexError;
+use crate::rows::{SYSTEM_CONTRACTS_VERSION, add_actions};
+use crate::store::{Store, parsed};
+use crate::tables::ACCOUNTS;
+use crate::tables::Value::Id;
+use crate::writer::write;
+use quorate_types::receipt::Event;
+use quorate_types::{AccountId, AssetId, Digest, Height};
+use std::collections::BTreeSet;
+
+/// The schema version whose migration needs the backfill.
+pub(crate) const SCHEMA_VERSION: u64 = 5;
+/// The number of accounts or assets that are read at a time.
+const IDS_PER_PAGE: usize = 5_000;
+/// The number of events that are read at a time. One can have 4 MiB of logs.
+const EVENTS_PER_PAGE: usize = 100;
+
+/// Writes the missing rows, in several parts.
+pub(crate) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+    add_addresses(store, "accounts", "address", |id| ActionFact::of_account(AccountId(id.0)))?;
+    add_addresses(store, "assets", "id", |id| ActionFact::of_asset(AssetId(id.0)))?;
+    let vote = store.first_row(&format!(
+        "SELECT height FROM events WHERE type = 'parameters_set' AND height < (SELECT height FROM chain) \
+         AND CAST(data AS TEXT) LIKE '%\"rules\":{SYSTEM_CONTRACTS_VERSION}%' ORDER BY height LIMIT 1"
+    ))?;
+    if vote.is_empty() { Ok(()) } else { replay(store, Height(parsed(vote.first())?).next()) }
+}
+
+fn add_addresses(
+    store: &mut dyn Store,
+    table: &str,
+    key: &str,
+    fact: fn(Digest) -> Option<ActionFact>,
+) -> Result<(), IndexError> {
+    let mut after = String::new();
+    loop {
+        let page = store.rows(&format!(
+            "SELECT {key} FROM {table} WHERE {key} > '{after}' ORDER BY {key} LIMIT {IDS_PER_PAGE}"
+        ))?;
+        let ids = page.iter().map(|row| parsed(row.first())).collect::<Result<Vec<Digest>, _>>()?;
+        let Some(last) = ids.last() else { return Ok(()) };
+        after = last.to_string();
+        write(store, Rows { actions: ids.into_iter().filter_map(fact).collect(), ..Rows::default() })?;
+    }
+}
+
+/// Reads the stored events again, from the first block of protocol version 4.
+fn replay(store: &mut dyn Store, first: Height) -> Result<(), IndexError> {
+    let mut departed = BTreeSet::new();
+    let mut after = format!("{first}, -1, -1");
+    loop {
+        let page = store.rows(&format!(
+            "SELECT height, tx_index, event_index, data FROM events WHERE (height, tx_index, event_index) > ({after}) \
+             AND type IN ('contract_ran', 'account_registered', 'account_organisation_set') \
+             ORDER BY height, tx_index, event_index LIMIT {EVENTS_PER_PAGE}"
+        ))?;
+        if page.is_empty() {
+            break;
+        }
+        let mut rows = Rows::default();
+        for row in page {
+            let height = Height(parsed(row.first())?);
+            let place: (usize, usize) = (parsed(row.get(1))?, parsed(row.get(2))?);
+            after = format!("{height}, {}, {}", place.0, place.1);
+            let event = row.get(3).and_then(|json| serde_json::from_str(json).ok());
+            match event
+                .ok_or_else(|| IndexError::Inconsistent(format!("an event of block {height} is invalid")))?
+            {
+                Event::AccountRegistered { account, .. } | Event::AccountOrganisationSet { account, .. } => {
+                    departed.remove(&account);
+                }
+                event => departed.extend(add_actions(&mut rows.actions, &event, height, place)),
+            }
+        }
+        write(store, rows)?;
+    }
+    let mut rows = Rows { actions: vec![ActionFact::SystemContracts(first)], ..Rows::default() };
+    for account in departed {
+        rows.changes.update(&ACCOUNTS, vec![Id(account.0)], &[("organisation", NO_ORGANISATION)]);
+    }
+    write(store, rows)
+}
