@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import hashlib
 import json
 import os
 import shutil
@@ -196,6 +197,8 @@ class Checks:
     def expect_loss(self, node: Node, first_missing: int) -> None:
         """Checks that the webhook `late` reports missing blocks, and continues only when the operator skips them."""
         node.reaches("late", "blocks_lost")
+        # After a state sync, the status can be written before the API listens again.
+        until("the node responds", node.first_block)
         lost = node.status("late")["stopped"]
         assert lost["from"] == first_missing and lost["to"] == node.first_block() - 1, lost
         until("the metric shows the stop", lambda: node.metric("stopped", "late") == 1)
@@ -316,6 +319,33 @@ class Checks:
         texts += [self.node.log.read_text(), self.node.run("webhook", "list").stdout, json.dumps(self.node.status("books"))]
         assert not any(secret in text for text in texts for secret in ("whsec_", self.books.secret[6:], "path-token"))
 
+    def holds(self) -> None:
+        """Checks that a hold's beneficiary and arbiter get its creation and its decision, which another account sends."""
+        node = self.node
+        node.stop()
+        node.start()
+        node.cli("validator", "upgrade", "--home", node.home, "--out", self.directory / "upgrade.yes", "--key", node.key)
+
+        def send(**step: object) -> Any:
+            file = self.directory / "steps.json"
+            file.write_text(json.dumps([step]))
+            return node.cli("tx", "steps", file, "--key", node.key, "--wait")["receipt"]["events"][-1]
+
+        accounts = json.loads((node.home.parent / "devnet.json").read_text())["accounts"]
+        parties = {"beneficiary": accounts[1]["address"], "arbiter": b"quorate/evm/".hex() + "11" * 20}
+        send(type="link_address", kind="account", id=parties["beneficiary"])
+        self.observer.stop()
+        receivers = [Receiver(self.observer.port + number) for number in range(2)]
+        for (name, account), receiver in zip(parties.items(), receivers):
+            add(node, name, receiver, "--query", f"account = {account}")
+        digest = "0x" + hashlib.sha256(bytes(32)).hexdigest()
+        hold = send(type="create_hold", asset="00" * 32, amount="5", digest=digest, deadline_ms=2**45, **parties)["logs"][0]["topics"][1]
+        send(type="claim_hold", hold=hold, preimage="0x" + "00" * 32)
+        until("both parties have both events", lambda: all(len(receiver.events()) == 2 for receiver in receivers))
+        for receiver in receivers:
+            actions = [(action["type"], action["hold"]) for event in receiver.events() for action in event["actions"]]
+            assert actions == [("hold_created", hold), ("hold_claimed", hold)], actions
+
 
 def main() -> None:
     """Runs the scenarios."""
@@ -327,7 +357,7 @@ def main() -> None:
     node = Node.create(options.program, options.directory, options.port)
     checks = Checks(node, options.directory)
     scenarios = [checks.setup, checks.outage, checks.responses, checks.pruning_node, checks.lost_blocks]
-    scenarios += [checks.state_sync, checks.backups, checks.supervisor, checks.secrets]
+    scenarios += [checks.state_sync, checks.backups, checks.supervisor, checks.secrets, checks.holds]
     try:
         for scenario in scenarios:
             started = time.monotonic()
