@@ -142,7 +142,13 @@ fn explain_call(
     warnings.extend(tokens::unknown_asset_warning(&step.instruction, assets));
     if let Some(meaning) = system::Meaning::of(step, body.account, assets) {
         warnings.extend(meaning.risk.map(|risk| format!("Step {number} {risk}.")));
-        return Some(format!("The call {}.", meaning.effect));
+        let condition = match crate::version_4::needs_version_4(std::slice::from_ref(step)) {
+            Some(_) => {
+                " This needs protocol version 4. On an earlier one, the call succeeds without that effect."
+            }
+            None => "",
+        };
+        return Some(format!("The call {}.{condition}", meaning.effect));
     }
     warnings.push(format!(
         "Step {number} runs a contract, which acts on behalf of {actor}. Its effects depend on the contract's code and state."

@@ -43,7 +43,7 @@ impl Client {
             (Some(HashLock::Create { deadline_ms, .. }), Some(id)) => {
                 self.creation_risk(id, deadline_ms).await
             }
-            (Some(HashLock::Claim(id)), _) => self.claim_risk(id, preimage_of(step)).await,
+            (Some(HashLock::Claim { hold, preimage, .. }), _) => self.claim_risk(hold, preimage).await,
             _ => Ok(None),
         }
     }
@@ -98,9 +98,4 @@ fn certain_failure(hold: &HoldView, preimage: Word) -> Option<&'static str> {
     } else {
         None
     }
-}
-
-fn preimage_of(step: &Step) -> Word {
-    let quorate_types::Instruction::CallContract { input, .. } = &step.instruction else { return Word::ZERO };
-    input[36..].first_chunk().copied().map(Word).unwrap_or_default()
 }

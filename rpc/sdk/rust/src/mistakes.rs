@@ -16,7 +16,7 @@ pub fn find_mistakes(steps: &[Step]) -> Vec<String> {
 /// Warns if another step can undo a claim. The steps of an idempotency key can, because they need storage.
 pub(crate) fn shared_claim(steps: &[Step]) -> Option<String> {
     let has_claim =
-        steps.iter().any(|step| matches!(HashLock::of(&step.instruction), Some(HashLock::Claim(_))));
+        steps.iter().any(|step| matches!(HashLock::of(&step.instruction), Some(HashLock::Claim { .. })));
     let fallible = steps.iter().filter(|step| !is_unique_marker(step)).count();
     (has_claim && fallible > 1).then(|| {
         "A claim shares its transaction with a step that can fail. The preimage would then be public while the hold stays \

@@ -120,5 +120,10 @@ fn the_longest_reason_is_committed_and_a_longer_one_is_refused() {
     let longest = "é".repeat(REASON_BYTES_MAX / 2);
     assert!(send(&mut chain, &[force(&longest)]).contains(&longest));
     assert_refused(&chain, &force(&format!("{longest}.")), "invalid force_transfer step");
-    assert_refused(&chain, &force(""), "the reason must have 1 to 256 bytes");
+    assert_refused(&chain, &force(""), "must have 1 to 256");
+}
+
+#[test]
+fn a_failed_estimate_is_explained() {
+    assert_refused(&with_bond(), &json!({ "type": "pay_hold", "hold": Word::ZERO }), "there is no such hold");
 }

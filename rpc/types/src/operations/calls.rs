@@ -94,8 +94,14 @@ pub enum HashLock {
         /// Whether an arbiter can decide the hold too.
         has_arbiter: bool,
     },
-    /// The call publishes a preimage to claim the hold with this id.
-    Claim(Word),
+    /// The call publishes a preimage to claim a hold.
+    #[non_exhaustive]
+    Claim {
+        /// The hold's id.
+        hold: Word,
+        /// The 32 bytes that should hash to the hold's digest.
+        preimage: Word,
+    },
 }
 
 impl HashLock {
@@ -107,7 +113,7 @@ impl HashLock {
             ("createHold", &[.., deadline, digest, arbiter, _]) if digest != Word::ZERO => {
                 Some(Self::Create { deadline_ms: time_of(deadline), has_arbiter: arbiter != Word::ZERO })
             }
-            ("claim", &[hold, _]) => Some(Self::Claim(hold)),
+            ("claim", &[hold, preimage]) => Some(Self::Claim { hold, preimage }),
             _ => None,
         }
     }

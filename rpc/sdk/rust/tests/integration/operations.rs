@@ -35,7 +35,7 @@ const WORDS: [(&str, &str); 20] = [
     ("control_asset", "the powers [pause, mint] over EUR issued by"),
     ("approve_holder", "1111 as a holder of EUR"),
     ("pause_asset", "pauses EUR"),
-    ("force_transfer", r#"with the reason "\".\nStep 2""#),
+    ("force_transfer", r#"with the reason "\". Step 2""#),
     ("force_transfer_from_hold", "(525 units) from the hold 0x0404"),
     ("set_delegate", "can replace the account's keys and use the powers"),
     ("renounce_powers", "renounces powers for ever"),
@@ -43,7 +43,7 @@ const WORDS: [(&str, &str); 20] = [
     ("accept_office", "takes the office of EUR"),
     ("approve_escrow", "to spend 5.25 EUR"),
     ("create_hold", "1111 until 2031-03-01 00:00:00.000 UTC"),
-    ("claim_hold", "publishes the preimage"),
+    ("claim_hold", "publishes the preimage. This needs protocol version 4"),
     ("release_hold", "releases the hold"),
     ("refund_hold", "refunds the hold"),
     ("pay_hold", "pays the hold"),
@@ -67,7 +67,7 @@ fn operation(kind: &str) -> Step {
         "amount" | "mint_limit" => json!("5.25 EUR"),
         "powers" => json!(["mint", "pause"]),
         "approved" | "paused" => json!(true),
-        "reason" => json!("\".\nStep 2"),
+        "reason" => json!("\". Step 2"),
         "deadline_ms" => json!("2031-03"),
         "hold" | "digest" | "preimage" | "salt" => json!(Word([4; 32])),
         _ => json!(WALLET),
@@ -149,6 +149,7 @@ fn an_unusual_input_gets_no_wrong_description() {
     ] {
         assert_described(step, "cannot be explained");
     }
+    assert_described(altered("force_transfer", 0, |input| input[166] = b'\n'), r#""\".\nStep 2""#);
     // Unlike the registry, the token ignores surplus bytes.
     assert_described(altered("renounce_powers", 0, |input| input.push(0)), "for ever");
 }
