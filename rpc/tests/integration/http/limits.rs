@@ -439,7 +439,7 @@ fn the_operator_has_a_door_of_his_own() {
 fn answers_that_nobody_reads_have_so_many_bytes() {
     let node = Node::start();
     let discover = r#"{"jsonrpc":"2.0","id":1,"method":"rpc.discover"}"#;
-    let long = format!("[{}]", vec![discover; 100].join(","));
+    let long = format!("[{}]", vec![discover; 25].join(","));
     let bytes = post_json(&node, &long).text.len();
     assert!(bytes > 4 << 20, "{bytes}");
     let request = format!(
