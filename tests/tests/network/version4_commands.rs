@@ -4,7 +4,8 @@ use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::program::{assert_says, program, run, text, wait_for, wait_until};
 use quorate_types::Word;
-use quorate_types::contracts::ESCROW;
+use quorate_types::contracts::{ESCROW, asset_address};
+use quorate_types::crypto::SecretKey;
 use serde_json::Value;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -81,7 +82,7 @@ impl Shell {
 fn accounts_consent_move_and_leave() {
     let shell = Shell::start("--protocol-version 4");
     let old = shell.0.chain().genesis.members()[0].validator.organisation;
-    let new = "ab".repeat(32);
+    let new = SecretKey::from_seed(&[1; 32]).public().to_string();
     shell.tx("root", &format!("register-organisation --organisation {new} --name New"));
     let old_admin = shell.register("old", &format!("--organisation {old} --role admin"));
     shell.register("new", &format!("--organisation {new} --role admin"));
@@ -137,13 +138,11 @@ fn powers_are_delegated_handed_over_and_renounced() {
     shell.fails("agent", &mint, "lacks the power mint");
 
     let hold = shell.hold(&format!("--to {agent} --amount 10BOND --new-secret @secret --expires-in 1day"));
-    let force =
-        format!("force-transfer --asset BOND --hold {hold} --to {agent} --amount 4 --reason order\u{1b}[2J");
-    let listed =
-        || text(&shell.succeed(&format!("query transactions --hold {hold} --action forced_transfer")));
-    let forced = shell.tx("root", &force);
-    wait_until("the forced transfer is listed", || listed().contains("order"));
-    assert!(forced.contains("order") && !(forced + &listed()).contains('\u{1b}'));
+    shell.tx(
+        "root",
+        &format!("force-transfer --asset BOND --hold {hold} --to {agent} --amount 3 --reason order"),
+    );
+    a_reason_is_escaped(&shell, &hold, &agent);
     let claim = format!("claim-hold {hold} --preimage-file @secret");
     shell.fails("agent", &claim, "left only 6 BOND");
     shell.tx("agent", &format!("{claim} --allow-seized"));
@@ -164,6 +163,23 @@ fn powers_are_delegated_handed_over_and_renounced() {
     shell.tx("root", &format!("set-roles --address {heir} --role member"));
     shell.fails("heir", &format!("freeze-holder --asset BOND --holder {agent}"), "suspended");
     shell.shows("query asset BOND --genesis @genesis", &["force, freeze", "suspended"]);
+}
+
+/// Takes one bond from a hold with a direct call, because `force-transfer` rejects control characters.
+fn a_reason_is_escaped(shell: &Shell, hold: &str, to: &str) {
+    let token = asset_address(shell.json("query asset BOND")["id"].as_str().unwrap().parse().unwrap());
+    let call = format!(
+        "contract call {token} forcedTransferFromHold {hold} {to} 1 wipe\u{1b}[2J --key @root --wait"
+    );
+    let receipt = text(&shell.succeed(&call));
+    let list = wait_for("the forced transfer is listed", || {
+        let list =
+            text(&shell.succeed(&format!("query transactions --hold {hold} --action forced_transfer")));
+        list.contains("wipe").then_some(list)
+    });
+    for output in [receipt, list] {
+        assert!(output.contains("wipe") && !output.contains('\u{1b}'), "{output}");
+    }
 }
 
 #[test]
