@@ -100,9 +100,29 @@
     return element("span", "", first, ...groups.map((group) => element("span", "group", group)), decimals ? `.${digits.slice(point)}` : "");
   }
 
+  const shortHash = (hex) => Object.assign(element("code", "hash", `${hex.slice(0, 8)}…${hex.slice(-8)}`), { title: hex });
+
+  // Shows a forced transfer with its reason, or a change of a hold with its real parties.
+  function actionLine(action, decimals) {
+    const roles = {
+      from: action.hold ? "payer" : "from",
+      beneficiary: "beneficiary",
+      to: action.type === "hold_created" ? "beneficiary" : "to",
+      arbiter: "arbiter",
+      by: "forced by",
+    };
+    const line = element("div", "action", element("span", "tag", action.type.replace("_", " ")), " ", decimal(action.amount, decimals));
+    if (action.hold) line.append(", hold ", shortHash(action.hold));
+    for (const [field, role] of Object.entries(roles)) {
+      const party = action[field];
+      if (party) line.append(`, ${role} `, shortHash(party.account ?? party.ethereum_address));
+    }
+    if (action.reason) line.append(element("div", "", "Reason: ", element("q", "", element("bdi", "memo", visible(action.reason)))));
+    return line;
+  }
+
   function movementTable({ movements, opening, closing, decimals }) {
     const columns = ["Time", "Counterparty", "Memo", "Debit", "Credit", "Balance"];
-    const hash = (hex) => Object.assign(element("code", "hash", `${hex.slice(0, 8)}…${hex.slice(-8)}`), { title: hex });
     const row = (tag, cells) => element("tr", "", ...cells.map((content, index) => {
       const cell = element(tag, index >= 3 ? "number" : "", content);
       if (tag === "td") cell.dataset.column = columns[index];
@@ -112,10 +132,11 @@
     const body = element("tbody", "", balance("Opening balance", opening));
     for (const line of movements) {
       const amount = decimal(line.amount, decimals);
+      const actions = line.actions && element("div", "", ...line.actions.map((action) => actionLine(action, decimals)));
       body.append(row("td", [
-        element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", hash(line.transaction))),
-        line.counterparty ? hash(line.counterparty) : line.contract ? "Contract call" : line.credit ? "Minted" : "Burned",
-        line.memo && element("bdi", "memo", memoText(line.memo)),
+        element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", shortHash(line.transaction))),
+        line.counterparty ? shortHash(line.counterparty) : line.contract ? "Contract call" : line.credit ? "Minted" : "Burned",
+        actions ?? (line.memo && element("bdi", "memo", memoText(line.memo))),
         line.credit ? "" : amount,
         line.credit ? amount : "",
         decimal(line.balance, decimals),

@@ -1,6 +1,7 @@
 //! The ABIs and token descriptions with which one page decodes calls, logs and revert data.
 //!
-//! `contract_data` decides which publications a page may use. Without one, only standard signatures are decoded.
+//! `contract_data` decides which publications a page may use. Without one, only built-in ABIs and standard signatures
+//! are decoded.
 
 use crate::error::ExplorerError;
 use quorate_abi::{Abi, Decoded};
@@ -78,6 +79,8 @@ pub(crate) struct Decoder {
     /// The reason why the lookup of published ABIs stopped early.
     pub(crate) failure: Option<ExplorerError>,
     pub(crate) tokens: BTreeMap<Address, Token>,
+    /// The address whose call made the page's transaction fail.
+    pub(crate) failed_callee: Option<Address>,
     spent_bytes: AtomicUsize,
 }
 
@@ -90,14 +93,21 @@ impl Decoder {
         bytes: usize,
         decode: impl Fn(&Abi) -> Option<Decoded>,
     ) -> Option<(Decoded, Option<&Attached>)> {
-        let attempt = |abi: &Abi, weight: usize| {
-            // One large item must not use up the budget of the small ones after it.
-            (bytes <= DECODED_BYTES_MAX / 8 && self.spend(bytes + weight + ATTEMPT_BYTES))
-                .then(|| decode(abi))?
-        };
+        let attempt = |abi: &Abi, weight: usize| self.attempt(bytes, weight, || decode(abi));
         let mut own = self.abis.iter().filter(|(of, _)| address.is_none_or(|address| address == *of));
         own.find_map(|(_, attached)| Some((attempt(&attached.abi, attached.weight_bytes)?, Some(attached))))
             .or_else(|| Some((attempt(&STANDARD, 0)?, None)))
+    }
+
+    /// Decodes `bytes` bytes with one ABI whose [`weight_bytes`] is `weight`, unless that exceeds the page's budget.
+    pub(crate) fn attempt(
+        &self,
+        bytes: usize,
+        weight: usize,
+        decode: impl FnOnce() -> Option<Decoded>,
+    ) -> Option<Decoded> {
+        // One large item must not use up the budget of the small ones after it.
+        (bytes <= DECODED_BYTES_MAX / 8 && self.spend(bytes + weight + ATTEMPT_BYTES)).then(decode)?
     }
 
     /// Counts bytes against the page's decoding budget. Returns `false` if that is used up.

@@ -17,6 +17,7 @@ pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &
     #[cfg(feature = "v0_5")]
     let places: Vec<_> = places
         .into_iter()
+        .chain(labels.has_system_contracts().then(|| ("Holds", format!("{path}/holds"))))
         .chain(labels.contract(address).map(|_| ("Contract", labels.account_path(address))))
         .collect();
     html! {

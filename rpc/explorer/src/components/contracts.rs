@@ -3,6 +3,7 @@
 use crate::components::decoded::{self, address, bytes, folded, linked_asset};
 use crate::components::formatting::{count, full};
 use crate::components::labels::Labels;
+use crate::components::system_calls::built_in_abi;
 use maud::{Markup, html};
 use quorate_types::contracts::{
     BalanceChange, ContractSettings, EthereumTransaction, LinkKind, Log, account_address, asset_address,
@@ -152,9 +153,10 @@ fn items<T>(all: &[T], more: &str, show: impl Fn(&T) -> Markup) -> Markup {
 }
 
 pub(crate) fn failed(labels: &Labels<'_>, gas_used: u64, revert_data: &[u8]) -> Markup {
+    let built_in = labels.decoder.failed_callee.filter(|callee| built_in_abi(labels, *callee).is_some());
     html! {
         "The call failed and used " (gas_used) " gas"
-        @match decoded::revert(labels, None, revert_data) {
+        @match decoded::revert(labels, built_in, revert_data) {
             Some(reason) => { ". Reason: " (reason) (folded("Revert data", &bytes(revert_data))) }
             None if revert_data.is_empty() => {}
             None => { ". Revert data: " (bytes(revert_data)) }

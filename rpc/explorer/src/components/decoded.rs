@@ -4,9 +4,10 @@
 
 use crate::components::formatting::{clipped, count, full, short};
 use crate::components::labels::Labels;
+use crate::components::system_calls::{self, built_in_abi};
 use crate::decoder::Attached;
 use maud::{Markup, html};
-use quorate_abi::{Abi, Decoded, Item, ItemKind};
+use quorate_abi::{Abi, Argument, Decoded, Item, ItemKind};
 use quorate_rpc_types::contract_calls::revert_reason;
 use quorate_types::contracts::Log;
 use quorate_types::state::{StateKey, StateValue};
@@ -19,6 +20,16 @@ const ARGUMENTS_MAX: usize = 24;
 /// The number of characters that a page shows of a name and of a value.
 const NAME_CHARACTERS: usize = 80;
 const VALUE_CHARACTERS: usize = 600;
+
+/// The origin of the names in a decoded item.
+#[derive(Clone, Copy)]
+enum Source<'a> {
+    /// The code is part of the protocol, so its ABI is certain.
+    BuiltIn,
+    Published(&'a Attached),
+    /// The signature is well known, but any contract can imitate it.
+    Standard,
+}
 
 /// Returns the path of a contract's page.
 pub(crate) fn contract_path(address: Address) -> String {
@@ -48,7 +59,10 @@ pub(crate) fn address(labels: &Labels<'_>, address: Address) -> Markup {
         @if let Some(asset) = linked_asset(labels, address) {
             a href={ "/explorer/assets/" (asset) } { bdi { (labels.unit(asset).symbol) } " " (text) }
         } @else if let Some(account) = account(labels, address) {
-            a href=(labels.account_path(account)) { (text) }
+            a href=(labels.account_path(account)) {
+                @if let Some(name) = labels.system_name(address) { (name) " " }
+                (text)
+            }
         } @else { (text) }
     }
 }
@@ -81,9 +95,9 @@ pub(crate) fn call(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Mar
 
 /// Shows the values that a function call returned.
 pub(crate) fn output(labels: &Labels<'_>, to: Address, input: &[u8], output: &[u8]) -> Option<Markup> {
-    let (decoded, _) =
-        labels.decoder.decode(Some(to), output.len(), |abi| abi.decode_output(input, output))?;
-    Some(counted(labels, html! { span.decoded { (arguments(labels, &decoded)) } }))
+    let (decoded, source) =
+        decode_at(labels, Some(to), output.len(), |abi| abi.decode_output(input, output))?;
+    Some(counted(labels, html! { span.decoded { (arguments(labels, &decoded, source)) } }))
 }
 
 /// Shows the reason in revert data. A contract can pass on the error of another one, so all of the page's ABIs are tried.
@@ -91,11 +105,20 @@ pub(crate) fn revert(labels: &Labels<'_>, from: Option<Address>, data: &[u8]) ->
     if let Some(reason) = revert_reason(&data[..data.len().min(BYTES_SHOWN_MAX)]) {
         return Some(html! { bdi.decoded { "“" (clipped(&reason, VALUE_CHARACTERS)) "”" } });
     }
-    // `decode_revert` also knows an asset's errors, which must not be attributed to a publisher.
+    let built_in = |source| {
+        let decoded = labels.decoder.attempt(data.len(), 0, || Abi::default().decode_revert(data))?;
+        Some(render(labels, &decoded, source))
+    };
+    if from.is_some_and(|from| built_in_abi(labels, from).is_some()) {
+        return Some(html! { (built_in(Source::BuiltIn)?) (system_calls::error_meaning(data)) });
+    }
+    // `decode_revert` also knows the built-in errors, which must not be attributed to a publisher.
     let is_declared = |item: &Item| item.kind == ItemKind::Error && data.starts_with(&item.selector());
     let decode = |abi: &Abi| abi.items().iter().any(is_declared).then(|| abi.decode_revert(data))?;
     let with_abis_of = |address| show(labels, address, data.len(), decode);
-    with_abis_of(from).or_else(|| from.and_then(|_| with_abis_of(None)))
+    with_abis_of(from)
+        .or_else(|| from.and_then(|_| with_abis_of(None)))
+        .or_else(|| labels.has_system_contracts().then(|| built_in(Source::Standard))?)
 }
 
 /// Shows a log as an event. Its raw topics and data are folded away if it could be decoded.
@@ -118,20 +141,45 @@ pub(crate) fn folded(summary: &str, raw: &Markup) -> Markup {
     html! { details.raw { summary { (summary) } (raw) } }
 }
 
+/// Decodes `bytes` bytes with the first ABI of `address` that fits them.
+fn decode_at<'a>(
+    labels: &'a Labels<'_>,
+    address: Option<Address>,
+    bytes: usize,
+    decode: impl Fn(&Abi) -> Option<Decoded>,
+) -> Option<(Decoded, Source<'a>)> {
+    if let Some(abi) = address.and_then(|address| built_in_abi(labels, address)) {
+        return Some((labels.decoder.attempt(bytes, 0, || decode(abi))?, Source::BuiltIn));
+    }
+    let (decoded, attached) = labels.decoder.decode(address, bytes, decode)?;
+    let source = match attached {
+        Some(attached) => Source::Published(attached),
+        None if address.is_some_and(Address::is_asset) => Source::BuiltIn,
+        None => Source::Standard,
+    };
+    Some((decoded, source))
+}
+
 fn show(
     labels: &Labels<'_>,
     address: Option<Address>,
     bytes: usize,
     decode: impl Fn(&Abi) -> Option<Decoded>,
 ) -> Option<Markup> {
-    let (decoded, attached) = labels.decoder.decode(address, bytes, decode)?;
+    let (decoded, source) = decode_at(labels, address, bytes, decode)?;
+    Some(render(labels, &decoded, source))
+}
+
+fn render(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Markup {
     let markup = html! {
-        span.decoded { strong { (clipped(&decoded.name, NAME_CHARACTERS)) } "(" (arguments(labels, &decoded)) ")" }
-        @if let Some(attached) = attached { " " (tag(attached)) }
-        // The code of an asset is part of the protocol, so its ABI is certain.
-        @else if !address.is_some_and(Address::is_asset) { " " span.tag.faint { "standard signature" } }
+        span.decoded { strong { (clipped(&decoded.name, NAME_CHARACTERS)) } "(" (arguments(labels, decoded, source)) ")" }
+        @match source {
+            Source::BuiltIn => {}
+            Source::Published(attached) => { " " (tag(attached)) }
+            Source::Standard => { " " span.tag.faint { "standard signature" } }
+        }
     };
-    Some(counted(labels, markup))
+    counted(labels, markup)
 }
 
 fn counted(labels: &Labels<'_>, markup: Markup) -> Markup {
@@ -139,18 +187,27 @@ fn counted(labels: &Labels<'_>, markup: Markup) -> Markup {
     markup
 }
 
-fn arguments(labels: &Labels<'_>, decoded: &Decoded) -> Markup {
+fn arguments(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Markup {
     let (shown, rest) = decoded.arguments.split_at(decoded.arguments.len().min(ARGUMENTS_MAX));
     html! {
         @for (position, argument) in shown.iter().enumerate() {
             @if position > 0 { ", " }
             @if !argument.name.is_empty() { bdi.faint { (clipped(&argument.name, NAME_CHARACTERS)) ": " } }
-            @match argument.value.as_str().filter(|_| argument.kind == "address").map(str::parse) {
-                Some(Ok(value)) => (address(labels, value)),
-                _ => bdi { (clipped(&argument.text, VALUE_CHARACTERS)) },
-            }
+            (value(labels, argument, source))
         }
         @if !rest.is_empty() { " and " (count(rest.len(), "more argument")) }
+    }
+}
+
+fn value(labels: &Labels<'_>, argument: &Argument, source: Source<'_>) -> Markup {
+    if matches!(source, Source::BuiltIn)
+        && let Some(explained) = system_calls::argument(labels, argument)
+    {
+        return explained;
+    }
+    match argument.value.as_str().filter(|_| argument.kind == "address").map(str::parse) {
+        Some(Ok(value)) => address(labels, value),
+        _ => html! { bdi { (clipped(&argument.text, VALUE_CHARACTERS)) } },
     }
 }
 

@@ -11,6 +11,8 @@ use maud::{Markup, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
+#[cfg(feature = "v0_5")]
+use quorate_types::contracts::{ESCROW, REGISTRY};
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
 use quorate_types::text::shown;
@@ -56,8 +58,30 @@ impl<'a> Labels<'a> {
         Some(shown(&known.name).into_owned())
     }
 
-    /// Returns an account's name in the genesis document, or else "account of" and the name of its organisation.
+    /// Returns whether the chain has the registry and the escrow, which protocol version 4 installs.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn has_system_contracts(&self) -> bool {
+        self.entry(StateKey::Contract(REGISTRY)).is_some()
+    }
+
+    /// Returns the name of the system contract at an address, if there is one.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn system_name(&self, address: quorate_types::Address) -> Option<&'static str> {
+        let name = match address {
+            REGISTRY => "system registry",
+            ESCROW => "system escrow",
+            _ => return None,
+        };
+        self.has_system_contracts().then_some(name)
+    }
+
+    /// Returns an account's name in the protocol or the genesis document, or else "account of" and the name of its
+    /// organisation.
     pub(crate) fn account_name(&self, id: AccountId) -> Option<String> {
+        #[cfg(feature = "v0_5")]
+        if let Some(name) = id.wallet_address().and_then(|address| self.system_name(address)) {
+            return Some(name.to_owned());
+        }
         if let Some(name) = self.names.of_account(id) {
             return Some(shown(name).into_owned());
         }
@@ -84,7 +108,8 @@ impl<'a> Labels<'a> {
     pub(crate) fn account(&self, id: AccountId) -> Markup {
         #[cfg(feature = "v0_5")]
         if let Some(address) = id.wallet_address() {
-            let name = self.contract(id).map(|_| "contract".to_owned()).or_else(|| self.account_name(id));
+            let contract = self.contract(id).map(|address| self.system_name(address).unwrap_or("contract"));
+            let name = contract.map(str::to_owned).or_else(|| self.account_name(id));
             return html! {
                 a href=(self.account_path(id)) {
                     @if let Some(name) = name { bdi.name { (name) } " " }

@@ -1,11 +1,16 @@
-//! The table that every list of transactions uses. It has one row for each amount that a transaction moves.
+//! The table that every list of transactions uses. It has one row for each amount that a transaction moves, and a
+//! further one for its actions, such as forced transfers and changes of holds.
 
+#[cfg(feature = "v0_5")]
+use crate::components::actions;
 use crate::components::formatting::{block_link, count, memo, moment, short};
 use crate::components::instructions_and_events::{CONDITION, kind, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
 use maud::{Markup, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_types::instruction::{Instruction, Step};
 use quorate_types::receipt::ExecutionError;
@@ -33,6 +38,8 @@ pub(crate) struct Summary {
     error: Option<ExecutionError>,
     movements: Vec<Movement>,
     documents: Vec<Digest>,
+    #[cfg(feature = "v0_5")]
+    actions: Vec<Action>,
 }
 
 impl Summary {
@@ -53,6 +60,8 @@ impl Summary {
             error: None,
             movements: requested_movements(transaction.account, steps),
             documents: steps.iter().filter_map(digest).collect(),
+            #[cfg(feature = "v0_5")]
+            actions: Vec::new(),
         }
     }
 
@@ -121,6 +130,14 @@ impl Summary {
         }
         rows
     }
+
+    /// Describes the transaction's actions. If some name the `viewpoint`, the others are left out.
+    #[cfg(feature = "v0_5")]
+    fn actions(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Option<Markup> {
+        let party = viewpoint.filter(|account| self.actions.iter().any(|action| action.names(*account)));
+        let shown = self.actions.iter().filter(|action| party.is_none_or(|party| action.names(party)));
+        (!self.actions.is_empty()).then(|| actions::cell(labels, shown))
+    }
 }
 
 impl From<&TransactionAnswer> for Summary {
@@ -131,6 +148,8 @@ impl From<&TransactionAnswer> for Summary {
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
         summary.movements = Movement::all_of(&answer.transaction.instructions, &receipt.events);
+        #[cfg(feature = "v0_5")]
+        summary.actions.extend(answer.actions());
         if receipt.status != Outcome::Success {
             summary.documents.clear();
         }
@@ -150,6 +169,8 @@ impl From<&TransactionRow> for Summary {
             error: None,
             movements: row.movements.clone(),
             documents: row.documents.clone(),
+            #[cfg(feature = "v0_5")]
+            actions: row.actions.clone(),
         }
     }
 }
@@ -226,17 +247,25 @@ pub(crate) fn transactions(
     summaries: impl IntoIterator<Item = Summary>,
 ) -> Markup {
     let columns = if viewpoint.is_some() { COUNTERPARTY } else { PARTIES };
+    #[cfg(feature = "v0_5")]
+    let actions_of = |summary: &Summary| summary.actions(labels, viewpoint);
+    #[cfg(not(feature = "v0_5"))]
+    let actions_of = |_: &Summary| None::<Markup>;
     html! {
         table.transactions {
             caption { (caption) }
             thead { tr { (head(&[text("Transaction"), text("Type")])) (head(&columns)) } }
             @for summary in summaries {
                 @let rows = summary.rows(labels, viewpoint);
-                @let span = rows.len();
-                tbody { @for (position, row) in rows.into_iter().enumerate() { tr {
-                    @if position == 0 { @for cell in summary.leading_cells() { td.lead rowspan=(span) { (cell) } } }
-                    (cells(&columns, row))
-                } } }
+                @let actions = actions_of(&summary);
+                @let span = rows.len() + usize::from(actions.is_some());
+                tbody {
+                    @for (position, row) in rows.into_iter().enumerate() { tr {
+                        @if position == 0 { @for cell in summary.leading_cells() { td.lead rowspan=(span) { (cell) } } }
+                        (cells(&columns, row))
+                    } }
+                    @if let Some(actions) = actions { tr { td colspan=(columns.len()) { (actions) } } }
+                }
             }
         }
     }

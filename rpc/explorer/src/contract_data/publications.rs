@@ -228,11 +228,12 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// Returns the first [`CONTRACTS_MAX`] different addresses that can be Solidity contracts.
+/// Returns the first [`CONTRACTS_MAX`] different addresses that can be users' contracts.
 fn first_distinct(addresses: Vec<Address>) -> Vec<Address> {
     let mut distinct = Vec::new();
     for address in addresses {
-        if distinct.len() < CONTRACTS_MAX && !address.is_reserved() && !distinct.contains(&address) {
+        let is_ordinary = !address.is_reserved() && Abi::built_in(address).is_none();
+        if distinct.len() < CONTRACTS_MAX && is_ordinary && !distinct.contains(&address) {
             distinct.push(address);
         }
     }

@@ -1,9 +1,10 @@
 //! The account page, `/explorer/accounts/{address}`.
 //!
-//! It shows the account's keys, roles and quota, its balances now or in the past, a chart of one balance, and its
-//! transaction history.
+//! It shows the account's keys, roles, consent and quota, its balances now or in the past, its open holds, a chart of one
+//! balance, and its transaction history.
 
 use crate::components::account_header::account_header;
+use crate::components::consent::Consent;
 #[cfg(feature = "v0_5")]
 use crate::components::contracts;
 use crate::components::error_page::{PageError, notice, section};
@@ -17,6 +18,8 @@ use crate::context::{CHART_INTERVALS, Explorer};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
+#[cfg(feature = "v0_5")]
+use crate::pages::hold_list;
 use crate::pages::{shared_folder, transaction_list, verify};
 use axum::extract::State;
 use maud::{Markup, html};
@@ -25,8 +28,7 @@ use quorate_rpc_types::history::{BalanceHistory, BlockAt};
 use quorate_rpc_types::lists::Page;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::state::{Account, AccountView, BalanceView, StateAnswer};
-use quorate_types::state::{Standing, StateKey, StateValue};
-use quorate_types::{AccountId, AssetId, Height, Nonce};
+use quorate_types::{AccountId, AssetId, Height};
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
@@ -57,6 +59,14 @@ pub(crate) async fn page(
     };
     let query = format!("account = {address}");
     let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await?;
+    let consent = Consent::read(explorer.reader(), address)?;
+    #[cfg(feature = "v0_5")]
+    let holds = match filters.cursor() {
+        Some(_) => html! {},
+        None => hold_list::preview(&explorer, address).await,
+    };
+    #[cfg(not(feature = "v0_5"))]
+    let holds = html! {};
     let assets = explorer.asset_ids().await;
     let labels = explorer.labels();
     let when = html! { (date_field(&filters, "at", "At the end of")) (text_field(&filters, "height", "Or after block", "Height")) };
@@ -66,15 +76,16 @@ pub(crate) async fn page(
     };
     let body = html! {
         (account_header(&labels, address, "Account"))
-        (consent_warning(&explorer, &labels, &answer.value))
+        @if let Some(consent) = consent { (consent.warning(&labels)) }
         @if shared_folder::is_folder(explorer.reader(), address) {
             p { "This account is a shared folder. " a href={ "/explorer/folders/" (address) } { "Browse its files" } "." }
         }
         @if filters.cursor().is_none() {
             div.columns {
                 section #balances { h2 { "Balances" } (held) (form(&path, "Show balances", &when)) }
-                section { h2 { "Details" } (facts(&labels, &answer)) }
+                section { h2 { "Details" } (facts(&labels, &answer, consent)) }
             }
+            (holds)
         }
         h2 #history { "Transaction history" }
         (form(&format!("{path}#history"), "Filter", &fields))
@@ -82,23 +93,6 @@ pub(crate) async fn page(
         (past)
     };
     Ok(layout::page("Account", &body))
-}
-
-/// Warns if the account has an organisation to which it has not consented yet.
-fn consent_warning(explorer: &Explorer, labels: &Labels<'_>, account: &AccountView) -> Markup {
-    let has_agreed = || {
-        let standing = explorer.reader().get(&StateKey::Standing(account.address));
-        matches!(standing, Ok(Some(StateValue::Standing(Standing { agreed: true, .. }))))
-    };
-    html! {
-        @if let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO && !has_agreed()) {
-            p.badge.warn {
-                "⚠ This account is registered for the organisation " (labels.organisation(organisation))
-                ", but has not consented to it. Its first transaction gives that consent. From then on at the latest, "
-                "the organisation's admins can replace its keys and take its funds."
-            }
-        }
-    }
 }
 
 /// Reads the account at the height or time that the visitor chose. Returns `None` if they chose neither.
@@ -161,11 +155,26 @@ async fn chart(
     Ok(section("Cannot draw the balance over time", chart))
 }
 
-fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
+/// Links to an account's organisation. From protocol version 4, it also shows the account's consent.
+#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only version 4 shows the consent"))]
+fn organisation(labels: &Labels<'_>, account: &AccountView, consent: Option<Consent>) -> Markup {
+    let Some(id) = account.organisation else { return html! { "none" } };
+    #[cfg(feature = "v0_5")]
+    if let Some(consent) = consent.filter(|_| labels.has_system_contracts()) {
+        return html! {
+            (labels.organisation(id)) " "
+            @if consent.is_given { span.tag.ok { "consent given" } } @else { span.tag.warn { "no consent" } }
+            " " small.actions { (verify::links("membership", &format!("address={}", account.address))) }
+        };
+    }
+    labels.organisation(id)
+}
+
+fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option<Consent>) -> Markup {
     let account = &answer.value;
     let address = account.address;
     let rows = [
-        ("Organisation", account.organisation.map_or_else(|| html! { "none" }, |id| labels.organisation(id))),
+        ("Organisation", organisation(labels, account, consent)),
         ("Address (bech32m)", full(&account.bech32m)),
         ("Status", status_tag(account.status)),
         ("Roles", html! { (role_names(account.roles)) }),

@@ -6,12 +6,13 @@ use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{as_of, count, decimal, full};
 use crate::components::forms::{form, order_field, pager, period_fields, text_field};
 use crate::components::instructions_and_events::rules;
-use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, tabs, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
+#[cfg(feature = "v0_5")]
+use crate::pages::asset_controls;
 use crate::pages::{transaction_list, verify};
 use axum::extract::State;
 use axum::response::Response;
@@ -33,7 +34,8 @@ pub(crate) async fn page(
     let past =
         transaction_list::history(&explorer, &path, &filters, found, &format!("asset = {id}"), None).await;
     let fields = html! { (period_fields(&filters)) (text_field(&filters, "memo", "Memo", "Whole words")) (order_field(&filters)) };
-    let top = html! { (header(&explorer.labels(), &answer, "Transaction history")) (form(&path, "Filter", &fields)) };
+    let header = header(&explorer, &answer, "Transaction history").await?;
+    let top = html! { (header) (form(&path, "Filter", &fields)) };
     Ok(with_form("Asset", &top, past))
 }
 
@@ -44,11 +46,21 @@ pub(crate) async fn holders(
 ) -> Result<Response, PageError> {
     let answer = explorer.backend.asset(Asset::new(parse_id("id", &id)?)).await?;
     let list = holder_list(&explorer, &answer.value, &filters).await;
-    Ok(with_form("Holders", &header(&explorer.labels(), &answer, "Holders"), list))
+    Ok(with_form("Holders", &header(&explorer, &answer, "Holders").await?, list))
 }
 
-fn header(labels: &Labels<'_>, answer: &StateAnswer<AssetView>, current: &str) -> Markup {
+#[cfg_attr(not(feature = "v0_5"), allow(clippy::unused_async, reason = "only the controls need a query"))]
+async fn header(
+    explorer: &Explorer,
+    answer: &StateAnswer<AssetView>,
+    current: &str,
+) -> Result<Markup, ExplorerError> {
     let asset = &answer.value;
+    #[cfg(feature = "v0_5")]
+    let controls = asset_controls::section(explorer, asset.id).await?;
+    #[cfg(not(feature = "v0_5"))]
+    let controls: Option<Markup> = None;
+    let labels = explorer.labels();
     let path = format!("/explorer/assets/{}", asset.id);
     let supply = html! {
         (decimal(asset.supply, asset.decimals)) " " bdi { (labels.unit(asset.id).symbol) }
@@ -57,7 +69,8 @@ fn header(labels: &Labels<'_>, answer: &StateAnswer<AssetView>, current: &str) -
     let rows = [
         ("Asset id", full(&asset.id.to_string())),
         (
-            "Issuer",
+            // Only the office has power over a controlled asset, and it can change hands.
+            if controls.is_some() { "First issuer" } else { "Issuer" },
             asset
                 .issuer
                 .map_or_else(|| html! { "none (created at genesis)" }, |issuer| labels.account(issuer)),
@@ -68,16 +81,17 @@ fn header(labels: &Labels<'_>, answer: &StateAnswer<AssetView>, current: &str) -
         ("As of", as_of(answer.height)),
     ];
     #[cfg(feature = "v0_5")]
-    let rows: Vec<_> = contracts::asset_facts(labels, asset.id).into_iter().chain(rows).collect();
-    html! {
+    let rows: Vec<_> = contracts::asset_facts(&labels, asset.id).into_iter().chain(rows).collect();
+    Ok(html! {
         h1 { "Asset · " bdi { (labels.asset_text(asset.id)) } }
         (layout::facts(&rows))
         p.neighbours {
             a href={ "/v1/assets/" (asset.id) } { "JSON" }
             (verify::links("asset", &format!("id={}", asset.id)))
         }
+        (controls.unwrap_or_default())
         (tabs("Asset", &[("Transaction history", path.clone()), ("Holders", format!("{path}/holders"))], current))
-    }
+    })
 }
 
 async fn holder_list(

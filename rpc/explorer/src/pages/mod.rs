@@ -4,6 +4,8 @@ pub(crate) mod account;
 pub(crate) mod account_list;
 pub(crate) mod api_reference;
 pub(crate) mod asset;
+#[cfg(feature = "v0_5")]
+pub(crate) mod asset_controls;
 pub(crate) mod asset_list;
 pub(crate) mod block;
 pub(crate) mod block_list;
@@ -13,6 +15,10 @@ pub(crate) mod contract;
 pub(crate) mod data_entry;
 pub(crate) mod data_list;
 pub(crate) mod epochs;
+#[cfg(feature = "v0_5")]
+pub(crate) mod hold;
+#[cfg(feature = "v0_5")]
+pub(crate) mod hold_list;
 pub(crate) mod mempool;
 pub(crate) mod network;
 pub(crate) mod organisation;

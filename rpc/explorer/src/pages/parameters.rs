@@ -1,6 +1,7 @@
 //! The chain parameters page, `/explorer/parameters`.
 //!
-//! It shows the protocol version and every parameter. The descriptions come from the doc comments of `Parameters`.
+//! It shows the protocol version, the settings and every parameter. The parameters' descriptions come from the doc comments
+//! of `Parameters`.
 
 use crate::components::error_page::PageError;
 use crate::components::formatting::as_of;
@@ -25,9 +26,9 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
     };
     let columns = [text("Parameter"), number("Value"), text("Description")];
     #[cfg(feature = "v0_5")]
-    let contracts = crate::components::contracts::current_settings(&explorer.labels());
+    let settings = settings(&explorer).await?;
     #[cfg(not(feature = "v0_5"))]
-    let contracts = html! {};
+    let settings = html! {};
     Ok(layout::page(
         "Parameters",
         &html! {
@@ -43,7 +44,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
                     " The latest proposal that set them or appointed an admin was applied at " (rules.decided_ms.utc()) "."
                 }
             }
-            (contracts)
+            (settings)
             (table("Chain parameters", columns, fields.map(row)))
             p.neighbours {
                 a href="/v1/consensus_params" { "JSON" }
@@ -51,4 +52,33 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
             }
         },
     ))
+}
+
+/// Describes the contract settings, and the registry's settings from protocol version 4.
+#[cfg(feature = "v0_5")]
+async fn settings(explorer: &Explorer) -> Result<Markup, PageError> {
+    use quorate_rpc_types::system_state::RegistrySettings;
+    use quorate_types::contracts::{ESCROW, REGISTRY};
+    let labels = explorer.labels();
+    let contracts = crate::components::contracts::current_settings(&labels);
+    if !labels.has_system_contracts() {
+        return Ok(contracts);
+    }
+    let is_explicit = explorer.call(&RegistrySettings::new()).await?.value.explicit_consent;
+    Ok(html! {
+        (contracts)
+        p {
+            "The " (labels.account(REGISTRY.account())) " handles membership and settings, and the "
+            (labels.account(ESCROW.account())) " keeps holds."
+        }
+        p {
+            "The setting " code { "explicit_consent" } " is "
+            @if is_explicit {
+                strong { "on" } ", so an account's first transaction is not consent to its organisation. "
+            } @else {
+                strong { "off" } ", so an account's first transaction lets its organisation's admins replace its keys. "
+            }
+            span.actions { (verify::links("registry_settings", "")) }
+        }
+    })
 }

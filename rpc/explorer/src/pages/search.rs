@@ -171,6 +171,13 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
             return Ok(Some(format!("{kind}/{hash}")));
         }
     }
+    #[cfg(feature = "v0_5")]
+    {
+        let id = quorate_types::Word(hash.0);
+        if reader.at_tip(|state| state.judge(quorate_types::state::Hold::read(state, id)))?.is_some() {
+            return Ok(Some(format!("holds/{id}")));
+        }
+    }
     by_seat(reader, time, |seat| {
         [seat.identity, seat.consensus, seat.network].iter().any(|key| key.0 == hash.0)
     })

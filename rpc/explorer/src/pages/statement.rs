@@ -3,6 +3,8 @@
 //! A long statement has several parts. Each part states that it is not the whole, and carries its balance forward.
 
 use crate::components::account_header::account_header;
+#[cfg(feature = "v0_5")]
+use crate::components::actions;
 use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{as_of, count, decimal, full, memo, second, transaction_link};
 use crate::components::forms::{asset_field, form, period_fields};
@@ -203,10 +205,14 @@ fn movements(labels: &Labels<'_>, statement: &Statement, is_first: bool, is_last
         ]
     };
     let row = |line: &Line| {
+        #[cfg(feature = "v0_5")]
+        let actions = actions::cell(labels, line.actions.iter());
+        #[cfg(not(feature = "v0_5"))]
+        let actions = html! {};
         [
             html! { span.moment { (second(line.timestamp_ms)) } " " small.line { (transaction_link(line.transaction)) } },
             party(labels, line.counterparty, line.contract, if line.credit { "Minted" } else { "Burned" }),
-            memo(&line.memo),
+            html! { (memo(&line.memo)) (actions) },
             html! { @if !line.credit { (amount(line.amount)) } },
             html! { @if line.credit { (amount(line.amount)) } },
             amount(line.balance),

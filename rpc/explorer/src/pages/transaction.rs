@@ -9,7 +9,7 @@ use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::transaction_table::movements;
 #[cfg(feature = "v0_5")]
-use crate::components::{contracts, formatting::with_commands, private_data, tokens};
+use crate::components::{actions, contracts, formatting::with_commands, private_data, tokens};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, parse_id};
@@ -77,14 +77,19 @@ pub(crate) fn body(
     let transfers = tokens::transfers_section(labels, &record.receipt);
     #[cfg(not(feature = "v0_5"))]
     let transfers = html! {};
+    #[cfg(feature = "v0_5")]
+    let actions = actions::section(labels, body.account, &record.receipt.events);
+    #[cfg(not(feature = "v0_5"))]
+    let actions = html! {};
     html! {
         (status(record))
+        (actions)
         @if !moved.is_empty() {
             h2 { "Amounts moved" }
             (movements(labels, &moved))
         }
         (transfers)
-        @if !moved.is_empty() || !transfers.0.is_empty() { h2 { "Details" } }
+        @if !moved.is_empty() || !transfers.0.is_empty() || !actions.0.is_empty() { h2 { "Details" } }
         (origin(labels, record, at, link))
         h2 { "Instructions" }
         p.note { "The instructions run in this order. Either all of them take effect, or none does." }

@@ -20,7 +20,7 @@ use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 
 const PATH: &str = "/explorer/transactions";
-const FILTERS: [&str; 11] = [
+const FILTERS: [&str; 13] = [
     "account",
     "sender",
     "receiver",
@@ -29,6 +29,8 @@ const FILTERS: [&str; 11] = [
     "digest",
     "collection",
     "commitment",
+    "action",
+    "hold",
     "from",
     "to",
     "order",
@@ -53,6 +55,10 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     let assets = explorer.asset_ids().await;
     let is_filtered = FILTERS.iter().any(|name| filters.get(name).is_some());
     let has_private_data = explorer.has_private_data();
+    #[cfg(feature = "v0_5")]
+    let has_actions = explorer.labels().has_system_contracts();
+    #[cfg(not(feature = "v0_5"))]
+    let has_actions = false;
     let fields = html! {
         (text_field(&filters, "memo", "Memo", "Whole words"))
         (text_field(&filters, "sender", "Sender", "Address"))
@@ -63,6 +69,10 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
         @if has_private_data {
             (text_field(&filters, "collection", "Collection id", "64 hex digits"))
             (text_field(&filters, "commitment", "Private record", "Commitment"))
+        }
+        @if has_actions {
+            (text_field(&filters, "action", "Action", "forced_transfer"))
+            (text_field(&filters, "hold", "Hold id", "0x…"))
         }
         (text_field(&filters, "from", "From (UTC)", "2026-03"))
         (text_field(&filters, "to", "To (UTC)", "2026-03-31 17:00"))
@@ -81,6 +91,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
             p.note {
                 "You can filter by " code { "account" } ", " code { "asset" } ", " code { "data" } ", " code { "type" } ", "
                 @if has_private_data { code { "collection" } ", " code { "commitment" } ", " }
+                @if has_actions { code { "hold" } ", " }
                 code { "status" } " and " code { "height" } ". Combine conditions with " code { "AND" } "."
             }
         }
@@ -108,6 +119,8 @@ pub(crate) async fn search(
     {
         call.collection = filters.parse("collection")?;
         call.commitment = filters.parse("commitment")?;
+        call.action = filters.parse("action")?;
+        call.hold = filters.parse("hold")?;
     }
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;
@@ -116,10 +129,18 @@ pub(crate) async fn search(
     call.limit = Some(PER_PAGE);
     let mut page = explorer.call(&call).await?;
     page.items.iter_mut().for_each(|row| keep_matching_movements(&call, row));
+    #[cfg(feature = "v0_5")]
+    page.items.iter_mut().for_each(|row| keep_matching_actions(&call, row));
     if let Some(account) = call.account.filter(|_| call.asset.is_some()) {
         // The API also returns batches in which the account takes part, but only others move the asset.
         let involves = |movement: &Movement| [movement.from, movement.to].contains(&Some(account));
-        page.items.retain(|row| row.movements.is_empty() || row.movements.iter().any(involves));
+        page.items.retain(|row| {
+            #[cfg(feature = "v0_5")]
+            if row.actions.iter().any(|action| action.names(account)) {
+                return true;
+            }
+            row.movements.is_empty() || row.movements.iter().any(involves)
+        });
     }
     Ok(page)
 }
@@ -128,10 +149,6 @@ pub(crate) async fn search(
 /// batch is visible. If no movement matches, for example because an account only signed the transaction, all
 /// movements of the asset remain.
 fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
-    let words = |text: &str| -> Vec<String> {
-        let parts = text.split(|character: char| !character.is_alphanumeric());
-        parts.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
-    };
     let wanted = words(call.memo.as_deref().unwrap_or_default());
     let matches = |movement: &Movement| {
         let memo = words(&String::from_utf8_lossy(&movement.memo));
@@ -144,6 +161,31 @@ fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
     if row.movements.iter().any(matches) {
         row.movements.retain(matches);
     }
+}
+
+/// Removes the actions that the visitor did not search for, as [`keep_matching_movements`] does.
+#[cfg(feature = "v0_5")]
+fn keep_matching_actions(call: &ListTransactions, row: &mut TransactionRow) {
+    use quorate_rpc_types::movements::Action;
+    let wanted = words(call.memo.as_deref().unwrap_or_default());
+    let matches = |action: &Action| {
+        let reason = words(action.reason.as_deref().unwrap_or_default());
+        call.account.is_none_or(|account| action.names(account))
+            && call.action.is_none_or(|kind| action.kind == kind)
+            && call.hold.is_none_or(|hold| action.hold == Some(hold))
+            && wanted.iter().all(|word| reason.contains(word))
+    };
+    if let Some(token) = call.asset.map(Action::token_of) {
+        row.actions.retain(|action| action.token.is_none_or(|own| own == token));
+    }
+    if row.actions.iter().any(matches) {
+        row.actions.retain(matches);
+    }
+}
+
+fn words(text: &str) -> Vec<String> {
+    let parts = text.split(|character: char| !character.is_alphanumeric());
+    parts.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
 /// Shows a page of a search, with the links to the other pages at `path`.

@@ -15,7 +15,7 @@ use maud::{Markup, html};
 use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::At;
 use quorate_rpc_types::traces::{TraceTx, TraceView};
-use quorate_types::receipt::Event;
+use quorate_types::receipt::{Event, ReceiptStatus};
 
 /// The maximum gas that the node executes again for a page, unless the visitor asks for the internal calls.
 const UNASKED_GAS_MAX: u64 = 3_000_000;
@@ -46,12 +46,22 @@ pub(crate) async fn with_calls(
     let emitters = logs_of(&record.receipt).map(|log| log.address);
     let addresses = steps.iter().filter_map(target).chain(emitters).chain(callees).collect();
     let tokens = logs_of(&record.receipt).filter_map(Transfer::of).map(|transfer| transfer.token).collect();
-    let decoder = finder.decoder(addresses, tokens).await;
+    let mut decoder = finder.decoder(addresses, tokens).await;
+    if let ReceiptStatus::Failed { instruction, .. } = record.receipt.status {
+        decoder.failed_callee = steps.get(usize::from(instruction)).and_then(target);
+    }
+    let is_premature = is_premature(explorer, &record).await?;
 
     let request =
         filters.only(&["publisher"]).with("calls", "show").url(&format!("/explorer/transactions/{id}"));
     let render = move |labels: &Labels<'_>| {
         html! {
+            @if is_premature {
+                p.badge.warn {
+                    "⚠ This transaction is older than protocol version 4. The registry and the escrow did not exist yet, "
+                    "so its calls to their addresses ran no code."
+                }
+            }
             (body(labels, &record))
             h2 #calls { "Internal calls" }
             @if let Some(trace) = &trace { (calls(labels, trace)) } @else {
@@ -64,6 +74,16 @@ pub(crate) async fn with_calls(
         }
     };
     explorer.render_decoded(decoder, render).await
+}
+
+/// Returns whether the transaction called the address of a system contract that the chain installed only later.
+async fn is_premature(explorer: &Explorer, record: &TransactionRecord) -> Result<bool, ExplorerError> {
+    let is_system = |address| explorer.labels().system_name(address).is_some();
+    if !record.transaction.body().instructions.iter().filter_map(target).any(is_system) {
+        return Ok(false);
+    }
+    let height = record.height;
+    explorer.read(move |reader| Ok(reader.header(height)?.is_some_and(|header| header.version < 4))).await
 }
 
 /// Returns whether the transaction and those before it in its block are quick to execute again.

@@ -23,7 +23,7 @@ pub(super) async fn open(explorer: &Explorer, segment: &str) -> Result<Contract,
 
 /// Shows the contract's address, and marks the tab that is named `current`. The tabs keep the chosen
 /// publisher of the contract's ABI.
-pub(super) fn header(address: Address, filters: &Filters, current: &str) -> Markup {
+pub(super) fn header(explorer: &Explorer, address: Address, filters: &Filters, current: &str) -> Markup {
     let pages = [
         ("Overview", ""),
         ("Logs", "/logs"),
@@ -34,7 +34,7 @@ pub(super) fn header(address: Address, filters: &Filters, current: &str) -> Mark
     let kept = filters.only(&["publisher"]);
     let places = pages.map(|(name, suffix)| (name, kept.url(&format!("{}{suffix}", contract_path(address)))));
     html! {
-        h1 { "Contract" }
+        h1 { "Contract" @if let Some(name) = explorer.labels().system_name(address) { " · " (name) } }
         p.subtitle { (full(&address.checksummed())) }
         (tabs("Contract", &places, current))
     }

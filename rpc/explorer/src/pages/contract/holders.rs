@@ -30,7 +30,7 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let token = open(&explorer, &segment).await?.address;
-    Ok(with_form("Holders", &header(token, &filters, "Holders"), list(&explorer, token).await))
+    Ok(with_form("Holders", &header(&explorer, token, &filters, "Holders"), list(&explorer, token).await))
 }
 
 async fn list(explorer: &Explorer, token: Address) -> Result<Markup, ExplorerError> {

@@ -41,7 +41,11 @@ pub(crate) async fn logs(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let address = open(&explorer, &segment).await?.address;
-    Ok(with_form("Logs", &header(address, &filters, "Logs"), list(&explorer, address, &filters, false).await))
+    Ok(with_form(
+        "Logs",
+        &header(&explorer, address, &filters, "Logs"),
+        list(&explorer, address, &filters, false).await,
+    ))
 }
 
 pub(crate) async fn transfers(
@@ -50,7 +54,7 @@ pub(crate) async fn transfers(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let address = open(&explorer, &segment).await?.address;
-    let top = header(address, &filters, "Token transfers");
+    let top = header(&explorer, address, &filters, "Token transfers");
     Ok(with_form("Token transfers", &top, list(&explorer, address, &filters, true).await))
 }
 

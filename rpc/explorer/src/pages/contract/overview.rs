@@ -41,7 +41,7 @@ pub(crate) async fn page(
         None => summary(&explorer, contract, &filters).await?,
     };
     let body = html! {
-        (header(at, &filters, "Overview"))
+        (header(&explorer, at, &filters, "Overview"))
         (top)
         h2 #history { "Transactions" }
         p.note {
@@ -65,13 +65,14 @@ async fn summary(
     let source = filters.only(&["publisher"]).url(&format!("{}/source", contract_path(contract.address)));
     let render = move |labels: &Labels<'_>| {
         let status = answer.value.status;
+        let abi = match labels.system_name(contract.address) {
+            Some(_) => html! { a href=(source) { "Defined by the protocol" } },
+            None => section("Cannot load them", found.map(|found| publication(labels, &found, &source))),
+        };
         let mut rows = vec![
             ("Status", status_tag(status)),
             ("Creator", creator(labels, &contract, created.as_ref())),
-            (
-                "ABI and source",
-                section("Cannot load them", found.map(|found| publication(labels, &found, &source))),
-            ),
+            ("ABI and source", abi),
             ("Code hash", full(&contract.code_hash.to_string())),
         ];
         if let Some((implementation, proxy)) = contract.implementation {
@@ -113,6 +114,8 @@ async fn summary(
 }
 
 fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>) -> Markup {
+    let is_installed = labels.system_name(contract.address).is_some()
+        || PREINSTALLED.iter().any(|(address, _)| *address == contract.address);
     html! {
         @if let Some(Creation { transaction, actor, origin }) = creation {
             @match origin {
@@ -122,7 +125,7 @@ fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>
             }
             (labels.account(*actor)) " in transaction " (transaction_link(transaction.id))
             ", block " (block_link(transaction.height))
-        } @else if PREINSTALLED.iter().any(|(address, _)| *address == contract.address) {
+        } @else if is_installed {
             "none, because the chain installed this contract"
         } @else { "unknown, because the creation is not in the history that this node could search" }
     }

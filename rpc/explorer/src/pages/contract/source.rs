@@ -39,11 +39,17 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let contract = open(&explorer, &segment).await?;
-    let top = header(contract.address, &filters, "ABI and source");
+    let top = header(&explorer, contract.address, &filters, "ABI and source");
     Ok(with_form("ABI and source", &top, body(&explorer, contract, filters).await))
 }
 
 async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Result<Markup, ExplorerError> {
+    if let Some(abi) = Abi::built_in(contract.address) {
+        return Ok(html! {
+            p { "Protocol version 4 defines this contract and its ABI, so the explorer ignores publications for it." }
+            (declarations(abi, true))
+        });
+    }
     let chosen: Option<AccountId> = filters.parse("publisher")?;
     let found = Finder::new(explorer, chosen).find_source(&contract).await?;
     let names = explorer.names.clone();
