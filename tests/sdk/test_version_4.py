@@ -68,7 +68,7 @@ def test_a_claim_that_may_fail_is_not_sent(devnet: Devnet, client: Client) -> No
 def test_an_issuer_controls_its_asset(devnet: Devnet, client: Client) -> None:
     issuer = client.account(devnet.admin)
     issuer.send([steps.create_asset("BOND", 2, 900, rules={"mint": False, "burn": False, "freeze": True})])
-    bond = client.asset("BOND", issuer)
+    bond = client.asset("BOND", issuer=issuer)
     pause = steps.pause_asset(bond, paused=True)
     link = steps.link_address("asset", bond.id)
     with pytest.raises(errors.InvalidInput, match="no linked asset"):
