@@ -1,6 +1,6 @@
 //! Describes actions, such as a forced transfer with its reason or a change of a hold with its real parties.
 
-use crate::components::formatting::{count, decimal};
+use crate::components::formatting::count;
 use crate::components::holds::{deadline, hold_link, party};
 use crate::components::labels::Labels;
 use maud::{Markup, html};
@@ -55,7 +55,7 @@ fn describe(labels: &Labels<'_>, mut action: Action) -> Markup {
     html! {
         span.tag.warn[action.kind == ActionKind::ForcedTransfer] { (title(action.kind)) }
         @if let Some((amount, asset)) = action.amount.zip(action.asset) {
-            " " strong { (decimal(amount, labels.unit(asset).decimals)) } " " (labels.symbol(asset))
+            " " (labels.amount(amount, asset))
             @if action.hold.is_some() { "," }
         }
         @if let Some(hold) = action.hold { " hold " (hold_link(hold)) }

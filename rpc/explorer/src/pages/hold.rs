@@ -42,7 +42,7 @@ pub(crate) async fn page(
         transaction_list::history(&explorer, &path, &filters, found, &format!("hold = {id}"), None).await?;
     let body = html! {
         h1 { "Hold" }
-        p.subtitle { (full(&id.to_string())) }
+        p { (full(&id.to_string())) }
         (content)
         p.neighbours {
             a href={ "/v1/holds/" (id) } { "JSON" }
