@@ -1,7 +1,9 @@
 //! Tests the explorer with a real browser on a real network. `tests/run browser` provides the prerequisites.
 
+mod bond_register;
 mod contract_proofs;
 mod disclosures;
+mod version4;
 
 use crate::browser::{Browser, DARK, Look, PHONE, WIDE};
 use crate::devnet::Devnet;
