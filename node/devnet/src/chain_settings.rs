@@ -2,12 +2,13 @@
 
 use crate::error::DevnetError;
 use crate::options::Options;
-use crate::upgrade::VOTED_VERSION;
 use quorate_genesis::Genesis;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::execution::RULES_LATEST;
 use quorate_types::parameters::Parameters;
 
+/// The protocol version that a devnet reaches by a vote.
+pub(crate) const VOTED_VERSION: u16 = 4;
 /// The EVM chain id that development networks conventionally use.
 const EVM_CHAIN_ID: u64 = 1337;
 /// The interval of empty blocks in milliseconds, which gives Ethereum tools their confirmations (C39).

@@ -89,7 +89,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
             links.start().await?;
             links.describe().lines().for_each(|line| output.progress(line));
         }
-        let votes = options.protocol_version == Some(upgrade::VOTED_VERSION);
+        let votes = options.protocol_version == Some(chain_settings::VOTED_VERSION);
         Box::pin(Supervisor::start(&folder, plan, links, output)?.run(votes)).await
     })
 }

@@ -10,8 +10,6 @@ use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-/// The protocol version that a devnet reaches by a vote.
-pub(crate) const VOTED_VERSION: u16 = 4;
 /// The number of proposals that an upgrade from the earliest version needs.
 const ROUNDS: usize = 3;
 
