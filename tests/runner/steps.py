@@ -74,7 +74,13 @@ FULL_STEPS = {
         lanes=("scripts", "clusters", "sdk"),
         packages=SDK_PACKAGES,
     ),
-    "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {optimised}", packages="python3-venv"),
+    "api": Step(
+        "full",
+        "a devnet against its OpenAPI document",
+        "tests/api/check.sh {optimised}",
+        packages="python3-venv",
+        deadline_seconds=2700,
+    ),
     "files": Step(
         "full",
         "shared folders with WebDAV, FUSE and NFS",
