@@ -1,5 +1,6 @@
 // A Hardhat 2 configuration that runs OpenZeppelin's ERC20.test.js against a linked native asset instead of their contract.
-// Their test hooks `$_mint`, `$_burn` and `$_transfer` become native instructions.
+// Their test hooks `$_mint`, `$_burn` and `$_transfer` become native instructions. With SUITE_CONTROLLED, the asset has
+// all controls, and the wallets are its approved holders.
 
 const { writeFileSync } = require("node:fs");
 const { createRequire } = require("node:module");
@@ -10,6 +11,13 @@ const config = require("./openzeppelin.cjs");
 
 const native = new Native(process.env.SUITE_DEVNET, process.env.SUITE_NATIVE_URL);
 const DECIMALS = 18;
+// The tests read the results of `eip712Domain` by their names in ERC-5267, which the token's own ABI omits.
+const CONTROLLED_ABI = [
+  "function eip712Domain() view returns (bytes1 fields, string name, string version, uint256 chainId, address verifyingContract, bytes32 salt, uint256[] extensions)",
+  ...require(`${process.env.QUORATE_ROOT}/chain/types/src/contracts/controlled_token.abi.json`).filter(({ name }) => name !== "eip712Domain"),
+];
+/** The number of wallets that the tests use. */
+const HOLDERS = 4;
 const keyFiles = new Map();
 
 /** Returns the key file with which a wallet signs native transactions. */
@@ -25,6 +33,14 @@ async function keyFileOf(ethers, signer) {
   return keyFiles.get(signer.address);
 }
 
+async function addControls(ethers, issuer, asset) {
+  const holders = process.env.SUITE_KEYS.split(" ").slice(0, HOLDERS).map(ethers.computeAddress);
+  await native.steps(issuer.key, [
+    { type: "control_asset", asset, powers: ["approve", "pause", "force", "mint", "freeze"] },
+    ...holders.map((holder) => ({ type: "approve_holder", asset, holder, approved: true })),
+  ]);
+}
+
 /** Issues and links an asset. Each one needs a new issuer, because an issuer can use a symbol only once. */
 async function issue(ethers, symbol) {
   const issuer = await native.newAccount("member,issuer");
@@ -34,6 +50,7 @@ async function issue(ethers, symbol) {
     return ethers.provider.getTransaction(await chain.transact(sending));
   };
   await native.tx(issuer.key, "link-address", "--asset", asset);
+  if (process.env.SUITE_CONTROLLED) await addControls(ethers, issuer, asset);
   const addressOf = (account) => account.address ?? account;
   const hooks = {
     $_mint: (to, value) => send(issuer.key, "mint", "--to", addressOf(to), "--amount", value),
@@ -43,7 +60,7 @@ async function issue(ethers, symbol) {
   for (const name of ["$_update", "$_approve"]) {
     hooks[name] = () => Promise.reject(new Error(`a native asset has no internal function ${name}`));
   }
-  const token = await ethers.getContractAt("ERC20", ethers.getAddress(tokenAddress(asset)));
+  const token = await ethers.getContractAt(process.env.SUITE_CONTROLLED ? CONTROLLED_ABI : "ERC20", ethers.getAddress(tokenAddress(asset)));
   return new Proxy(token, { get: (target, name) => hooks[name] ?? target[name] });
 }
 
@@ -55,7 +72,7 @@ module.exports = {
       beforeAll() {
         // The file repeats all tests for a mock that emits additional events.
         const [file] = this.test.parent.suites;
-        file.suites = file.suites.filter(({ title }) => title === "$ERC20");
+        file.suites = file.suites.filter(({ title }) => title !== "$ERC20ApprovalMock");
         const { ethers } = createRequire(resolve("package.json"))("hardhat");
         ethers.deployContract = (_, [, symbol]) => issue(ethers, symbol);
       },

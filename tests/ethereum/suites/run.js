@@ -29,6 +29,13 @@ const SUITES = {
     files: "test/token/ERC20/ERC20.test.js",
     command: ["hardhat", "--config", join(HERE, "native-asset.cjs"), "test", "--no-compile"],
   },
+  "controlled-asset": {
+    files: "test/token/ERC20/{ERC20,extensions/ERC20Permit}.test.js",
+    command: ["hardhat", "--config", join(HERE, "native-asset.cjs"), "test", "--no-compile"],
+    env: { SUITE_CONTROLLED: "true" },
+    protocolVersion: 4,
+    exceptions: "native-asset",
+  },
   "uniswap-core": UNISWAP,
   "uniswap-periphery": UNISWAP,
 };
@@ -78,7 +85,7 @@ const executable = join(checkout, "node_modules/.bin", program);
 if (!existsSync(executable)) throw new Error(`${executable} does not exist. Install the checkout's packages first`);
 
 // Some tests compare a block with its parent, so no empty blocks may come between theirs.
-const devnet = await startDevnet("--max-idle-ms", 0);
+const devnet = await startDevnet("--max-idle-ms", 0, "--protocol-version", suite.protocolVersion ?? 3);
 if (suite.chainId) await setChainId(devnet, suite.chainId);
 const results = process.env.SUITE_RESULTS ?? join(HERE, `${name}.results.json`);
 rmSync(results, { force: true });
@@ -94,4 +101,4 @@ if (!existsSync(results)) throw new Error("the test process ended before its fir
 const { complete, tests } = JSON.parse(readFileSync(results, "utf8"));
 if (!complete) console.log("FAILED: the test process ended early");
 console.log(`The result of each test is in ${results}`);
-process.exitCode = summarise(name, tests) && complete ? 0 : 1;
+process.exitCode = summarise(suite.exceptions ?? name, tests) && complete ? 0 : 1;
