@@ -2,13 +2,17 @@
 //!
 //! The code and the balance slots of a ledger asset that is linked to an ERC-20 address are no state entries.
 //! Their proofs cover the link, asset and balance entries from which the EVM engine derives them (C21, C38).
+//!
+//! Protocol version 4 derives an asset's code and some of its slots from further entries. Release 0.5.0 neither proves nor
+//! reads those, so only a request with `version_4` uses them. The verifier's own request thus decides what a proof must cover.
 
-use crate::call::{At, call};
+use crate::call::{At, call, is_false};
 use crate::node::Trust;
 use crate::state::{After, state_call};
 use quorate_types::codec::{Bytes, List};
-use quorate_types::contracts::{CODE_BYTES_MAX, INPUT_BYTES_MAX};
-use quorate_types::state::{ContractReader, StateError, StateReader};
+use quorate_types::contracts::{AssetSlot, CODE_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY};
+use quorate_types::execution::evm_account;
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{Address, Amount, Height, Word};
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +30,10 @@ state_call! {
         slots: List<Word, 1, STORAGE_SLOTS_MAX>,
     }
     named |this| format!("contract {}", this.address);
-    read storage
+    read storage;
+    /// Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed.
+    /// Release 0.5.0 rejects it.
+    flag version_4 if this.slots.iter().any(|slot| differs_in_version_4(this.address, *slot))
 }
 
 state_call! {
@@ -37,7 +44,10 @@ state_call! {
         address: Address,
     }
     named |this| format!("contract {}", this.address);
-    read code
+    read code;
+    /// Whether to return the code that a controlled asset runs, instead of that of an asset without controls. The SDKs set
+    /// it when it is needed. Release 0.5.0 rejects it.
+    flag version_4 if this.address.is_asset()
 }
 
 call! {
@@ -93,6 +103,9 @@ pub struct ContractStorageView {
     pub code_hash: Option<Word>,
     /// One item for each requested slot, in the order of the request.
     pub slots: Vec<SlotView>,
+    /// Whether the request had `version_4`. The field is omitted if it is `false`.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub version_4: bool,
 }
 
 /// A storage slot with its value.
@@ -117,6 +130,9 @@ pub struct ContractCodeView {
     pub code_hash: Option<Word>,
     /// The code, in hexadecimal.
     pub code: Bytes<CODE_BYTES_MAX>,
+    /// Whether the request had `version_4`. The field is omitted if it is `false`.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub version_4: bool,
 }
 
 /// The result of a call, as returned by `contract_read`.
@@ -138,16 +154,59 @@ pub struct ContractReadView {
     pub gas_used: u64,
 }
 
+fn differs_in_version_4(address: Address, slot: Word) -> bool {
+    address.is_asset() && matches!(AssetSlot::of(slot), Some(AssetSlot::Status(_) | AssetSlot::Roles(_)))
+}
+
+/// A state whose registry has no slots, as before protocol version 4.
+struct WithoutRegistry<'a, S>(&'a S);
+
+impl<S: StateReader> StateReader for WithoutRegistry<'_, S> {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        if matches!(key, StateKey::Slot(REGISTRY, _)) { Ok(None) } else { self.0.get(key) }
+    }
+}
+
+/// Reads a slot from the same state entries as release 0.5.0.
+fn version_3_slot(state: &impl StateReader, address: Address, slot: Word) -> Result<Word, StateError> {
+    match AssetSlot::of(slot).filter(|_| address.is_asset()) {
+        Some(AssetSlot::Status(_)) => WithoutRegistry(state).storage(address, slot),
+        // This was an ordinary slot, which no code writes.
+        Some(AssetSlot::Roles(_)) => state.get(&StateKey::Slot(address, slot)).map(|_| Word::ZERO),
+        _ => state.storage(address, slot),
+    }
+}
+
 fn storage<S: StateReader>(
     call: &ContractStorage,
     state: &S,
     _: After,
 ) -> Result<Option<ContractStorageView>, StateError> {
-    let (address, mut slots) = (call.address, Vec::new());
+    let ContractStorage { address, version_4, .. } = *call;
+    let mut slots = Vec::new();
     for slot in call.slots.iter().copied() {
-        slots.push(SlotView { slot, value: state.storage(address, slot)? });
+        let value =
+            if version_4 { state.storage(address, slot)? } else { version_3_slot(state, address, slot)? };
+        slots.push(SlotView { slot, value });
     }
-    Ok(Some(ContractStorageView { address, code_hash: state.code_hash(address)?, slots }))
+    Ok(Some(ContractStorageView {
+        address,
+        code_hash: code_hash(state, address, version_4)?,
+        slots,
+        version_4,
+    }))
+}
+
+fn code_hash(
+    state: &impl StateReader,
+    address: Address,
+    version_4: bool,
+) -> Result<Option<Word>, StateError> {
+    if version_4 && address.is_asset() {
+        Ok(evm_account(state, address)?.code_hash)
+    } else {
+        state.code_hash(address)
+    }
 }
 
 fn code<S: StateReader>(
@@ -155,8 +214,9 @@ fn code<S: StateReader>(
     state: &S,
     _: After,
 ) -> Result<Option<ContractCodeView>, StateError> {
-    let code_hash = state.code_hash(call.address)?;
+    let ContractCode { address, version_4, .. } = *call;
+    let code_hash = code_hash(state, address, version_4)?;
     let code = code_hash.map_or(Ok(Vec::new()), |hash| state.code(hash))?;
     let code = Bytes::new(code).map_err(|error| StateError::Store(error.0))?;
-    Ok(Some(ContractCodeView { address: call.address, code_hash, code }))
+    Ok(Some(ContractCodeView { address, code_hash, code, version_4 }))
 }

@@ -57,8 +57,11 @@ pub fn to_saved(response: &Value) -> Result<SavedProof, String> {
         return Err("it is neither a saved proof nor a response with a proof. Add prove=true to the request"
             .to_owned());
     }
-    let (method, params) = request(result)
+    let (method, mut params) = request(result)
         .ok_or("the request cannot be derived from this response. Use `quorate proof save`")?;
+    if result["version_4"] == true {
+        params["version_4"] = true.into();
+    }
     Ok(SavedProof::new(method, params, Ok(result.clone())))
 }
 

@@ -605,6 +605,8 @@ export interface ContractCodeViewAnswer {
   code_hash: Word | null;
   /** The code, in hexadecimal. */
   code: string;
+  /** Whether the request had `version_4`. The field is omitted if it is `false`. */
+  version_4?: boolean;
   /** The height of the block whose resulting state was read. */
   height: Height;
   /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
@@ -2316,6 +2318,8 @@ export interface ContractStorageViewAnswer {
   code_hash: Word | null;
   /** One item for each requested slot, in the order of the request. */
   slots: Array<SlotView>;
+  /** Whether the request had `version_4`. The field is omitted if it is `false`. */
+  version_4?: boolean;
   /** The height of the block whose resulting state was read. */
   height: Height;
   /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
@@ -2791,6 +2795,8 @@ export interface ContractStorageRequest {
   min_height?: number | null;
   /** The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`. */
   max_age_ms?: number | null;
+  /** Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed. Release 0.5.0 rejects it. */
+  version_4?: boolean;
 }
 
 /** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */
@@ -4431,13 +4437,13 @@ export interface Methods {
   /** Returns the current consensus view, the voting validators and the blocks that are being voted on. */
   consensus_state: { params: Record<string, never>; result: ConsensusView };
   /** Returns the code of a contract or linked asset. The code is empty if the address is neither. */
-  contract_code: { params: { address: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ContractCodeViewAnswer };
+  contract_code: { params: { address: string; height?: number | "latest"; min_height?: number; max_age_ms?: number; version_4?: boolean }; result: ContractCodeViewAnswer };
   /** Runs a contract call without changing the state, and returns its output. The result has no proof. */
   contract_read: { params: { address?: string | null; input: string; from?: string | null; value?: string; gas?: number | null; height?: number | "latest"; min_height?: number | null }; result: ContractReadView };
   /** Returns the contract mode and the EVM chain id. */
   contract_settings: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ContractSettingsViewAnswer };
   /** Returns up to 200 storage slots of a contract or linked asset, read at one height and covered by one proof. */
-  contract_storage: { params: { address: string; slots: Array<string>; height?: number | "latest"; min_height?: number | null; max_age_ms?: number | null }; result: ContractStorageViewAnswer };
+  contract_storage: { params: { address: string; slots: Array<string>; height?: number | "latest"; min_height?: number | null; max_age_ms?: number | null; version_4?: boolean }; result: ContractStorageViewAnswer };
   /** Returns a data entry, which is a value stored under a key in an account's namespace. */
   data: { params: { namespace: AddressLike; key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DataViewAnswer };
   /** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */

@@ -49,6 +49,13 @@ pub trait StateCall: Call<Answer = StateAnswer<Self::Value>> {
     #[must_use]
     fn proven(self) -> Self;
 
+    /// Returns the request to send instead if the chain has protocol version 4, or `None` if this one suits every version.
+    /// Nodes of release 0.5.0 reject the returned request.
+    #[must_use]
+    fn for_version_4(&self) -> Option<Self> {
+        None
+    }
+
     /// Describes the requested item for a `not_found` message. The text follows the words "there is no".
     fn name(&self) -> String;
 
@@ -109,11 +116,13 @@ impl<T: PartialEq> Provable for StateAnswer<T> {
 }
 
 /// Defines a state query. It adds the parameters that all state queries share, and implements [`StateCall`]
-/// with the given item name and read function.
+/// with the given item name and read function. The optional last clause adds a flag, which [`StateCall::for_version_4`]
+/// sets if the condition holds.
 macro_rules! state_call {
     ($(#[$doc:meta])* $name:ident = $method:literal -> $value:ty { $($(#[$field_doc:meta])* $field:ident: $kind:ty,)* }
      named |$this:ident| $text:expr;
-     read $read:expr) => {
+     read $read:expr
+     $(; $(#[$flag_doc:meta])* flag $flag:ident if $needs_flag:expr)?) => {
         $crate::call::call! {
             $(#[$doc])*
             $name = $method -> $crate::state::StateAnswer<$value> {
@@ -132,6 +141,11 @@ macro_rules! state_call {
                 /// The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 max_age_ms: Option<u64>,
+                $(
+                    $(#[$flag_doc])*
+                    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+                    $flag: bool,
+                )?
             }
         }
 
@@ -140,7 +154,14 @@ macro_rules! state_call {
             #[must_use]
             #[allow(clippy::new_without_default, reason = "with parameters there is no default")]
             pub fn new($($field: $kind),*) -> Self {
-                Self { $($field,)* height: $crate::At::Latest, prove: false, min_height: None, max_age_ms: None }
+                Self {
+                    $($field,)*
+                    height: $crate::At::Latest,
+                    prove: false,
+                    min_height: None,
+                    max_age_ms: None,
+                    $($flag: false,)?
+                }
             }
         }
 
@@ -155,6 +176,13 @@ macro_rules! state_call {
             fn proven(self) -> Self {
                 Self { prove: true, ..self }
             }
+
+            $(
+                fn for_version_4(&self) -> Option<Self> {
+                    let $this = self;
+                    (!self.$flag && $needs_flag).then(|| Self { $flag: true, ..self.clone() })
+                }
+            )?
 
             fn name(&self) -> String {
                 let $this = self;

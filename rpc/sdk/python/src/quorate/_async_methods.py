@@ -118,9 +118,9 @@ class AsyncMethods:
         """Returns the current consensus view, the voting validators and the blocks that are being voted on."""
         return cast("api.ConsensusView", await self._call("consensus_state", {}))
 
-    async def contract_code(self, address: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ContractCodeViewAnswer:
+    async def contract_code(self, address: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None, version_4: bool | None = None) -> api.ContractCodeViewAnswer:
         """Returns the code of a contract or linked asset. The code is empty if the address is neither."""
-        return cast("api.ContractCodeViewAnswer", await self._call("contract_code", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+        return cast("api.ContractCodeViewAnswer", await self._call("contract_code", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms, "version_4": version_4}))
 
     async def contract_read(self, input: str, address: str | None = None, from_: str | None = None, value: str | None = None, gas: int | None = None, height: int | str | None = None, min_height: int | None = None) -> api.ContractReadView:
         """Runs a contract call without changing the state, and returns its output. The result has no proof."""
@@ -130,10 +130,10 @@ class AsyncMethods:
         """Returns the contract mode and the EVM chain id."""
         return cast("api.ContractSettingsViewAnswer", await self._call("contract_settings", {"height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
-    async def contract_storage(self, address: str, slots: list[str], height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ContractStorageViewAnswer:
+    async def contract_storage(self, address: str, slots: list[str], height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None, version_4: bool | None = None) -> api.ContractStorageViewAnswer:
         """Returns up to 200 storage slots of a contract or linked asset, read at one height and covered by one
         proof."""
-        return cast("api.ContractStorageViewAnswer", await self._call("contract_storage", {"address": address, "slots": slots, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+        return cast("api.ContractStorageViewAnswer", await self._call("contract_storage", {"address": address, "slots": slots, "height": height, "min_height": min_height, "max_age_ms": max_age_ms, "version_4": version_4}))
 
     async def data(self, namespace: AddressLike, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.DataViewAnswer:
         """Returns a data entry, which is a value stored under a key in an account's namespace."""

@@ -672,6 +672,8 @@ class ContractCodeViewAnswer(TypedDict):
     """The Keccak-256 hash of the code, or `null` if the address is not a contract."""
     code: str
     """The code, in hexadecimal."""
+    version_4: NotRequired[bool]
+    """Whether the request had `version_4`. The field is omitted if it is `false`."""
     height: Height
     """The height of the block whose resulting state was read."""
     timestamp_ms: TimestampMs
@@ -3344,6 +3346,8 @@ class ContractStorageViewAnswer(TypedDict):
     """The Keccak-256 hash of the contract's code, or `null` if the address is not a contract."""
     slots: list[SlotView]
     """One item for each requested slot, in the order of the request."""
+    version_4: NotRequired[bool]
+    """Whether the request had `version_4`. The field is omitted if it is `false`."""
     height: Height
     """The height of the block whose resulting state was read."""
     timestamp_ms: TimestampMs
@@ -4705,6 +4709,9 @@ class ContractStorageRequest(TypedDict):
     fails with `behind`."""
     max_age_ms: NotRequired[int | None]
     """The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`."""
+    version_4: NotRequired[bool]
+    """Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed.
+    Release 0.5.0 rejects it."""
 
 
 class DataManyRequest(TypedDict):
