@@ -223,11 +223,17 @@ fn change<R: StateReader>(
         }
         return Ok(());
     }
-    draft.load(StateKey::Balance(id, asset))?;
-    let holding = draft.holding(id, asset)?;
-    let amount = Amount(to(holding.amount.0)?);
+    let (holding, is_stored) = match draft.load(StateKey::Balance(id, asset))? {
+        Some(StateValue::Balance(holding)) => (*holding, true),
+        _ => (draft.holding(id, asset)?, false),
+    };
+    let holding = Holding { amount: Amount(to(holding.amount.0)?), ..holding };
     ensure(!holding.frozen, ExecutionError::HolderFrozen)?;
-    put_holding(draft, payer, id, asset, Holding { amount, ..holding })
+    // Most transfers neither create nor remove an entry.
+    if is_stored && holding.amount.0 > 0 {
+        return Ok(draft.put(StateKey::Balance(id, asset), Some(StateValue::Balance(holding)))?);
+    }
+    put_holding(draft, payer, id, asset, holding)
 }
 
 /// Stores an account's balance of an asset other than the native one, and updates the account's

@@ -7,7 +7,7 @@ use crate::codec::encode;
 use crate::ids::{AccountId, Amount, AssetId, ChainId, Height, OrganisationId, TimestampMs};
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
-use crate::state::membership::{explicit_consent, has_consented, is_independent};
+use crate::state::membership::{explicit_consent, is_independent, member_has_consented};
 use crate::state::{
     Account, Asset, Changes, Holding, HoldingNote, Organisation, RulesEntry, Standing, StateError, StateKey,
     StateReader, StateValue,
@@ -71,6 +71,8 @@ pub(super) struct Draft<'a, R> {
     /// attacker cannot cause collisions.
     places: HashTable<usize>,
     hasher: DefaultHashBuilder,
+    /// The position in `slots` of the last entry that was loaded or changed. A step often uses one entry several times in a row.
+    last_slot: usize,
     undo: Vec<Undo>,
     events: Vec<Event>,
     /// Whether a transaction in this block has changed keys, roles or a status. If so, the
@@ -115,6 +117,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
             slots: Vec::with_capacity(2 * transactions),
             places: HashTable::with_capacity(2 * transactions),
             hasher: DefaultHashBuilder::default(),
+            last_slot: 0,
             undo: Vec::new(),
             events: Vec::new(),
             authority_changed: false,
@@ -177,6 +180,13 @@ impl<'a, R: StateReader> Draft<'a, R> {
 
     /// Returns the position of an entry in `slots`. On first access, loads it from the parent's state.
     fn slot(&mut self, key: StateKey) -> Result<usize, StateError> {
+        if self.slots.get(self.last_slot).is_none_or(|slot| slot.key != key) {
+            self.last_slot = self.find_or_load(key)?;
+        }
+        Ok(self.last_slot)
+    }
+
+    fn find_or_load(&mut self, key: StateKey) -> Result<usize, StateError> {
         let hash = self.hasher.hash_one(&key);
         if let Some(slot) = self.place(hash, &key) {
             return Ok(slot);
@@ -202,18 +212,21 @@ impl<'a, R: StateReader> Draft<'a, R> {
         }
     }
 
+    /// Returns a mutable reference to an entry, or `None` if it does not exist. An existing entry counts as changed.
+    fn entry_mut(&mut self, key: StateKey) -> Result<Option<&mut StateValue>, StateError> {
+        let at = self.slot(key)?;
+        let slot = &mut self.slots[at];
+        if slot.value.is_some() {
+            let parents = std::mem::take(&mut slot.parents);
+            self.undo.push(Undo { slot: at, value: slot.value.clone(), parents });
+        }
+        Ok(slot.value.as_mut())
+    }
+
     /// Returns a mutable reference to an account, or `None` if it does not exist.
     pub(super) fn account_mut(&mut self, id: AccountId) -> Result<Option<&mut Account>, StateError> {
-        let at = self.slot(StateKey::Account(id))?;
-        let slot = &mut self.slots[at];
-        let undo = || Undo { slot: at, value: slot.value.clone(), parents: slot.parents };
-        let undo = matches!(slot.value, Some(StateValue::Account(_))).then(undo);
-        match &mut slot.value {
-            Some(StateValue::Account(account)) => {
-                self.undo.extend(undo);
-                slot.parents = false;
-                Ok(Some(account))
-            }
+        match self.entry_mut(StateKey::Account(id))? {
+            Some(StateValue::Account(account)) => Ok(Some(account)),
             _ => Ok(None),
         }
     }
@@ -317,22 +330,16 @@ impl<'a, R: StateReader> Draft<'a, R> {
         let (parameters, at) = (self.parameters, self.timestamp_ms);
         let Some(account) = self.account_mut(id)? else { return Ok(()) };
         Limits::of_account(parameters).charge(&mut account.quota, at, work);
-        if let Some(key) = account.organisation
-            && self.shares_work_quota(id)?
-            && let Some(mut organisation) = self.organisation_entry(key)?
-        {
+        let Some(key) = account.organisation else { return Ok(()) };
+        let nonce = account.nonce;
+        // No organisation pays for the work of an independent account (V7).
+        if self.explicit_consent && parameters.open && !member_has_consented(self, id, nonce)? {
+            return Ok(());
+        }
+        if let Some(StateValue::Organisation(organisation)) = self.entry_mut(StateKey::Organisation(key))? {
             Limits::of_organisation(parameters).charge(&mut organisation.quota, at, work);
-            self.put_organisation(key, organisation)?;
         }
         Ok(())
-    }
-
-    /// Returns whether an account's organisation pays for its work, which it does unless the account is independent (V7).
-    fn shares_work_quota(&self, id: AccountId) -> Result<bool, StateError> {
-        if !(self.explicit_consent && self.parameters.open) {
-            return Ok(true);
-        }
-        self.account_entry(id)?.map_or(Ok(true), |account| has_consented(self, id, &account))
     }
 
     /// Stores an entry and charges its size to the storage quota of `payer`. The size of the entry

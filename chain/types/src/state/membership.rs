@@ -6,24 +6,28 @@
 use super::account::{Account, AccountStatus};
 use super::entry::{StateKey, StateValue};
 use super::version::{StateError, StateReader};
-use crate::ids::AccountId;
+use crate::ids::{AccountId, Nonce};
 
 /// The name of the setting that ends consent by a first transaction, which is also its slot.
 pub(crate) const EXPLICIT_CONSENT: [u8; 32] = *b"explicit_consent\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
 
-/// Returns the slot that marks an account which has acted without consent.
+/// Returns the slot that marks an account which has acted without consent, or an unused wallet whose roles were removed.
 pub(crate) fn mark_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/unconsented/1\0", account)
 }
 
 /// Returns the slot that counts the controlled assets whose office an account holds.
-#[cfg(feature = "v0_5")]
 pub(crate) fn offices_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/offices/1\0", account)
 }
 
+/// Hashes a tag of at most 32 bytes and an account id. Payments read such a slot, so this does not allocate.
 fn account_slot(tag: &[u8], account: AccountId) -> [u8; 32] {
-    blake3::hash(&[tag, &account.0].concat()).into()
+    let mut buffer = [0; 64];
+    let input = &mut buffer[..tag.len() + account.0.len()];
+    input[..tag.len()].copy_from_slice(tag);
+    input[tag.len()..].copy_from_slice(&account.0);
+    blake3::hash(input).into()
 }
 
 /// Returns the number in one of the registry's slots.
@@ -50,6 +54,11 @@ pub(crate) fn is_marked<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Re
     Ok(registry_value(state, mark_slot(id))? != 0)
 }
 
+/// Returns whether an account holds the office of a controlled asset.
+pub(crate) fn holds_office<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Result<bool, StateError> {
+    Ok(registry_value(state, offices_slot(id))? != 0)
+}
+
 /// Returns whether an account has an organisation, and has consented to being managed by it.
 ///
 /// # Errors
@@ -59,10 +68,16 @@ pub fn has_consented<R: StateReader + ?Sized>(
     id: AccountId,
     account: &Account,
 ) -> Result<bool, StateError> {
-    if account.organisation.is_none() {
-        return Ok(false);
-    }
-    if account.nonce.0 > 0 {
+    Ok(account.organisation.is_some() && member_has_consented(state, id, account.nonce)?)
+}
+
+/// Returns whether an account that has an organisation and this nonce has consented.
+pub(crate) fn member_has_consented<R: StateReader + ?Sized>(
+    state: &R,
+    id: AccountId,
+    nonce: Nonce,
+) -> Result<bool, StateError> {
+    if nonce.0 > 0 {
         return Ok(!is_marked(state, id)?);
     }
     Ok(matches!(state.get(&StateKey::Standing(id))?, Some(StateValue::Standing(standing)) if standing.agreed))
