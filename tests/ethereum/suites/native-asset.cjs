@@ -11,11 +11,7 @@ const config = require("./openzeppelin.cjs");
 
 const native = new Native(process.env.SUITE_DEVNET, process.env.SUITE_NATIVE_URL);
 const DECIMALS = 18;
-// The tests read the results of `eip712Domain` by their names in ERC-5267, which the token's own ABI omits.
-const CONTROLLED_ABI = [
-  "function eip712Domain() view returns (bytes1 fields, string name, string version, uint256 chainId, address verifyingContract, bytes32 salt, uint256[] extensions)",
-  ...require(`${process.env.QUORATE_ROOT}/chain/types/src/contracts/controlled_token.abi.json`).filter(({ name }) => name !== "eip712Domain"),
-];
+const CONTROLLED_ABI = require(`${process.env.QUORATE_ROOT}/chain/types/src/contracts/controlled_token.abi.json`);
 /** The number of wallets that the tests use. */
 const HOLDERS = 4;
 const keyFiles = new Map();

@@ -72,15 +72,11 @@ contract ControlledToken is AssetToken {
 
     // Holders
 
-    /// The escrow needs no allowance, because it only takes from its own caller.
+    /// The escrow only takes from its own caller, so an account needs no allowance. A contract does, because it may forward a
+    /// stranger's call to any address except this token's.
     function transferFrom(address from, address to, uint256 value) public override returns (bool) {
-        if (msg.sender != ESCROW) return super.transferFrom(from, to, value);
-        require(!paused, EnforcedPause());
-        update(from, to, value);
-        require(statusOf(from) & FROZEN == 0, HolderFrozen(from));
-        require(statusOf(to) & FROZEN == 0, HolderFrozen(to));
-        // The payer could not receive a refund.
-        require(isApproved(from), ERC7943CannotReceive(from));
+        if (msg.sender != ESCROW || from != tx.origin) return super.transferFrom(from, to, value);
+        move(from, to, value);
         return true;
     }
 
@@ -113,7 +109,15 @@ contract ControlledToken is AssetToken {
     function eip712Domain()
         external
         view
-        returns (bytes1, string memory, string memory, uint256, address, bytes32, uint256[] memory)
+        returns (
+            bytes1 fields,
+            string memory name,
+            string memory version,
+            uint256 chainId,
+            address verifyingContract,
+            bytes32 salt,
+            uint256[] memory extensions
+        )
     {
         return (0x0f, symbol(), "1", block.chainid, address(this), 0, new uint256[](0));
     }
@@ -241,8 +245,16 @@ contract ControlledToken is AssetToken {
         require(!paused, EnforcedPause());
         require(from != address(0), ERC20InvalidSender(from));
         update(from, to, value);
+        if (msg.sender == ESCROW && from != ESCROW) return checkDeposit(from);
         checkSender(from);
         checkReceiver(to);
+    }
+
+    function checkDeposit(address payer) private view {
+        require(statusOf(payer) & FROZEN == 0, HolderFrozen(payer));
+        require(statusOf(ESCROW) & FROZEN == 0, HolderFrozen(ESCROW));
+        // The payer could not receive a refund.
+        require(isApproved(payer), ERC7943CannotReceive(payer));
     }
 
     function force(address from, address to, bytes32 hold, uint256 value, string calldata reason) private {

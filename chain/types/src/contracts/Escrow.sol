@@ -120,9 +120,10 @@ contract Escrow {
         hold.lock = digest;
         emit HoldCreated(id, msg.sender, beneficiary, token, amount, deadline, digest, arbiter);
 
+        // A contract that refuses the native unit could not receive a refund.
         if (!isNative) AssetToken(token).transferFrom(msg.sender, address(this), amount);
-        bytes memory result = tryPayment(token, beneficiary, msg.value);
-        if (bytes4(result) != TrialSucceeded.selector) revertWith(result);
+        else if (msg.sender != tx.origin) requirePayable(token, msg.sender);
+        requirePayable(token, beneficiary);
     }
 
     /// Decides for the beneficiary. Even a claim that fails makes the preimage public.
@@ -190,6 +191,12 @@ contract Escrow {
         require(msg.sender == address(this), WrongCaller(msg.sender));
         send(token, to, amount);
         revert TrialSucceeded();
+    }
+
+    /// Reverts unless an address could receive the amount of the hold that is being created.
+    function requirePayable(address token, address to) private {
+        bytes memory result = tryPayment(token, to, msg.value);
+        if (bytes4(result) != TrialSucceeded.selector) revertWith(result);
     }
 
     /// Returns the error with which a payment would fail, or `TrialSucceeded`.

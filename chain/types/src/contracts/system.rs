@@ -16,7 +16,7 @@ pub(crate) static SYSTEM_CODE: [(Address, &[u8]); 2] =
 /// The bytecode of every controlled asset. Its source is `ControlledToken.sol`.
 pub(crate) static CONTROLLED_CODE: &[u8] = include_bytes!("controlled_token.bin");
 pub(crate) const CONTROLLED_CODE_HASH: Word =
-    Word(literal(b"7706fd74d9e1c329ddbcea09dc27393762761078dfa0129c93e601ce5d8c4a36"));
+    Word(literal(b"a39e265b6a916f3602097ab714bddb188b1b02282e7a8e82f71045fff5c67076"));
 
 /// Returns the JSON ABI of the registry or the escrow. For an asset's address, it returns the ABI of a controlled asset,
 /// which includes that of every other linked asset.
@@ -34,5 +34,5 @@ pub const fn system_abi(address: Address) -> Option<&'static str> {
 fn the_code_has_its_hashes() {
     assert_eq!(Word::keccak(CONTROLLED_CODE), CONTROLLED_CODE_HASH);
     let escrow = Word::keccak(SYSTEM_CODE[1].1).to_string();
-    assert_eq!(escrow, "0x8bd4198546b6e67ea461196b05ca21297257117dab68d7cc73452d576dd203c4");
+    assert_eq!(escrow, "0x4aee61ae0f8970dada6aa687974589dcbba86a83946636ef2d45ec367628b828");
 }

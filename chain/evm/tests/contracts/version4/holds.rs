@@ -42,6 +42,19 @@ fn a_claimed_hold_of_any_asset_pays_its_beneficiary_once() {
 }
 
 #[test]
+fn a_contract_needs_an_allowance_even_for_a_controlled_asset() {
+    let (mut world, bond) = with_bond(ALL_POWERS);
+    let contract = At(world.deploy(&relay()));
+    world.ok(OFFICE, bond.list(contract, true));
+    world.ok(OFFICE, bond.transfer(contract, 100));
+    let terms = Terms { token: Some(bond.address), ..TERMS };
+    world.check(contract, terms.create(), "ERC20InsufficientAllowance");
+    world.ok(contract, bond.allow(At(ESCROW), 100));
+    world.hold(contract, terms);
+    assert_eq!(bond.held(&world, contract.id()), 0);
+}
+
+#[test]
 fn a_hold_needs_valid_terms_and_a_beneficiary_that_can_receive() {
     let (mut world, bond) = with_bond(ALL_POWERS);
     let unlinked = Token::unlinked(&mut world, "EUR");

@@ -80,6 +80,19 @@ fn a_refusing_contract_delays_only_its_own_payment() {
 }
 
 #[test]
+fn a_contract_that_would_refuse_its_refund_cannot_create_a_hold() {
+    let mut world = World::version_4();
+    // This relay halts where the other accepts a payment.
+    let mut code = relay();
+    code[4] = INVALID;
+    let [refusing, accepting] = [code, relay()].map(|code| world.deploy(&code));
+    for (contract, expected) in [(refusing, "PaymentRefused"), (accepting, "ok")] {
+        let input = input_of(&relayed(contract, &TERMS.create()));
+        world.check(ALICE, call_step(contract, TERMS.amount, &input), expected);
+    }
+}
+
+#[test]
 fn a_reentrant_beneficiary_is_paid_once_and_changes_nothing_during_the_creation() {
     // Calls the escrow about the hold in slot 0, and counts the successes in slot 1.
     let reenter = |function| {

@@ -1,8 +1,10 @@
 //! Chooses operations. It prefers entitled actors and amounts at a limit, so that most refusals have a single cause.
 
+use super::Random;
 use super::model::Model;
 use super::operation::{Kind::*, *};
-use crate::version4::setup::Random;
+
+const STEPS_PER_TRANSACTION: usize = 4;
 
 /// Every kind of operation with its relative frequency.
 pub(super) const WEIGHTS: [(Kind, usize); 22] = [
@@ -82,6 +84,22 @@ fn amount(random: &mut Random, limits: &[u128]) -> u128 {
     }
 }
 
+/// Extends an operation to a transaction in which only the last step may fail.
+pub(super) fn transaction(random: &mut Random, model: &Model, first: Operation) -> Vec<Operation> {
+    let mut draft = model.clone();
+    let mut operations = Vec::new();
+    let mut next = Some(first);
+    while let Some(step) = next {
+        operations.push(step);
+        let goes_on = draft.apply(step).is_some()
+            && first.route != Route::Ethereum
+            && operations.len() < STEPS_PER_TRANSACTION
+            && random.one_in(5);
+        next = if goes_on { operation(random, &draft, Some(first.actor)) } else { None };
+    }
+    operations
+}
+
 /// Returns an operation, or `None` if the choices do not fit together. `sender` is the actor of the transaction's earlier steps.
 pub(super) fn operation(random: &mut Random, model: &Model, sender: Option<usize>) -> Option<Operation> {
     let kind = kind(random);
@@ -108,7 +126,7 @@ pub(super) fn operation(random: &mut Random, model: &Model, sender: Option<usize
     let from = if matches!(kind, TransferFrom | Force) { random.below(PARTIES) } else { actor };
     let to = match kind {
         SetRole | SetStatus => ISSUER + random.below(CONTRACT - ISSUER),
-        Allow if asset == PLAIN && random.one_in(2) => ESCROW,
+        Allow if (asset == PLAIN || actor == CONTRACT) && random.one_in(2) => ESCROW,
         // This token would lose money that it sends to the escrow (V5).
         Transfer | TransferFrom if asset == PLAIN && route != Route::NativeStep => random.below(ESCROW),
         _ if random.one_in(20) => ESCROW,

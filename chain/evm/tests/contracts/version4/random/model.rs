@@ -2,7 +2,7 @@
 //! the node.
 
 use super::operation::*;
-use crate::version4::steps::{APPROVE, FORCE, FREEZE, MINT, PAUSE};
+use super::{APPROVE, FORCE, FREEZE, MINT, PAUSE};
 use std::collections::BTreeMap;
 
 fn require(holds: bool) -> Option<()> {
@@ -12,6 +12,9 @@ fn require(holds: bool) -> Option<()> {
 fn lower(value: &mut u128, amount: u128) -> Option<()> {
     value.checked_sub(amount).map(|left| *value = left)
 }
+
+/// The balances by asset and party.
+pub(super) type Balances = [[u128; PARTIES]; ASSETS];
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct Holder {
@@ -76,6 +79,20 @@ pub(super) struct Model {
 }
 
 impl Model {
+    pub(super) fn balances(&self) -> Balances {
+        self.assets.each_ref().map(|asset| asset.holders.each_ref().map(|holder| holder.balance))
+    }
+
+    /// Applies a transaction's operations. If one fails, this changes nothing and returns its position.
+    pub(super) fn execute(&mut self, operations: &[Operation]) -> Option<usize> {
+        let mut draft = self.clone();
+        let failed = operations.iter().position(|operation| draft.apply(*operation).is_none());
+        if failed.is_none() {
+            *self = draft;
+        }
+        failed
+    }
+
     /// Applies an operation. If it fails, this returns `None` and the caller must discard the model.
     pub(super) fn apply(&mut self, operation: Operation) -> Option<()> {
         use Kind::*;
@@ -222,7 +239,7 @@ impl Model {
         let asset = &mut self.assets[terms.asset];
         require(amount > 0 && self.now < terms.deadline && (terms.has_digest || terms.arbiter.is_some()))?;
         require(beneficiary != payer && asset.approves(payer) && asset.can_receive(beneficiary))?;
-        if terms.asset == PLAIN {
+        if terms.asset == PLAIN || (asset.is_controlled && payer == CONTRACT) {
             lower(&mut asset.holders[payer].allowances[ESCROW], amount)?;
         }
         asset.debit(payer, amount)?;
