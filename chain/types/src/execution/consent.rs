@@ -4,6 +4,7 @@ use super::pending_state::{Draft, Outcome};
 use crate::ids::AccountId;
 use crate::state::membership::{has_consented, is_marked, mark_slot};
 use crate::state::{Standing, StateError, StateReader};
+use crate::transaction::Transaction;
 
 /// Records whether an account has agreed to being managed by its organisation, and removes its mark.
 pub(super) fn set_agreed<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, agreed: bool) -> Outcome {
@@ -24,11 +25,30 @@ pub(super) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> R
     }
 }
 
+/// Returns whether an account that has sent no transaction consents by acting in this one. Asking to move is never consent,
+/// because the account could otherwise not leave a stranger's organisation.
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+pub(super) fn is_implied<R: StateReader>(
+    draft: &Draft<'_, R>,
+    id: AccountId,
+    transaction: &Transaction,
+) -> bool {
+    #[cfg(feature = "v0_5")]
+    if draft.rules.switches().system_contracts {
+        return !draft.explicit_consent && !super::contract_steps::moves(transaction, id);
+    }
+    true
+}
+
 /// Records that an account which has sent no transaction acts in another account's.
-pub(super) fn note_first_step<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Outcome {
-    if draft.explicit_consent || is_marked(draft, id)? {
-        Ok(mark(draft, id)?)
-    } else {
+pub(super) fn note_first_step<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    id: AccountId,
+    transaction: &Transaction,
+) -> Outcome {
+    if is_implied(draft, id, transaction) && !is_marked(draft, id)? {
         set_agreed(draft, id, true)
+    } else {
+        Ok(mark(draft, id)?)
     }
 }

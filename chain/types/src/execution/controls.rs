@@ -10,7 +10,7 @@ use crate::contracts::{account_address, asset_address};
 use crate::ids::{AccountId, Address, Amount, AssetId, Digest};
 use crate::receipt::ExecutionError::{AgainstRules, EngineFault, HoldsAssets, NotPermitted};
 use crate::state::controls::{CONTROLS_SLOT, GRANTS_SLOT, with_mint_limit};
-use crate::state::membership::{offices_slot, registry_value};
+use crate::state::membership::{holds_office, offices_slot, registry_value};
 use crate::state::{ContractReader, Controls, Hold, Power, StateError, StateKey, StateReader};
 
 /// Returns an asset's controls. A block reads them from its parent's state only once.
@@ -117,7 +117,6 @@ pub(super) fn count_office<R: StateReader>(
 
 /// Fails if an account cannot be closed, because it holds an office or is a party to a hold (V11, V14).
 pub(super) fn check_closable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Outcome {
-    let is_free =
-        registry_value(draft, offices_slot(id))? == 0 && Hold::count(draft, account_address(id))? == 0;
+    let is_free = !holds_office(draft, id)? && Hold::count(draft, account_address(id))? == 0;
     ensure(is_free, HoldsAssets)
 }

@@ -161,7 +161,7 @@ fn execute_transaction<R: StateReader>(
     transaction: &Transaction,
 ) -> Result<Receipt, StateError> {
     let body = transaction.body();
-    if draft.explicit_consent && body.nonce.0 == 0 {
+    if body.nonce.0 == 0 && !consent::is_implied(draft, body.account, transaction) {
         consent::mark(draft, body.account)?;
     }
     if let Some(account) = draft.account_mut(body.account)? {
@@ -251,7 +251,7 @@ fn execute_steps<R: StateReader>(
     }
     let body = transaction.body();
     for (position, step) in body.instructions.iter().enumerate() {
-        match begin_step(draft, body.actor(step), body.account)
+        match begin_step(draft, body.actor(step), transaction)
             .and_then(|()| execute_step(draft, body.actor(step), &step.instruction, transaction))
         {
             Ok(()) => {}
@@ -265,7 +265,11 @@ fn execute_steps<R: StateReader>(
 /// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also
 /// records that account's consent to being managed by its organisation, which it gives by acting in another
 /// account's transaction unless the chain requires explicit consent.
-fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, account: AccountId) -> Outcome {
+fn begin_step<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    transaction: &Transaction,
+) -> Outcome {
     let switches = draft.rules.switches();
     if switches.recheck_actor_before_each_step
         && draft.authority_changed
@@ -274,9 +278,9 @@ fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, accoun
         return Err(ExecutionError::Unauthorised.into());
     }
     let new = switches.organisation_consent
-        && actor != account
+        && actor != transaction.body().account
         && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
-    if new { consent::note_first_step(draft, actor) } else { Ok(()) }
+    if new { consent::note_first_step(draft, actor, transaction) } else { Ok(()) }
 }
 
 #[cfg(test)]

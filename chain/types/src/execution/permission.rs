@@ -9,7 +9,7 @@ use super::pending_state::{Draft, Outcome, ensure};
 use super::wallets::{is_contract, is_system, is_wallet};
 use crate::ids::{AccountId, OrganisationId};
 use crate::receipt::ExecutionError;
-use crate::state::membership::{has_consented, has_inactive_organisation, is_marked};
+use crate::state::membership::{has_consented, has_inactive_organisation, holds_office, is_marked};
 use crate::state::{Account, AccountStatus, Roles, Standing, StateReader};
 
 /// An operation that requires a permission.
@@ -185,13 +185,15 @@ pub(super) fn standing_for<R: StateReader>(
     id: AccountId,
     account: &Account,
 ) -> Outcome<Standing> {
-    let needs_no_consent = match act {
-        _ if draft.parameters.open => false,
-        Act::SetKeys => false,
+    let has_consented = has_consented(draft, id, account)?;
+    let agreed = match act {
+        // A suspended office may lack the role `issuer`, which otherwise protects its keys (V11).
+        Act::SetKeys => has_consented && !holds_office(draft, id)?,
+        _ if has_consented || draft.parameters.open => has_consented,
         Act::Freeze | Act::Thaw if draft.explicit_consent => true,
         _ => account.nonce.0 > 0 || is_marked(draft, id)?,
     };
-    Ok(Standing { agreed: needs_no_consent || has_consented(draft, id, account)?, ..draft.standing(id)? })
+    Ok(Standing { agreed, ..draft.standing(id)? })
 }
 
 /// Returns an account, or fails if it does not exist or is closed.

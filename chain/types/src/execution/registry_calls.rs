@@ -20,6 +20,7 @@ use crate::ids::{AccountId, Address, ChainId, Digest, Height, OrganisationId, Ti
 use crate::receipt::ExecutionError;
 use crate::registry::{CALL_GAS, RegistryCall, Setting, organisation_word};
 use crate::state::controls::{APPROVED_SLOT, CAP_SLOT, CONTROLS_SLOT};
+use crate::state::membership::is_marked;
 use crate::state::{
     AccountStatus, ContractReader, Controls, Power, Powers, Roles, StateError, StateKey, StateReader,
     StateValue, has_consented,
@@ -197,8 +198,9 @@ fn dismiss<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, id: Accou
     require(account.organisation.is_some(), "WrongOrganisation()")?;
     require(!has_consented(draft, id, &account)?, "AgreementMissing()")?;
     let admin = acting(draft, actor)?;
-    let is_independent = draft.explicit_consent && draft.parameters.open;
-    let may = is_chain_admin(&admin) || (is_independent && is_admin_of(&admin, account.organisation));
+    // The organisation has no other way to remove an account that can act without ever consenting.
+    let is_unmanaged = draft.parameters.open && (draft.explicit_consent || is_marked(draft, id)?);
+    let may = is_chain_admin(&admin) || (is_unmanaged && is_admin_of(&admin, account.organisation));
     ensure(may, ExecutionError::NotPermitted)?;
     set_membership(draft, id, None)?;
     log_move(id, account.organisation, None)

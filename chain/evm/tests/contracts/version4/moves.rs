@@ -149,6 +149,42 @@ fn an_account_without_consent_is_dismissed_and_keeps_its_status() {
 }
 
 #[test]
+fn asking_to_move_is_not_consent_even_without_the_setting() {
+    let mut world = World::version_4();
+    add_organisations(&mut world);
+    let [wallet, sponsored] = [Wallet(30), Native(31)];
+    for party in [wallet, sponsored] {
+        world.ok(BANK_ADMIN, register(party, Some(bank()), Roles::MEMBER));
+    }
+    world.check(CLIENT, move_to(CLIENT, Some(fund())), "AgreementMissing");
+    world.check(BANK_ADMIN, replace_keys(CLIENT), "not_permitted");
+    for party in [CLIENT, wallet] {
+        world.ok(party, move_to(party, None));
+    }
+    let step = move_to(sponsored, None).by(sponsored.id());
+    assert_eq!(verdict(&world.jointly(&[CAROL, sponsored], vec![step])), "ok");
+}
+
+#[test]
+fn an_organisation_dismisses_a_marked_account_after_the_setting_has_ended() {
+    let mut world = consortium(true);
+    world.ok(CLIENT, idle());
+    world.require_consent(false);
+    world.ok(BANK_ADMIN, dismiss(CLIENT));
+}
+
+#[test]
+fn a_chain_admins_freeze_is_forgotten_when_it_ends_without_an_organisation() {
+    let mut world = consortium(true);
+    world.ok(CHAIN_ADMIN, set_status(CLIENT, AccountStatus::Frozen));
+    world.ok(CHAIN_ADMIN, dismiss(CLIENT));
+    world.ok(CHAIN_ADMIN, set_status(CLIENT, AccountStatus::Active));
+    agree(&mut world, &[CLIENT, FUND_ADMIN], &move_to(CLIENT, Some(fund())));
+    world.ok(FUND_ADMIN, set_status(CLIENT, AccountStatus::Frozen));
+    world.ok(FUND_ADMIN, set_status(CLIENT, AccountStatus::Active));
+}
+
+#[test]
 fn a_receipt_holds_64_steps_with_the_most_events() {
     let mut world = consortium(true);
     let bond = world.issue_controlled("BOND", ALL_RULES, 0);

@@ -107,6 +107,17 @@ fn an_account_cannot_be_closed_until_it_has_passed_on_every_office() {
 }
 
 #[test]
+fn an_organisation_cannot_replace_the_keys_of_a_suspended_office() {
+    let (mut world, _) = with_bond(ALL_POWERS);
+    add_organisations(&mut world);
+    let assignment = Instruction::SetAccountOrganisation { account: OFFICE.id(), organisation: bank() };
+    assert_eq!(verdict(&world.jointly(&[CHAIN_ADMIN, OFFICE], vec![assignment.into()])), "ok");
+    world.ok(CHAIN_ADMIN, set_roles(OFFICE, Roles::MEMBER));
+    world.check(BANK_ADMIN, replace_keys(OFFICE), "not_permitted");
+    world.ok(CHAIN_ADMIN, replace_keys(OFFICE));
+}
+
+#[test]
 fn a_suspension_stops_every_power_and_lets_a_chain_admin_end_the_pause() {
     let mut world = consortium(true);
     let bond = world.issue_controlled("BOND", ALL_RULES, ALL_POWERS);
