@@ -4,6 +4,7 @@
 use crate::error::BenchError;
 use crate::target_network::{Network, Node};
 use quorate_platform::output::Output;
+use quorate_rpc_client::types::state::AccountView;
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
@@ -148,8 +149,7 @@ fn share(held: u128, count: usize, low: u128) -> Result<u128, BenchError> {
     )))
 }
 
-/// Funds the given sending accounts, with as many transfers per transaction as fit, and waits for the
-/// commits.
+/// Funds the given sending accounts, and waits for the commits.
 fn fund(
     network: &Network,
     poor: &[AccountId],
@@ -158,30 +158,44 @@ fn fund(
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
     let Some(node) = network.nodes.first() else { return Ok(()) };
-    let funder = network.funder_address();
-    let found = node.client.account(funder).map_err(|error| match error.reason() {
-        Some("not_found") => BenchError::Invalid(format!(
-            "the funding account {funder} does not exist on this chain. Pass the key of an existing account \
-             with --key"
-        )),
-        _ => error.into(),
-    })?;
+    let found = funding_account(network, node)?;
     let held = found.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
     let amount = Amount(share(held.map_or(0, |balance| balance.amount.0), poor.len(), low)?);
     let transfer = |to: &AccountId| {
         let (to, asset, memo) = (*to, AssetId::NATIVE, Bytes::default());
         Instruction::Transfer { to, asset, amount, memo }
     };
+    output.progress(&format!("funding {} sending accounts with {amount} units each", poor.len()));
+    commit_steps(network, &poor.iter().map(transfer).collect::<Vec<_>>(), stop)
+}
+
+/// Returns the state of the funding account.
+pub(crate) fn funding_account(network: &Network, node: &Node) -> Result<AccountView, BenchError> {
+    let funder = network.funder_address();
+    node.client.account(funder).map_err(|error| match error.reason() {
+        Some("not_found") => BenchError::Invalid(format!(
+            "the funding account {funder} does not exist on this chain. Pass the key of an existing account \
+             with --key"
+        )),
+        _ => error.into(),
+    })
+}
+
+/// Commits steps of the funding account in order, with as many per transaction as fit.
+pub(crate) fn commit_steps(
+    network: &Network,
+    steps: &[Instruction],
+    stop: &AtomicBool,
+) -> Result<(), BenchError> {
+    let Some(node) = network.nodes.first() else { return Ok(()) };
     let sign = patiently(stop, || node.client.signer(network.chain, &network.funder))?;
-    let signed = poor.chunks(INSTRUCTIONS_MAX).map(|part| sign(part.iter().map(transfer).collect()));
+    let signed = steps.chunks(INSTRUCTIONS_MAX).map(|part| sign(part.to_vec()));
     let transactions = signed.collect::<Result<Vec<_>, _>>().map_err(|error| {
         BenchError::Invalid(format!(
             "cannot build the transaction that funds the sending accounts: {}",
             error.0
         ))
     })?;
-    let all = poor.len();
-    output.progress(&format!("funding {all} sending accounts with {amount} units each"));
     transactions.chunks(FUNDING_BATCH).try_for_each(|batch| commit(network, batch, stop))
 }
 

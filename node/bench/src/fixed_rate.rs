@@ -6,7 +6,7 @@ use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::hostile_clients::{Hostile, Hostilities};
 use crate::latency::Timeline;
-use crate::options::Options;
+use crate::options::{Kind, Options};
 use crate::resource_usage::{Processes, Usage};
 use crate::results::Figures;
 use crate::schedule::Schedule;
@@ -16,6 +16,7 @@ use crate::target_network::Network;
 use crate::tracker::Tally;
 use crate::workload::{Recipe, Work, sign};
 use quorate_platform::output::Output;
+use quorate_types::AssetId;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -40,6 +41,8 @@ pub(crate) struct Bench<'a> {
     pub(crate) accounts: Accounts,
     /// The token contract of the `erc20` workload.
     pub(crate) token: Option<Token>,
+    /// The issued asset of each kind of transaction that has one.
+    pub(crate) assets: Vec<(Kind, AssetId)>,
     pub(crate) hostile: Vec<Hostile>,
     pub(crate) lanes: usize,
     pub(crate) output: Output,
@@ -71,7 +74,13 @@ impl Bench<'_> {
     pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<Figures, BenchError> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
         let Options { mix, payload, .. } = self.options;
-        let recipe = Recipe { chain: self.network.chain, mix, payload: *payload, token: self.token };
+        let recipe = Recipe {
+            chain: self.network.chain,
+            mix,
+            payload: *payload,
+            token: self.token,
+            assets: &self.assets,
+        };
         self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
         let work = sign(recipe, &self.accounts, schedule, self.stop)?;
         // Whether remote nodes share processors is unknown.

@@ -11,6 +11,7 @@
 //! imposes on the sender count too.
 
 mod accounts;
+mod assets;
 mod commit_watcher;
 mod erc20;
 mod error;
@@ -74,10 +75,11 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     let token = evm_chain_id
         .map(|id| erc20::Token::deploy(&network, id, &mut accounts, output, &stop))
         .transpose()?;
+    let assets = assets::issue(&options.mix, &network, &accounts, output, &stop)?;
     let hostile =
         hostile.iter().map(|account| Hostile::new(account, network.chain)).collect::<Result<_, _>>()?;
     let mut bench =
-        Bench { options, network: &network, accounts, token, hostile, lanes, output, stop: &stop };
+        Bench { options, network: &network, accounts, token, assets, hostile, lanes, output, stop: &stop };
     let (best, steps) =
         if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_alone()?, Vec::new()) };
     if let Some(path) = &options.report {

@@ -82,6 +82,11 @@ pub enum Kind {
     Atomic,
     /// Transfer one unit of an OpenZeppelin ERC-20 token in an Ethereum transaction. It cannot be mixed with other kinds.
     Erc20,
+    /// Transfer one unit of a new asset without controls. The funding account needs the role issuer.
+    Asset,
+    /// Transfer one unit of a new controlled asset with all powers between approved holders. The chain needs protocol
+    /// version 4, and the funding account needs the role issuer.
+    Controlled,
 }
 
 impl Kind {
@@ -92,6 +97,8 @@ impl Kind {
             Self::Data => "data",
             Self::Atomic => "atomic",
             Self::Erc20 => "erc20",
+            Self::Asset => "asset",
+            Self::Controlled => "controlled",
         }
     }
 }

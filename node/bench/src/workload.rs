@@ -99,6 +99,8 @@ pub(crate) struct Recipe<'a> {
     pub(crate) payload: usize,
     /// The token contract of the `erc20` workload.
     pub(crate) token: Option<Token>,
+    /// The issued asset of each kind of transaction that has one. The other kinds move the native asset.
+    pub(crate) assets: &'a [(Kind, AssetId)],
 }
 
 /// Signs all transactions of the schedule, on one thread per core, but at most one per connection.
@@ -197,10 +199,12 @@ fn make(
     let nonce = Nonce(own.nonce.0 + round as u64);
     let kind = recipe.mix.get((number + round) % recipe.mix.len().max(1)).copied().unwrap_or(Kind::Transfer);
     let text = vec![b'x'; recipe.payload];
-    let pay =
-        |to: AccountId, memo| Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo };
+    let asset = recipe.assets.iter().find(|(of, _)| *of == kind).map_or(AssetId::NATIVE, |(_, asset)| *asset);
+    let pay = |to: AccountId, memo| Instruction::Transfer { to, asset, amount: Amount(1), memo };
     let (steps, keys): (Vec<Step>, Vec<_>) = match kind {
-        Kind::Transfer => (vec![pay(next.address, Bytes::new(text)?).into()], vec![&own.key]),
+        Kind::Transfer | Kind::Asset | Kind::Controlled => {
+            (vec![pay(next.address, Bytes::new(text)?).into()], vec![&own.key])
+        }
         Kind::Erc20 => {
             let token = recipe.token.ok_or_else(|| DecodeError("the token is not deployed".into()))?;
             return token.transfer(own, nonce, next.address, 1);
@@ -252,7 +256,7 @@ mod tests {
 
     fn work(rate: u32, lanes: usize, accounts: &Accounts, mix: &[Kind]) -> (Schedule, Work) {
         let schedule = Schedule::new(rate, Duration::from_secs(1), lanes);
-        let recipe = Recipe { chain: CHAIN, mix, payload: 9, token: None };
+        let recipe = Recipe { chain: CHAIN, mix, payload: 9, token: None, assets: &[] };
         (schedule, sign(recipe, accounts, schedule, &AtomicBool::new(false)).unwrap())
     }
 
@@ -293,7 +297,12 @@ mod tests {
     #[test]
     fn the_mean_size_excludes_the_length_prefixes() {
         let (_, work) = work(2 * LOOK_EVERY as u32, 1, &accounts(2), &[Kind::Transfer]);
-        let first = make(Recipe { chain: CHAIN, mix: &[], payload: 9, token: None }, &accounts(2).0, 1, 0);
+        let first = make(
+            Recipe { chain: CHAIN, mix: &[], payload: 9, token: None, assets: &[] },
+            &accounts(2).0,
+            1,
+            0,
+        );
         assert!((work.mean_bytes() - first.unwrap().bytes().len() as f64).abs() < 1e-9);
     }
 
@@ -308,7 +317,7 @@ mod tests {
     fn so_many_are_signed_ahead_and_more_are_refused_with_what_to_do() {
         let schedule = Schedule::new(1, Duration::from_secs(SIGNED_AHEAD_MAX as u64), 1);
         assert_eq!(schedule.count(), SIGNED_AHEAD_MAX);
-        let recipe = Recipe { chain: CHAIN, mix: &[Kind::Data], payload: 0, token: None };
+        let recipe = Recipe { chain: CHAIN, mix: &[Kind::Data], payload: 0, token: None, assets: &[] };
         let stop = AtomicBool::new(true);
         let told = |count: u64| {
             let schedule = Schedule::new(1, Duration::from_secs(count), 1);

@@ -1,8 +1,11 @@
 //! Tests `quorate bench` on real nodes, and their behaviour under load.
 
+use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-use crate::program::{fail, succeed};
-use serde_json::Value;
+use crate::program::{assert_says, fail, program, succeed};
+use quorate_types::AssetId;
+use quorate_types::receipt::Event;
+use serde_json::{Value, json};
 use std::fs;
 
 /// Transactions per second. It is high enough that blocks have more transactions than a proposal carries in
@@ -48,4 +51,35 @@ fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
         fail(&[&load[..], &["--duration", "1"]].concat()).contains("no node responds"),
         "a network that has stopped"
     );
+}
+
+#[test]
+fn the_asset_workloads_transfer_a_plain_and_a_fully_controlled_asset() {
+    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+    let node = devnet.node(0);
+    let last_controls = |mix: &str| {
+        let line = format!("bench --network @net --mix {mix} --rate 80 --duration 1 --accounts 80 --json");
+        let report: Value = serde_json::from_str(&succeed(&command_line(&devnet, &line))).unwrap();
+        assert_eq!([&report["committed"], &report["failed"]], [80, 0], "{report}");
+        let last = devnet.chain().check_all_blocks().pop().unwrap().transactions[0].id;
+        let events = node.tx(last).unwrap().committed.receipt.events;
+        let [Event::Transferred { asset, .. }] = events[..] else { panic!("no transfer: {events:?}") };
+        assert_ne!(asset, AssetId::NATIVE);
+        node.call::<Value>("asset_controls", &json!({ "id": asset }))
+    };
+    assert_eq!(last_controls("asset").unwrap_err().reason(), Some("not_found"));
+    let controls = last_controls("controlled").unwrap();
+    assert_eq!(controls["powers"], json!(["approve", "pause", "force", "mint", "freeze"]));
+}
+
+#[test]
+fn the_asset_workloads_need_an_issuer_and_controls_need_version_4() {
+    let devnet = Devnet::start(1);
+    let failure = |mix: &str, funder: &str| {
+        let line =
+            format!("bench --mix {mix} --accounts 2 --key @net/accounts/{funder}.json {}", rpc(&devnet, 0));
+        fail(&command_line(&devnet, &line))
+    };
+    assert_says(&failure("asset", "demo-2"), &["lacks the role issuer"]);
+    assert_says(&failure("controlled", "demo-1"), &["needs protocol version 4"]);
 }
