@@ -1,4 +1,4 @@
-"""The scenarios of targets.py that show how a validator uses threads and cores."""
+"""The scenarios of targets.py that show how a validator uses threads and cores, and what an issuer's controls cost."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ ATTEMPTS = 4
 BLOCK_TOLERANCE = 0.15
 
 
-def start(sandbox: Sandbox, program: Path, options: argparse.Namespace) -> Devnet:
+def start(sandbox: Sandbox, program: Path, options: argparse.Namespace, *devnet_options: object) -> Devnet:
     """Starts a devnet of the program with the settings of the command line. The client is always the new program."""
     names = ("history", "workers", "memory_bytes", "retain_blocks")
     settings = {name: value for name in names if (value := getattr(options, name)) is not None}
-    return Devnet(sandbox, program, options.program, options.port, options.validators, settings)
+    return Devnet(sandbox, program, options.program, options.port, options.validators, settings, *devnet_options)
 
 
 def shares(threads: Mapping[tuple[str, str], float], total: float) -> Figures:
@@ -115,3 +115,16 @@ def cores(program: Path, options: argparse.Namespace) -> Figures:
     for name in ("peak_per_s", "replica_cpu_us", "replicas_cores", "client_cores"):
         figures |= {f"{name}, one core": one[name], f"{name}, two cores": two[name]}
     return {**figures, "client_shares_the_two_cores": len(available) == 2}
+
+
+def controls(program: Path, options: argparse.Namespace) -> Figures:
+    """Reports the peak with a controlled asset over the peak with an asset without controls, each on a new chain."""
+    peaks = {}
+    for mix in ("asset", "controlled"):
+        with Sandbox() as sandbox:
+            devnet = start(sandbox, program, options, "--protocol-version", 4)
+            peaks[mix] = quorate_devnet.peak(devnet, options.ceiling, options.seconds, options.in_flight, "--mix", mix)
+    figures = {"ratio": peaks["controlled"]["peak_per_s"] / peaks["asset"]["peak_per_s"]}
+    for name in ("peak_per_s", "replica_cpu_us"):
+        figures |= {f"{name}, {mix}": peak[name] for mix, peak in peaks.items()}
+    return figures

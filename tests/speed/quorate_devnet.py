@@ -35,14 +35,16 @@ def with_settings(config: str, settings: Mapping[str, object]) -> str:
 
 
 class Devnet:
-    """A running devnet on a new chain. `client` is the program that generates the load."""
+    """A running devnet on a new chain. `client` is the program that generates the load, and `options` go to `quorate devnet`."""
 
-    def __init__(self, sandbox: Sandbox, program: Path, client: Path, port: int, validators: int, settings: Mapping[str, object]) -> None:
+    def __init__(
+        self, sandbox: Sandbox, program: Path, client: Path, port: int, validators: int, settings: Mapping[str, object], *options: object
+    ) -> None:
         self.sandbox, self.program, self.client = sandbox, program, client
         self.directory = sandbox.directory / "devnet"
         self.key = self.directory / "accounts/demo-1.json"
         self.settings = supported(program, settings)
-        self.command = [program, "devnet", "--dir", self.directory, "--base-port", port, "--validators", validators]
+        self.command = [program, "devnet", "--dir", self.directory, "--base-port", port, "--validators", validators, *options]
         require_free_ports(range(port, port + 2 * validators))
         # The devnet writes the configuration at its first start, and keeps it afterwards.
         self.start()
@@ -131,9 +133,9 @@ def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *opti
     return bench
 
 
-def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int) -> Figures:
-    """Measures the peak rate of transfers."""
-    bench = saturate(devnet, ceiling, seconds, in_flight)
+def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object) -> Figures:
+    """Measures the peak rate of transfers. `options` go to `quorate bench`."""
+    bench = saturate(devnet, ceiling, seconds, in_flight, *options)
     figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid])
     if figures["peak_per_s"] > 0.9 * ceiling:
         raise Failed(f"the client's limit of {ceiling} transfers a second was nearly reached. Raise --ceiling")

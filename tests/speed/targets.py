@@ -3,6 +3,7 @@
 
     threads     CPU time by thread of the validator whose busiest thread has the largest share
     cores       one validator's peak on two cores over its peak on one
+    controls    the peak with a controlled asset over the peak with an asset without controls, on protocol version 4
     sustained   the short peak, then 15 minutes at a fraction of it, with the figures of `storage` and `years` for that run
     storage     the store over its live bytes and the journal over the transactions' bytes, for transfers and large values
     years       memory and disk use over 20 million transfers with pruning
@@ -37,6 +38,7 @@ PRUNED = {"retain_blocks": 1000, "memory_bytes": 512 * MIB}
 SCENARIOS: dict[str, tuple[Scenario, Mapping[str, int]]] = {
     "threads": (cpu_scenarios.threads, {"workers": 8}),
     "cores": (cpu_scenarios.cores, {"validators": 1, "seconds": 6}),
+    "controls": (cpu_scenarios.controls, {"seconds": 5}),
     "sustained": (long_scenarios.sustained, {"seconds": 900, "memory_bytes": 512 * MIB}),
     "storage": (long_scenarios.storage, {"validators": 1, "transfers": 2_000_000}),
     "years": (long_scenarios.years, {**PRUNED, "transfers": 20_000_000, "accounts": 200_000}),

@@ -129,6 +129,15 @@ class Targets(unittest.TestCase):
         shares = cpu_scenarios.shares({("api", "1"): 3, ("api", "2"): 2, ("verify-0", "3"): 4}, 10)
         self.assertEqual(shares, {"share of api": 0.5, "busiest_share": 0.4, "share of verify": 0.4, "share of api, busiest of 2": 0.3})
 
+    def test_the_controlled_peak_is_divided_by_the_plain_one_on_version_4(self) -> None:
+        def peak(*arguments: object) -> Figures:
+            return {"peak_per_s": 900 if arguments[-1] == "controlled" else 1000, "replica_cpu_us": 40}
+
+        with patch("cpu_scenarios.Devnet") as devnet, patch("quorate_devnet.peak", peak):
+            figures = cpu_scenarios.controls(Path(sys.executable), targets.arguments([sys.executable, "controls"]))
+        self.assertEqual(figures["ratio"], 0.9)
+        self.assertEqual([call.args[-2:] for call in devnet.call_args_list], [("--protocol-version", 4)] * 2)
+
     def test_a_budget_replaces_the_devnets_cache_size(self) -> None:
         config = quorate_devnet.with_settings('cache_bytes = 1\nhistory = true\nname = "a"\n', {"history": False, "memory_bytes": 2})
         self.assertEqual(config, 'history = false\nmemory_bytes = 2\nname = "a"\n')
