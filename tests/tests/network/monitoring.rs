@@ -1,8 +1,10 @@
-//! Checks that a node exports every metric that the alerts and dashboards use.
+//! Checks that a node exports every metric that the alerts and dashboards use, and the values of some.
 
+use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-#[cfg(target_os = "linux")]
-use crate::program::wait_until;
+use crate::evm::metric;
+use crate::program::{program, succeed, wait_until};
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
@@ -55,4 +57,36 @@ fn a_validator_reports_its_memory_budget_and_measures_its_process() {
     assert_eq!(value("quorate_memory_budget_bytes"), 512 << 20);
     assert_eq!(value("quorate_memory_limit_bytes{part=\"StoreCache\"}"), 64 << 20);
     assert_eq!(value("quorate_mempool_capacity_transactions"), 100_000);
+}
+
+#[test]
+fn forced_transfers_and_holds_are_counted() {
+    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+    let [issuer, holder] = [0, 1].map(|index| devnet.manifest().accounts[index].address);
+    let send = |line: &str| -> Value {
+        let line = format!("tx {line} --key @net/accounts/demo-1.json --wait --json {}", rpc(&devnet, 0));
+        serde_json::from_str(&succeed(&command_line(&devnet, &line))).unwrap()
+    };
+    let counts = || {
+        ["forced_transfer", "hold_created", "hold_paid"].map(|action| {
+            metric(&devnet.chain(), 0, &format!("quorate_actions_total{{action=\"{action}\"}}"))
+        })
+    };
+    assert_eq!(counts(), [0.0; 3]);
+    let created = send("create-asset --symbol BOND --decimals 0 --supply 100 --freezable");
+    let asset = &created["receipt"]["events"][0]["asset"];
+    let force = json!({ "type": "force_transfer", "asset": asset, "holder": holder, "to": issuer, "amount": "1", "reason": "Order 1" });
+    let hold = json!({
+        "type": "create_hold", "asset": asset, "amount": "1", "beneficiary": holder, "arbiter": issuer, "deadline_ms": 1_u64 << 45,
+    });
+    let setup = json!([
+        { "type": "link_address", "kind": "asset", "id": asset },
+        { "type": "control_asset", "asset": asset, "powers": ["force"] },
+        { "type": "transfer", "asset": asset, "to": holder, "amount": "2" },
+    ]);
+    for steps in [setup, json!([force, force, hold])] {
+        fs::write(devnet.beside("steps.json"), steps.to_string()).unwrap();
+        send("steps @steps.json");
+    }
+    wait_until("the actions are counted", || counts() == [2.0, 1.0, 0.0]);
 }

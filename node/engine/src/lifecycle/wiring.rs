@@ -348,6 +348,7 @@ impl Tasks {
         MoreMetrics(Arc::new(move || {
             metrics.consumers(&reader.consumers().list(), reader.tip().height);
             metrics.damage.set(&reader);
+            metrics.protocol.set(&reader);
             metrics.text(Some(&network))
         }))
     }

@@ -5,6 +5,7 @@ use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabel
 use prometheus_client::metrics::counter::{ConstCounter, Counter};
 use prometheus_client::metrics::family::Family;
 use prometheus_client::registry::Registry;
+use quorate_rpc_client::types::movements::{Action, ActionKind};
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
 use std::fmt;
 
@@ -22,11 +23,30 @@ struct Steps {
     outcome: Outcome,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct Actions {
+    action: &'static str,
+}
+
+/// The actions whose counters exist from the start.
+const ACTIONS: [ActionKind; 9] = [
+    ActionKind::ForcedTransfer,
+    ActionKind::TokenMinted,
+    ActionKind::TokenBurned,
+    ActionKind::HoldCreated,
+    ActionKind::HoldClaimed,
+    ActionKind::HoldReleased,
+    ActionKind::HoldRefunded,
+    ActionKind::HoldPaid,
+    ActionKind::AccountLeft,
+];
+
 /// Counters of the contract calls and deployments in committed blocks. A clone shares them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ContractMetrics {
     gas_used: Counter,
     steps: Family<Steps, Counter>,
+    actions: Family<Actions, Counter>,
 }
 
 impl ContractMetrics {
@@ -36,21 +56,34 @@ impl ContractMetrics {
         let steps = "Contract calls and creations in committed blocks, by outcome (Succeeded, Reverted, Halted, Fault for an \
             engine fault, or Failed for another reason such as a quota)";
         registry.register("contract_steps", steps, self.steps.clone());
+        let actions = "Actions of protocol version 4 in committed blocks, by action (such as forced_transfer, \
+            hold_created or hold_refunded)";
+        registry.register("actions", actions, self.actions.clone());
         // Prometheus sees the first increase of a counter only if it has seen the zero before it.
         self.steps.get_or_create(&Steps { outcome: Outcome::Fault }).inc_by(0);
+        for kind in ACTIONS {
+            self.count_actions(kind, 0);
+        }
         registry.register_collector(Box::new(EngineFaults));
     }
 
-    /// Counts the contract calls and deployments of a committed block.
+    /// Counts the contract calls and deployments of a committed block, and the actions in their logs.
     pub(crate) fn committed(&self, receipts: &[Receipt]) {
         for receipt in receipts {
             for event in receipt.events.iter() {
                 if let Event::ContractRan { gas_used, .. } | Event::ContractFailed { gas_used, .. } = event {
                     self.gas_used.inc_by(*gas_used);
                     self.steps.get_or_create(&Steps { outcome: outcome(&receipt.status) }).inc();
+                    for action in Action::of_logs(event.logs()) {
+                        self.count_actions(action.kind, 1);
+                    }
                 }
             }
         }
+    }
+
+    fn count_actions(&self, kind: ActionKind, count: u64) {
+        self.actions.get_or_create(&Actions { action: kind.name() }).inc_by(count);
     }
 }
 

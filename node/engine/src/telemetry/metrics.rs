@@ -6,6 +6,7 @@ use super::contract_metrics::ContractMetrics;
 use super::damage_metrics::DamageMetrics;
 use super::memory_metrics::MemoryMetrics;
 use super::network_metrics::NetworkMetrics;
+use super::protocol_metrics::ProtocolMetrics;
 use super::store_metrics::StoreMetrics;
 use super::webhook_metrics::WebhookMetrics;
 use prometheus_client::encoding::{EncodeLabelSet, EncodeLabelValue, text};
@@ -131,6 +132,7 @@ pub(crate) struct Metrics {
     pub(crate) store: StoreMetrics,
     pub(crate) damage: DamageMetrics,
     pub(crate) contracts: ContractMetrics,
+    pub(crate) protocol: ProtocolMetrics,
     /// The status of the webhook targets.
     pub(crate) webhooks: Monitor,
 }
@@ -179,6 +181,7 @@ impl Metrics {
             store: StoreMetrics::default(),
             damage: DamageMetrics::default(),
             contracts: ContractMetrics::default(),
+            protocol: ProtocolMetrics::default(),
             webhooks: Monitor::default(),
         };
         Self { registry: Arc::new(metrics.registered()), ..metrics }
@@ -248,6 +251,7 @@ impl Metrics {
         self.store.register(&mut registry);
         self.damage.register(&mut registry);
         self.memory.register(&mut registry);
+        self.protocol.register(&mut registry);
         self.contracts.register(&mut registry);
         registry.register_collector(Box::new(WebhookMetrics(self.webhooks.clone())));
         registry

@@ -6,6 +6,7 @@ mod damage_metrics;
 pub(crate) mod memory_metrics;
 pub(crate) mod metrics;
 mod network_metrics;
+mod protocol_metrics;
 mod store_metrics;
 pub(crate) mod transaction_trace;
 mod webhook_metrics;
