@@ -6,6 +6,7 @@
 //! ```text
 //!  DIR/devnet.lock       locked while the devnet runs; marks the directory as a devnet's
 //!      generated.json    written last, when the keys and the genesis document are complete
+//!      upgraded          written when the vote for protocol version 4 is complete
 //!      genesis.json      the genesis document, also copied into each validator's directory
 //!      accounts/         keys of the demo accounts
 //!      identities/       copies of the identity keys, which real members keep offline

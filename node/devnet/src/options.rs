@@ -30,7 +30,7 @@ pub struct Options {
     #[arg(long, value_name = "MODE", value_parser = mode_parser())]
     pub contracts: Option<ContractMode>,
     /// The protocol version of a new chain. Versions before 3 have no contracts and no Ethereum accounts. With 4, the
-    /// validators of a new or existing devnet vote for that version and its recommended settings [default: 3].
+    /// validators of a new or existing devnet vote once for that version and its recommended settings [default: 3].
     #[arg(long, value_name = "VERSION")]
     pub protocol_version: Option<u16>,
     /// The idle time in milliseconds after which a new chain produces an empty block, or 0 for no empty blocks [default: 1000 with

@@ -6,15 +6,24 @@ use crate::paths::{account_path, identity_path};
 use crate::topology::Plan;
 use crate::validator_process::run_program;
 use quorate_platform::ErrorContext;
+use quorate_platform::files::replace;
 use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 /// The number of proposals that an upgrade from the earliest version needs.
 const ROUNDS: usize = 3;
+/// The name of the file that records a completed vote.
+const MARKER: &str = "upgraded";
 
 /// Lets the validators approve in turn until the chain has the version and its recommended settings.
+///
+/// A devnet completes this vote only once, so that a restart does not undo its user's later votes.
 pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError> {
+    let marker = dir.join(MARKER);
+    if marker.try_exists().map_err(DevnetError::file("check for", &marker))? {
+        return Ok(());
+    }
     let folder = dir.join("approvals");
     // An interrupted vote may have left files.
     let _ = std::fs::remove_dir_all(&folder);
@@ -36,7 +45,8 @@ pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError>
                 if serde_json::from_slice::<Value>(&report)
                     .is_ok_and(|report| report["complete"] == true) =>
             {
-                return std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder));
+                std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
+                return Ok(replace(&marker, &[])?);
             }
             Ok(_) => {}
             // This validator may have been removed, or another one may still be starting.

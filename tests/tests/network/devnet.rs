@@ -1,6 +1,7 @@
-//! A devnet in a temporary directory.
+//! A devnet in a temporary directory, and the test of its restart on protocol version 4.
 
 use crate::chain::{Chain, client};
+use crate::evm::metric;
 use crate::program::{command_of, is_alive, program, send, show_log, signal_node, wait_for, wait_until};
 use crate::wallet::Wallet;
 use quorate_genesis::Genesis;
@@ -249,4 +250,29 @@ pub(crate) fn reserve_ports() -> (u16, TcpListener) {
         let reservation = bind(first + PORTS_EACH)?;
         (first..first + PORTS_EACH).all(|port| bind(port).is_some()).then_some((first, reservation))
     })
+}
+
+#[test]
+fn a_devnet_completes_an_interrupted_vote_for_version_4_and_never_repeats_it() {
+    let settings = |devnet: &Devnet| {
+        let chain = devnet.chain();
+        chain.wait_for_agreement();
+        ["quorate_protocol_version", "quorate_explicit_consent"].map(|name| metric(&chain, 0, name))
+    };
+    let mut devnet = Devnet::start(4);
+    assert_eq!(settings(&devnet), [3.0, 0.0]);
+    // A start that is interrupted between its two proposals leaves this chain and its approval files.
+    devnet.decide(&["--protocol-version", "4"]);
+    devnet.stop();
+    fs::create_dir(devnet.dir().join("approvals")).unwrap();
+    fs::write(devnet.dir().join("approvals/validator-1.yes"), "{").unwrap();
+
+    devnet.options = ["--protocol-version", "4"].map(str::to_owned).to_vec();
+    devnet.start_again();
+    assert_eq!(settings(&devnet), [4.0, 1.0]);
+
+    devnet.decide(&["--explicit-consent", "false"]);
+    devnet.stop();
+    devnet.start_again();
+    assert_eq!(settings(&devnet), [4.0, 0.0]);
 }
