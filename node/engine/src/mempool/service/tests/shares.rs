@@ -5,9 +5,11 @@ use crate::test_support::{CHAIN, readers};
 use quorate_evm::EvmExecutor;
 use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_rpc::Rejection;
-use quorate_types::codec::{Bytes, Text};
+use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::contracts::{ContractMode, ContractSettings, ContractsEntry};
+use quorate_types::decision::Approval;
 use quorate_types::parameters::Parameters;
+use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::state::{Account, AccountStatus, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{
@@ -182,6 +184,31 @@ fn above_the_memory_budget_an_organisation_uses_up_only_its_own_allowance() {
         above_budget.send_replace(is_above_budget);
         assert_eq!((1..10).filter(|nonce| primary.submit(value(from, *nonce)).is_ok()).count(), accepted);
     }
+}
+
+/// Only execution checks a setting's approvals, so its transaction must have no priority. Its sender's share is enough.
+#[test]
+fn v6_the_largest_setting_passes_a_flood_without_priority() {
+    let approval = |seat| Approval {
+        seat: quorate_types::ValidatorIndex(seat),
+        time_ms: TimestampMs(2),
+        signature: Signature([3; 64]),
+    };
+    let approvals = List::new((0..128).map(approval).collect()).unwrap();
+    let call = RegistryCall::SetSetting(Setting::ExplicitConsent(true), approvals);
+    let setting = |from, nonce| sent(from, nonce, call.instruction());
+    let mut primary = Primary::flooded();
+    primary.node.mempool.above_budget().send_replace(true);
+    let rejection = (0..20).find_map(|nonce| primary.submit(setting(ADMIN, nonce)).err());
+    assert_eq!(
+        rejection,
+        Some(Rejection::Busy),
+        "forged approvals use up only their organisation's allowance"
+    );
+    assert_eq!(primary.submit(setting(PAYER, 0)), Ok(()));
+    let block = primary.next_block();
+    assert!(block.contains(&setting(PAYER, 0)), "another organisation has its own share");
+    assert!(block.contains(&setting(ADMIN, 0)), "so has a payer in the flood's organisation");
 }
 
 #[test]
