@@ -58,11 +58,22 @@ def test_a_claim_that_may_fail_is_not_sent(devnet: Devnet, client: Client) -> No
     admin = client.account(devnet.admin)
     create = steps.create_hold(client.native(5), devnet.other, "2999-01-01", digest=hashlib.sha256(PREIMAGE).digest())
     hold = encoding.hold_id(create, admin)
-    admin.send([create])
-    with pytest.raises(errors.InvalidInput, match="preimage does not match"):
-        admin.send([steps.claim_hold(hold, bytes(32), gas=200_000)])
-    with pytest.raises(errors.InvalidInput, match="Send the claim alone"):
-        admin.send([steps.claim_hold(hold, PREIMAGE), steps.pay_hold(hold)])
+    assert [(action["type"], action["hold"]) for action in admin.send([create]).actions] == [("hold_created", hold)]
+    requests = []
+    watched = Proxy(devnet.urls[0], lambda request, forward: requests.append(request) or forward())
+    with watched, devnet.client([watched.url], allow_short_deadlines=True, allow_seized_holds=True) as hasty:
+        for claim, cause in [
+            ([steps.claim_hold(hold, PREIMAGE[::-1], gas=200_000)], "preimage does not match"),
+            ([steps.claim_hold(bytes(32), PREIMAGE)], "there is no hold"),
+            ([steps.claim_hold(hold, PREIMAGE), steps.pay_hold(hold)], "Send the claim alone"),
+        ]:
+            for send in (hasty.account(devnet.admin).send, hasty.account(devnet.admin).prepare):
+                with pytest.raises(errors.InvalidInput, match=cause):
+                    send(claim)
+            with pytest.raises(errors.InvalidInput, match=cause):
+                hasty.api.simulate_tx(encoding.encode(client.chain_id(), admin, 0, claim)["body"])
+    assert requests
+    assert not any(secret.hex() in json.dumps(requests) for secret in (PREIMAGE, PREIMAGE[::-1]))
 
 
 def test_an_issuer_controls_its_asset(devnet: Devnet, client: Client) -> None:
@@ -79,10 +90,26 @@ def test_an_issuer_controls_its_asset(devnet: Devnet, client: Client) -> None:
     assert client.api.asset_controls(bond.id)["paused"]
     file = issuer.prepare([steps.force_transfer(issuer, devnet.other, bond("1.25"), "Order 7")])
     assert "forces a transfer of 1.25 BOND" in str(client.review(file))
-    client.submit(file)
+    assert client.submit(file).actions[0]["reason"] == "Order 7"
     assert client.statement(devnet.other, asset=bond).movements[0].actions[0]["reason"] == "Order 7"
     with pytest.raises(errors.TransactionFailed, match="lacks this power"):
         client.account(devnet.other).send([steps.pause_asset(bond, paused=False, gas=200_000)])
+
+
+def test_the_rest_of_a_seized_hold_needs_an_option(devnet: Devnet, client: Client) -> None:
+    issuer = client.account(devnet.admin)
+    issuer.send([steps.create_asset("BILL", 0, 9, rules={"mint": False, "burn": False, "freeze": True})])
+    bill = client.asset("BILL", issuer=issuer)
+    issuer.send([steps.link_address("asset", bill.id), steps.control_asset(bill, ["force"])])
+    create = steps.create_hold(bill(5), devnet.other, "2999-01-01", digest=hashlib.sha256(PREIMAGE).digest())
+    hold = encoding.hold_id(create, issuer)
+    issuer.send([create, steps.force_transfer_from_hold(hold, issuer, bill(1), "Order 8")])
+    claim = [steps.claim_hold(hold, PREIMAGE)]
+    with pytest.raises(errors.InvalidInput, match="left only 4") as refused:
+        issuer.send(claim)
+    assert refused.value.reason == "seized_hold"
+    with devnet.client(allow_seized_holds=True) as content:
+        assert content.account(devnet.admin).send(claim).actions[0]["type"] == "hold_claimed"
 
 
 def test_only_a_step_gives_consent(devnet: Devnet, client: Client, caplog: pytest.LogCaptureFixture) -> None:

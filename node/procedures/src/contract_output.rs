@@ -7,6 +7,7 @@ use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::revert_reason;
 use quorate_rpc_client::types::contracts::ContractCode;
+use quorate_rpc_client::types::state::StateCall;
 use quorate_types::Address;
 use quorate_types::contracts::Log;
 use quorate_types::receipt::Event;
@@ -78,7 +79,10 @@ pub(crate) fn revert_text(data: &[u8], abi: &Abi) -> String {
 pub(crate) fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
     let selector = input.get(..4)?;
     let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;
-    let code = node.ask(&ContractCode::new(address)).ok()?.value.code;
+    let call = ContractCode::new(address);
+    // A node that rejects the newer request has no controlled assets.
+    let newer = call.for_version_4().and_then(|newer| node.ask(&newer).ok());
+    let code = newer.or_else(|| node.ask(&call).ok())?.value.code;
     (!code.is_empty() && !code.windows(digits.len()).any(|bytes| bytes == digits)).then(|| {
         format!(
             "The function may not exist, because the contract's code does not contain its selector {}. Check the \

@@ -1,6 +1,7 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
+use crate::tx::holds::AcceptedRisks;
 use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
 use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, block_on};
 use quorate_types::proof::{LightClient, Proof};
@@ -27,11 +28,14 @@ struct Connection<F> {
 pub(crate) fn connect(
     node: Node,
     trusted: Option<LightClient>,
+    risks: AcceptedRisks,
     check_proof: impl Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static,
 ) -> Result<Client, Error> {
     let mut settings = Settings::new(vec![node.url().to_owned()]);
     (settings.timeout, settings.request_timeout) = (TRY_FOR, TIMEOUT);
     settings.light_client = trusted;
+    settings.allow_short_deadlines = risks.short_deadline;
+    settings.allow_seized_holds = risks.seized;
     Ok(Client::with_host(settings, Connection { node, check_proof, began: Instant::now() })?)
 }
 

@@ -3,6 +3,7 @@
 use crate::error::{Error, reject};
 use crate::sdk::connect;
 use crate::trust::Trust;
+use crate::tx::holds::AcceptedRisks;
 use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
@@ -51,6 +52,7 @@ pub struct Session {
     pub trust: Option<Trust>,
     /// The receiver of progress, warnings and questions.
     pub user: Arc<dyn User>,
+    risks: AcceptedRisks,
     verifying: Arc<Mutex<Option<VerifyingClient>>>,
     sdk: Arc<OnceLock<quorate_sdk::Client>>,
 }
@@ -58,12 +60,24 @@ pub struct Session {
 impl Session {
     /// Creates a session without a user. It reads no file and sends no request yet.
     pub fn new(node: Client, trust: Option<Trust>) -> Self {
-        Self { node, trust, user: Arc::new(()), verifying: Arc::default(), sdk: Arc::default() }
+        Self {
+            node,
+            trust,
+            user: Arc::new(()),
+            risks: AcceptedRisks::default(),
+            verifying: Arc::default(),
+            sdk: Arc::default(),
+        }
     }
 
     /// Returns the session with a user.
     pub fn reporting(self, user: impl User + 'static) -> Self {
         Self { user: Arc::new(user), ..self }
+    }
+
+    /// Returns the session with the risks of holds that its user has accepted.
+    pub fn accepting(self, risks: AcceptedRisks) -> Self {
+        Self { risks, sdk: Arc::default(), ..self }
     }
 
     /// Makes a call that verifies its response, or returns `None` if the node is trusted. It saves the evidence of a fork.
@@ -101,7 +115,7 @@ impl Session {
         }
         // The client must not own itself, or it would never be dropped.
         let session = Self { sdk: Arc::default(), ..self.clone() };
-        let client = connect(self.node.clone(), self.trusted()?, move |proof| {
+        let client = connect(self.node.clone(), self.trusted()?, self.risks, move |proof| {
             session.verified(|client| client.check_proof(proof)).map(drop)
         })?;
         Ok(self.sdk.get_or_init(|| client))

@@ -3,13 +3,28 @@
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::program::{assert_says, program, run, text, wait_for, wait_until};
-use quorate_types::Word;
-use quorate_types::contracts::{ESCROW, asset_address};
+use quorate_sdk::abi::Abi;
+use quorate_sdk::api::At;
+use quorate_sdk::api::contracts::{ContractCode, ContractStorage, ContractStorageView};
+use quorate_sdk::api::state::StateCall;
+use quorate_sdk::api::submit::SimulateTx;
+use quorate_sdk::steps::Operation;
+use quorate_sdk::{
+    Client, ClientBuilder, Contract, ReadContractOptions, SendOptions, Sending, TransactionFile, sign_file,
+    signer_from_file,
+};
+use quorate_types::codec::List;
+use quorate_types::contracts::{ASSET_CODE, AssetSlot, ESCROW, account_address, asset_address};
 use quorate_types::crypto::SecretKey;
-use serde_json::Value;
+use quorate_types::proof::Content;
+use quorate_types::state::StateKey;
+use quorate_types::{Address, Nonce, Step, TransactionBody, Word};
+use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Output;
+use std::sync::LazyLock;
+use tokio::runtime::Runtime;
 
 /// A devnet whose chain admin and issuer has the key file `@root`.
 struct Shell(Devnet);
@@ -71,11 +86,24 @@ impl Shell {
             .to_owned()
     }
 
+    fn token(&self, symbol: &str) -> Address {
+        asset_address(self.json(&format!("query asset {symbol}"))["id"].as_str().unwrap().parse().unwrap())
+    }
+
+    fn sdk(&self) -> ClientBuilder {
+        Client::builder([&self.0.manifest().validators[0].rpc]).genesis_file(self.0.beside("genesis"))
+    }
+
     fn proves(&self, method: &str, params: &str, words: &[&str]) {
         self.succeed(&format!("proof save {method} {params} --out @proof"));
         self.shows("proof verify @proof --genesis @genesis", words);
         fs::remove_file(self.0.beside("proof")).unwrap();
     }
+}
+
+fn block_on<T>(future: impl Future<Output = T>) -> T {
+    static RUNTIME: LazyLock<Runtime> = LazyLock::new(|| Runtime::new().unwrap());
+    RUNTIME.block_on(Box::pin(future))
 }
 
 #[test]
@@ -125,15 +153,17 @@ fn powers_are_delegated_handed_over_and_renounced() {
     );
     shell.tx("root", "control-asset --asset BOND --powers pause,force,mint,freeze");
 
+    // A symbol selects only the sender's own asset.
+    let bond = shell.token("BOND");
     let delegate = format!("delegate --asset BOND --to {agent}");
-    let mint = format!("mint --asset BOND --to {agent} --amount 3");
+    let mint = format!("mint --asset {bond} --to {agent} --amount 3");
     shell.fails("root", &format!("{delegate} --powers mint"), "--mint-limit");
     let grant = format!("{delegate} --powers mint,freeze --mint-limit 5 --idempotency-key grant");
     shell.tx("root", &grant);
     shell.tx("agent", &mint);
     assert_says(&shell.tx("root", &grant), &["was made before"]);
     shell.fails("agent", &mint, "may mint only 2 more");
-    shell.tx("agent", &format!("freeze-holder --asset BOND --holder {heir}"));
+    shell.tx("agent", &format!("freeze-holder --asset {bond} --holder {heir}"));
     shell.tx("root", &format!("{delegate} --revoke"));
     shell.fails("agent", &mint, "lacks the power mint");
 
@@ -144,30 +174,30 @@ fn powers_are_delegated_handed_over_and_renounced() {
     );
     a_reason_is_escaped(&shell, &hold, &agent);
     let claim = format!("claim-hold {hold} --preimage-file @secret");
-    shell.fails("agent", &claim, "left only 6 BOND");
+    shell.fails("agent", &claim, "left only 6 of the hold's 10 units");
     shell.tx("agent", &format!("{claim} --allow-seized"));
 
     let offer = format!("offer-office --asset BOND --to {heir}");
     shell.tx("root", &offer);
     shell.tx("root", "offer-office --asset BOND --withdraw");
-    shell.fails("heir", "accept-office --asset BOND", "lacks this power");
+    shell.fails("heir", &format!("accept-office --asset {bond}"), "lacks this power");
     shell.tx("root", &offer);
-    shell.tx("heir", "accept-office --asset BOND");
+    shell.tx("heir", &format!("accept-office --asset {bond}"));
     shell.tx("heir", &mint);
     shell.fails("heir", "set-status --status closed", "offer-office");
-    shell.tx("heir", "pause --asset BOND");
+    shell.tx("heir", &format!("pause --asset {bond}"));
     shell.fails("heir", &mint, "The asset is paused");
     shell.fails("agent", &format!("pay-hold {hold}"), "the asset is paused");
-    shell.tx("heir", "renounce --asset BOND --powers mint,pause");
+    shell.tx("heir", &format!("renounce --asset {bond} --powers mint,pause"));
     shell.fails("heir", &mint, "given up the power mint");
     shell.tx("root", &format!("set-roles --address {heir} --role member"));
-    shell.fails("heir", &format!("freeze-holder --asset BOND --holder {agent}"), "suspended");
+    shell.fails("heir", &format!("freeze-holder --asset {bond} --holder {agent}"), "suspended");
     shell.shows("query asset BOND --genesis @genesis", &["force, freeze", "suspended"]);
 }
 
 /// Takes one bond from a hold with a direct call, because `force-transfer` rejects control characters.
 fn a_reason_is_escaped(shell: &Shell, hold: &str, to: &str) {
-    let token = asset_address(shell.json("query asset BOND")["id"].as_str().unwrap().parse().unwrap());
+    let token = shell.token("BOND");
     let call = format!(
         "contract call {token} forcedTransferFromHold {hold} {to} 1 wipe\u{1b}[2J --key @root --wait"
     );
@@ -216,7 +246,7 @@ fn secrets_are_kept(shell: &Shell, bob: &str) {
     shell.fails("root", &format!("create-hold {terms} --allow-short-deadline"), "already exists");
 
     for (content, cause) in
-        [("12".repeat(32), "does not have its digest"), ("12".to_owned(), "64 hex digits")]
+        [("12".repeat(32), "does not match the hold's digest"), ("12".to_owned(), "64 hex digits")]
     {
         fs::write(shell.0.beside("wrong"), content).unwrap();
         shell.fails("bob", &format!("claim-hold {hold} --preimage-file @wrong"), cause);
@@ -249,6 +279,166 @@ fn an_expired_hold_is_refunded_and_forgotten(shell: &Shell, bob: &str) {
     shell.tx("carol", &format!("pay-hold {hold}"));
     shell.tx("root", &format!("forget-hold {hold}"));
     shell.proves("hold", &format!("id={hold}"), &["does not exist"]);
+}
+
+/// Creates a hold of 10 controlled bonds for `to`, and returns its id and the preimage in the file `@secret`.
+fn hash_lock(shell: &Shell, to: &str) -> (String, String) {
+    shell.tx("root", "create-asset --symbol BOND --supply 100 --freezable");
+    shell.tx("root", "control-asset --asset BOND --powers force,freeze");
+    let hold = shell.hold(&format!("--to {to} --amount 10BOND --new-secret @secret --expires-in 1day"));
+    (hold, fs::read_to_string(shell.0.beside("secret")).unwrap().trim().to_owned())
+}
+
+#[test]
+fn every_command_refuses_an_unsafe_claim() {
+    let shell = Shell::start("--protocol-version 4");
+    let bob = shell.register("bob", "");
+    let (hold, secret) = hash_lock(&shell, &bob);
+    let claim = json!({ "type": "claim_hold", "hold": hold, "preimage": secret, "gas": 200_000 });
+    let refuses = |steps: Value, cause: &str| {
+        fs::write(shell.0.beside("steps"), steps.to_string()).unwrap();
+        for end in ["--wait", "--out @refused"] {
+            let output = shell.run(&format!("tx steps @steps --allow-short-deadline --key @root {end}"));
+            assert!(!output.status.success(), "{}", text(&output));
+            assert_says(&text(&output), &["nothing was sent", cause]);
+        }
+    };
+    let mut guess = claim.clone();
+    guess["preimage"] = json!(Word::ZERO);
+    refuses(json!([guess]), "does not match");
+    refuses(json!([claim, { "type": "pay_hold", "hold": hold }]), "Send the claim alone");
+    fs::write(shell.0.beside("claim"), json!([claim]).to_string()).unwrap();
+    shell.fails("root", "steps @claim --idempotency-key claim", "Send the claim alone");
+    shell.fails("root", "steps @claim --require-time-before 2999-01-01", "Send the claim alone");
+
+    shell.shows("tx steps @claim --key @bob --out @signed", &["shows the preimage"]);
+    shell.tx(
+        "root",
+        &format!("force-transfer --asset BOND --hold {hold} --to {bob} --amount 3 --reason order"),
+    );
+    refuses(json!([claim]), "--allow-seized");
+    shell.shows("tx sign @signed --online", &["Do not sign", "left only 7"]);
+    for line in [
+        "tx submit @signed".to_owned(),
+        format!("contract call {ESCROW} claim {hold} {secret} --key @root"),
+        format!("contract read {ESCROW} claim {hold} {secret}"),
+    ] {
+        assert_says(&text(&shell.run(&line)), &["nothing was sent", "--allow-seized"]);
+    }
+    shell.shows("tx steps @claim --allow-seized --key @root --out @allowed", &["shows the preimage"]);
+
+    shell.succeed("tx submit @signed --allow-seized --wait");
+    refuses(json!([guess]), "already decided");
+}
+
+#[test]
+fn every_method_of_the_sdk_refuses_an_unsafe_claim() {
+    let shell = Shell::start("--protocol-version 4");
+    let bob = shell.register("bob", "");
+    let (hold, secret) = hash_lock(&shell, &bob);
+    shell.tx(
+        "root",
+        &format!("force-transfer --asset BOND --hold {hold} --to {bob} --amount 3 --reason order"),
+    );
+    block_on(claim_a_seized_hold(&shell, hold.parse().unwrap(), secret.parse().unwrap())).unwrap();
+}
+
+async fn claim_a_seized_hold(shell: &Shell, hold: Word, preimage: Word) -> Result<(), quorate_sdk::Error> {
+    let key = signer_from_file(shell.0.beside("root"))?;
+    let client = shell.sdk().allow_short_deadlines().build()?;
+    let content = shell.sdk().allow_seized_holds().build()?;
+    let (me, options) = (client.account(key.clone()), SendOptions::default);
+    let claim = vec![Step::from(Operation::ClaimHold { hold, preimage })];
+    let file = content.account(key.clone()).prepare(claim.clone(), options()).await?;
+    let transaction = file.transaction().unwrap();
+    let escrow = Contract::new(ESCROW, Abi::built_in(ESCROW).unwrap().clone());
+    let arguments = [json!(hold), json!(preimage)];
+    let refusals = [
+        me.send(claim.clone(), options()).await.err(),
+        me.send_many(vec![(file.body.instructions[..1].to_vec(), options())]).await.err(),
+        me.prepare(claim, options()).await.err(),
+        client.submit(&file).await.err(),
+        client.send_signed(&transaction, Sending::default()).await.err(),
+        client.ask(&SimulateTx { tx: hex::encode(transaction.bytes()) }).await.err(),
+        client.read_contract(&escrow, "claim", &arguments, ReadContractOptions::default()).await.err(),
+    ];
+    assert_eq!(refusals.each_ref().map(|error| error.as_ref()?.reason()), [Some("seized_hold"); 7]);
+
+    let steps = [Operation::ClaimHold { hold, preimage }, Operation::PayHold { hold }];
+    let calls = steps.iter().map(Operation::instruction).collect();
+    let mut shared =
+        TransactionFile::new(file.chain, TransactionBody::new(file.chain, me.address(), Nonce(0), calls)?);
+    assert_says(&sign_file(&mut shared, &*key).await.unwrap_err().to_string(), &["Send the claim alone"]);
+    fs::write(shell.0.beside("shared"), shared.to_json()).unwrap();
+    assert_says(&text(&shell.run("tx sign @shared --key @root")), &["nothing was signed"]);
+
+    assert_eq!(content.submit(&file).await?.actions()[0].preimage, Some(preimage));
+    Ok(())
+}
+
+#[test]
+fn a_controlled_asset_has_its_real_code_unless_the_request_is_that_of_release_0_5() {
+    let shell = Shell::start("--protocol-version 4");
+    shell.tx("root", "create-asset --symbol BOND --freezable");
+    shell.tx("root", "control-asset --asset BOND --powers freeze");
+    let token = shell.token("BOND");
+    let client = shell.sdk().build().unwrap();
+    let real = block_on(client.state(ContractCode::new(token))).unwrap().value.unwrap();
+    assert_eq!(real.code[..], include_bytes!("../../../chain/types/src/contracts/controlled_token.bin")[..]);
+    let hash = Word::keccak(&real.code).to_string();
+    assert_eq!(block_on(client.prove_code(token, At::Latest)).unwrap().params["version_4"], true);
+    shell.shows(&format!("contract prove {token} --code --genesis @genesis --out @code"), &[&hash]);
+    shell.shows("proof verify @code --genesis @genesis", &[&hash]);
+
+    let fetch = |version_4: bool| -> Value {
+        let params = json!({ "address": token, "prove": true, "version_4": version_4 });
+        let response: Value = shell.0.node(0).call("contract_code", &params).unwrap();
+        fs::write(shell.0.beside("response"), response.to_string()).unwrap();
+        response
+    };
+    fetch(true);
+    shell.shows("proof verify @response --genesis @genesis", &[&hash]);
+    let released = fetch(false);
+    assert_eq!(released["code"], hex::encode(ASSET_CODE));
+    assert_eq!(released.get("version_4"), None, "release 0.5.0 would reject the proof file");
+}
+
+/// Freezes an organisation with a member that has not consented, and returns the request for that member's status and roles.
+fn slots_of_a_frozen_member(shell: &Shell) -> ContractStorage {
+    let organisation = SecretKey::from_seed(&[1; 32]).public();
+    shell.tx("root", &format!("register-organisation --organisation {organisation} --name Frozen"));
+    let member = shell.register("member", &format!("--organisation {organisation} --role member,issuer"));
+    shell.tx("root", &format!("link-address --address {member}"));
+    shell.tx("root", &format!("set-organisation-status --organisation {organisation} --status frozen"));
+    shell.tx("root", "create-asset --symbol BOND");
+    shell.tx("root", "link-address --asset BOND");
+    let member = account_address(member.parse().unwrap());
+    let slots = vec![AssetSlot::Status(member).word(), AssetSlot::Roles(member).word()];
+    ContractStorage::new(shell.token("BOND"), List::new(slots).unwrap())
+}
+
+#[test]
+fn the_status_slot_of_a_frozen_member_verifies_with_and_without_release_0_5() {
+    const CANNOT_SEND: u128 = 2;
+    const ISSUER: u128 = 1;
+    let values = |view: ContractStorageView| {
+        view.slots.iter().map(|one| one.value.to_u128().unwrap()).collect::<Vec<_>>()
+    };
+    for (options, expected) in [("", [CANNOT_SEND, 0]), ("--protocol-version 4", [0, ISSUER])] {
+        let shell = Shell::start(options);
+        let call = slots_of_a_frozen_member(&shell);
+        let verified = block_on(shell.sdk().build().unwrap().state(call.clone())).unwrap().value.unwrap();
+        assert_eq!(verified.version_4, !options.is_empty());
+        assert_eq!(values(verified), expected);
+
+        // Release 0.5.0 proves and reads no slot of the registry, and takes the role slot for an ordinary one.
+        let answer = shell.0.node(0).ask(&call.clone().proven()).unwrap();
+        let Content::State(entries) = &answer.proof.as_ref().unwrap().content else { panic!("{answer:?}") };
+        let keys = entries.iter().map(|entry| &entry.key.0);
+        let slots: Vec<_> = keys.filter(|key| matches!(key, StateKey::Slot(..))).collect();
+        assert_eq!(slots, [&StateKey::Slot(call.address, call.slots[1])]);
+        assert_eq!(values(answer.value), [CANNOT_SEND, 0]);
+    }
 }
 
 #[test]

@@ -5,13 +5,17 @@ use crate::contract_output::{abi_at, missing_function, revert_text};
 use crate::error::{Error, bad, reject};
 use crate::links::{check_asset_ids, unlinked_account, unlinked_asset, unlinked_receiver};
 use crate::query::{explain_pruned, has_code};
+use crate::sdk::run;
 use crate::session::Session;
+use crate::tx::holds::explain_refusal;
 use quorate_abi::{Abi, AbiError, Artifact, Call, Item};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::contract_calls::ESTIMATED_GAS;
 use quorate_rpc_client::types::contracts::{ContractRead, ContractReadView};
+use quorate_sdk::steps;
 use quorate_types::codec::Bytes;
+use quorate_types::contracts::ESCROW;
 use quorate_types::{Address, Amount, Instruction};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -75,6 +79,10 @@ impl FunctionCall {
         let mut request =
             ContractRead::new(address, Bytes::new(call.data.clone()).map_err(bad("the arguments"))?);
         (request.from, request.height) = (from, at);
+        if address == ESCROW {
+            let step = steps::call_contract(address, &call.data, Amount(0), None)?;
+            run(session.sdk()?.check_claims(&[step])).map_err(explain_refusal)?;
+        }
         let result = node.ask(&request).map_err(|error| explain_pruned(error.into(), node))?;
         let height = At::Height(result.height);
         if !result.success {

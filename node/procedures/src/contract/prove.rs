@@ -4,6 +4,7 @@ use crate::contract_output;
 use crate::error::{Error, bad, reject};
 use crate::proof::explanation::{Explanation, explain_code, explain_storage, layout_of};
 use crate::query::{bad_response, explain_missing_state};
+use crate::sdk::run;
 use crate::session::Session;
 use quorate_abi::Abi;
 use quorate_abi::storage::{Layout, ROUNDS_MAX, known_slots};
@@ -33,7 +34,7 @@ pub struct Proven {
 pub fn code(session: &Session, address: Address, height: At) -> Result<Proven, Error> {
     let mut call = ContractCode::new(address);
     call.height = height;
-    let (saved, value) = fetch(session, &call)?;
+    let (saved, value) = fetch(session, call)?;
     Ok(Proven { saved, explanation: explain_code(&value)?, value })
 }
 
@@ -41,7 +42,7 @@ pub fn code(session: &Session, address: Address, height: At) -> Result<Proven, E
 pub fn slots(session: &Session, address: Address, slots: Vec<Word>, height: At) -> Result<Proven, Error> {
     let mut call = ContractStorage::new(address, List::new(slots).map_err(bad("--slot"))?);
     call.height = height;
-    let (saved, value) = fetch(session, &call)?;
+    let (saved, value) = fetch(session, call)?;
     Ok(Proven { saved, explanation: explain_storage(&value, None, None)?, value })
 }
 
@@ -78,7 +79,8 @@ pub fn logs(session: &Session, id: TransactionId, abi: &Abi) -> Result<Proven, E
     Ok(Proven { saved, value: json!(answer), explanation })
 }
 
-fn fetch<C: StateCall>(session: &Session, call: &C) -> Result<(SavedProof, Value), Error> {
+fn fetch<C: StateCall>(session: &Session, call: C) -> Result<(SavedProof, Value), Error> {
+    let call = run(session.sdk()?.for_chain(call))?;
     let saved = session.node.save_proof(C::METHOD, json!(call));
     let saved =
         saved.map_err(|error| explain_missing_state(error.into(), &session.node, call.options().height))?;

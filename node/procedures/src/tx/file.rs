@@ -12,7 +12,7 @@ use quorate_platform::files::{read_json, replace, write_out};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::description::{Description, assets_of};
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
-use quorate_sdk::{Approvals, find_mistakes, merge_files, signer_name};
+use quorate_sdk::{Approvals, check_claim_is_alone, find_mistakes, merge_files, signer_name};
 use quorate_types::crypto::Domain;
 use quorate_types::transaction::KeyWitness;
 use quorate_types::{AccountId, Instruction, PublicKey, Transaction, TransactionBody};
@@ -115,6 +115,8 @@ pub fn sign(
     }
     if !keys.is_empty() {
         consent::check_explicit(&file.body)?;
+        check_claim_is_alone(&file.body.instructions)
+            .map_err(|cause| Error::Usage(format!("nothing was signed, because {cause}")))?;
         file.check_signatures().map_err(Error::Usage)?;
         add_signatures(file, keys)?;
         review.approvals.iter_mut().for_each(|approvals| approvals.recount(file));

@@ -2,7 +2,7 @@
 
 use super::builder::StepBuilder;
 use super::control_failures::transfer_obstacle;
-use crate::error::{Error, reject};
+use crate::error::Error;
 use crate::sdk::run;
 use crate::session::Session;
 use crate::system_state::party_name;
@@ -12,10 +12,11 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files::{folder_of, read_as, sync_name, unnamed_in};
 use quorate_rpc_client::types::operations::{Operation, hold_id};
 use quorate_rpc_client::types::system_state::HoldOf;
+use quorate_sdk::ErrorKind;
 use quorate_types::contracts::ESCROW;
 use quorate_types::state::{Hold, HoldState};
 use quorate_types::{Instruction, Step, TransactionBody, Word};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, Write};
 use std::path::Path;
 
 /// The 32 bytes that claim a hash-locked hold. Its file has them in hex.
@@ -43,6 +44,11 @@ impl Secret {
         Hold::digest_of(self.0)
     }
 
+    /// Returns the operation that claims a hold with the secret.
+    pub const fn claim(&self, hold: Word) -> Operation {
+        Operation::ClaimHold { hold, preimage: self.0 }
+    }
+
     /// Writes the secret durably to a new file that only its owner can read.
     pub fn save(&self, path: &Path) -> Result<(), Error> {
         let write = || -> io::Result<()> {
@@ -53,7 +59,7 @@ impl Secret {
             sync_name(path)
         };
         write().map_err(|error| match error.kind() {
-            ErrorKind::AlreadyExists => Error::in_file(
+            io::ErrorKind::AlreadyExists => Error::in_file(
                 path,
                 "the file already exists, and may have the secret of an earlier hold. Look for that hold with `quorate \
                  query holds ADDRESS`, and choose another file for a new one",
@@ -69,59 +75,60 @@ pub fn parse_word(text: &str) -> Result<Word, &'static str> {
     format!("0x{digits}").parse().map_err(|_| "expected 32 bytes as 64 hex digits")
 }
 
-/// Fails if a body creates or claims a hash-locked hold too close to its deadline.
-pub fn check_deadlines(session: &Session, body: &TransactionBody) -> Result<(), Error> {
-    run(session.sdk()?.check_deadlines(body)).map_err(|error| match error {
-        Error::Sdk(error) if error.reason() == Some("short_deadline") => {
-            Error::Usage(format!("{error} with --allow-short-deadline, an option of `quorate tx create-hold`, `claim-hold`, `steps` \
-             and `submit`"))
+/// The risks of hash-locked holds that the user has accepted.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct AcceptedRisks {
+    /// Whether a hold may be created or claimed close to its deadline.
+    pub short_deadline: bool,
+    /// Whether a hold may be claimed although forced transfers have taken a part of it.
+    pub seized: bool,
+}
+
+/// Runs the SDK's checks of holds, and asks before a claim that an arbiter or the issuer's controls can thwart.
+pub(super) fn check_holds(session: &Session, body: &TransactionBody) -> Result<(), Error> {
+    run(session.sdk()?.check_holds(body)).map_err(explain_refusal)?;
+    let Some(id) = claimed_hold(body) else { return Ok(()) };
+    let Some(hold) = session.find(HoldOf::new(id))?.filter(|hold| hold.state == HoldState::Open) else {
+        return Ok(());
+    };
+    let arbiter = hold.arbiter.filter(|arbiter| *arbiter != hold.beneficiary).map(party_name);
+    let contested = arbiter
+        .map(|arbiter| format!("the arbiter {arbiter} can refund the hold before this claim is committed"));
+    let delayed = transfer_obstacle(&session.node, hold.asset, hold.beneficiary.account)
+        .map(|obstacle| format!("the hold cannot be paid at present. {obstacle}"));
+    for warning in contested.into_iter().chain(delayed) {
+        session.user.warn_or_ask(&warning, "Publish the preimage anyway?")?;
+    }
+    Ok(())
+}
+
+/// Adds the option that accepts a risk to the SDK's refusal of a hold or a claim.
+pub(crate) fn explain_refusal(error: Error) -> Error {
+    let Error::Sdk(refusal) = &error else { return error };
+    let option = match refusal.reason() {
+        Some("short_deadline") => {
+            " with --allow-short-deadline, an option of `quorate tx create-hold`, `claim-hold`, `steps` and `submit`"
         }
-        error => error,
-    })
+        Some("seized_hold") => {
+            " with --allow-seized, an option of `quorate tx claim-hold`, `steps` and `submit`"
+        }
+        _ if refusal.kind() == ErrorKind::InvalidInput => "",
+        _ => return error,
+    };
+    Error::Usage(format!("nothing was sent, because {refusal}{option}"))
 }
 
 impl StepBuilder<'_> {
-    /// Checks steps as [`check_deadlines`] does.
-    pub fn check_deadlines(&self, steps: &[Step]) -> Result<(), Error> {
-        check_deadlines(self.session, &self.draft(steps.to_vec())?)
+    /// Refuses a hash-locked hold or a claim that the sender would refuse later.
+    pub fn check_holds(&self, steps: &[Step]) -> Result<(), Error> {
+        run(self.session.sdk()?.check_holds(&self.draft(steps.to_vec())?)).map_err(explain_refusal)
     }
+}
 
-    /// Returns the only step of a claim. It checks the hold first, because even a simulation shows the secret to the node.
-    /// Without `allow_seized`, it refuses a hold from which a forced transfer has taken a part.
-    pub fn claim(&self, id: Word, secret: &Secret, allow_seized: bool) -> Result<Vec<Step>, Error> {
-        let steps = self.steps(Operation::ClaimHold { hold: id, preimage: secret.0 })?;
-        let refuse = |cause| {
-            reject(format!(
-                "the preimage was not sent, because {cause}. Check it with: quorate query hold {id}"
-            ))
-        };
-        let hold = match self.session.find(HoldOf::new(id))? {
-            None => return refuse("there is no such hold"),
-            Some(hold) if hold.state != HoldState::Open => return refuse("the hold is already decided"),
-            Some(hold) if hold.digest != Some(secret.digest()) => {
-                return refuse("the hold does not have its digest");
-            }
-            Some(hold) if hold.remaining.0 == 0 => return refuse("forced transfers have emptied the hold"),
-            Some(hold) => hold,
-        };
-        if hold.seized.0 > 0 && !allow_seized {
-            return reject(format!(
-                "the preimage was not sent, because forced transfers have left only {} in the hold. To claim that \
-                 rest, pass --allow-seized",
-                self.units.words(hold.asset, hold.remaining)
-            ));
-        }
-        let arbiter = hold.arbiter.filter(|arbiter| *arbiter != hold.beneficiary).map(party_name);
-        let contested = arbiter.map(|arbiter| {
-            format!("the arbiter {arbiter} can refund the hold before this claim is committed")
-        });
-        let delayed = transfer_obstacle(&self.session.node, hold.asset, hold.beneficiary.account)
-            .map(|obstacle| format!("the hold cannot be paid at present. {obstacle}"));
-        for warning in contested.into_iter().chain(delayed) {
-            self.session.user.warn_or_ask(&warning, "Publish the preimage anyway?")?;
-        }
-        Ok(steps)
-    }
+/// Returns the id of the hold whose preimage is in a transaction.
+pub(super) fn claimed_hold(body: &TransactionBody) -> Option<Word> {
+    body.instructions.iter().find_map(|step| called_hold(step, &["claim"]))
 }
 
 /// Returns the ids of the holds that a transaction's steps create if they succeed.

@@ -3,6 +3,7 @@
 use super::checks::{check_callee, check_grants, check_transfers, failure_of, simulation_advice};
 use super::consent::{check_consent, check_explicit, consenting};
 use super::file::{add_signatures, to_transaction};
+use super::holds::{check_holds, claimed_hold};
 use super::report::receipt;
 use crate::error::{Error, bad};
 use crate::links::name;
@@ -80,6 +81,9 @@ impl<'a> Sender<'a> {
     /// Completes and signs a body for other signers, with `nonce` or else the account's next one. Nothing is sent.
     pub fn prepare(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<TransactionFile, Error> {
         self.check(body)?;
+        if claimed_hold(body).is_some() {
+            self.session.user.warn("the transaction file shows the preimage to everybody who can read it");
+        }
         let nonce = nonce.map_or_else(|| run(self.account.next_nonce()), Ok);
         let numbered =
             TransactionBody { nonce: nonce.map_err(|error| self.explain(body, error))?, ..body.clone() };
@@ -143,6 +147,7 @@ impl<'a> Sender<'a> {
     fn check(&self, body: &TransactionBody) -> Result<(), Error> {
         run(self.session.sdk()?.check_version(body, self.signers()))?;
         check_explicit(body)?;
+        check_holds(self.session, body)?;
         check_transfers(&self.session.node, &body.instructions)
     }
 
@@ -206,6 +211,7 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     run(sdk.check_version(&file.body, file.keys()))?;
     // Wallets and offline signers have not been warned.
     check_explicit(&file.body)?;
+    check_holds(session, &file.body)?;
     check_consent(session, consenting(&file.body), &file.keys())?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;

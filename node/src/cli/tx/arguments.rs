@@ -6,7 +6,7 @@ use crate::cli::trust::Trust;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
-use quorate_procedures::tx::StepBuilder;
+use quorate_procedures::tx::holds::AcceptedRisks;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
@@ -22,21 +22,36 @@ pub(crate) struct SendingArgs {
     pub(super) wait: bool,
 }
 
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 pub(crate) struct Margin {
     /// Create a hash-locked hold with less than three hours left, or claim one in its last ten minutes. A claim that comes
     /// too late publishes the preimage and gets nothing.
     #[arg(long)]
-    pub(super) allow_short_deadline: bool,
+    allow_short_deadline: bool,
 }
 
 impl Margin {
-    /// Returns the steps, unless one is closer to a hold's deadline than the user allows.
-    pub(super) fn checked(&self, builder: &StepBuilder, steps: Vec<Step>) -> Result<Vec<Step>, CliError> {
-        if !self.allow_short_deadline {
-            builder.check_deadlines(&steps)?;
-        }
-        Ok(steps)
+    pub(super) fn accepted(&self) -> AcceptedRisks {
+        let mut risks = AcceptedRisks::default();
+        risks.short_deadline = self.allow_short_deadline;
+        risks
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ClaimRisks {
+    /// Claim the rest of a hold from which a forced transfer has taken a part.
+    #[arg(long)]
+    allow_seized: bool,
+    #[command(flatten)]
+    margin: Margin,
+}
+
+impl ClaimRisks {
+    pub(super) fn accepted(&self) -> AcceptedRisks {
+        let mut risks = self.margin.accepted();
+        risks.seized = self.allow_seized;
+        risks
     }
 }
 

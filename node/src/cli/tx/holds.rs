@@ -1,13 +1,13 @@
 //! The subcommands of `quorate tx` that create, decide and pay holds.
 
-use super::arguments::{Margin, SigningArgs, account_id};
+use super::arguments::{ClaimRisks, Margin, SigningArgs, account_id};
 use super::contracts::salt;
 use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, Subcommand};
 use quorate_platform::clock::now;
 use quorate_procedures::amounts::WrittenAmount;
 use quorate_procedures::tx::StepBuilder;
-use quorate_procedures::tx::holds::{Secret, parse_word};
+use quorate_procedures::tx::holds::{AcceptedRisks, Secret, parse_word};
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::operations::Operation;
 use quorate_rpc_client::types::system_state::deadline_time;
@@ -43,11 +43,8 @@ pub(crate) enum HoldCommand {
         /// A file with the 32-byte preimage in hex, as `quorate tx create-hold --new-secret` writes it.
         #[arg(long, value_name = "FILE", conflicts_with_all = FALLIBLE_OPTIONS)]
         preimage_file: PathBuf,
-        /// Claim the rest of a hold from which a forced transfer has taken a part.
-        #[arg(long)]
-        allow_seized: bool,
         #[command(flatten)]
-        margin: Margin,
+        risks: ClaimRisks,
         #[command(flatten)]
         target: Target,
     },
@@ -137,8 +134,9 @@ impl Terms {
             arbiter: self.arbiter,
             salt: self.salt,
         })?;
-        let steps = self.margin.checked(builder, steps)?;
         if let Some((secret, path)) = secret.zip(self.new_secret.as_ref()) {
+            // A refused hold must not leave a file that blocks the next attempt.
+            builder.check_holds(&steps)?;
             secret.save(path)?;
             let note = format!("saved the secret in {}. Its digest is {}", path.display(), secret.digest());
             builder.session.user.progress(&note);
@@ -159,20 +157,19 @@ impl HoldCommand {
         }
     }
 
+    pub(super) fn accepted_risks(&self) -> AcceptedRisks {
+        match self {
+            Self::Create { terms, .. } => terms.margin.accepted(),
+            Self::Claim { risks, .. } => risks.accepted(),
+            _ => AcceptedRisks::default(),
+        }
+    }
+
     pub(super) fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, CliError> {
         match self {
             Self::Create { terms, .. } => terms.steps(builder),
-            Self::Claim { preimage_file, allow_seized, margin, target } => {
-                if target.signing.out.is_some() {
-                    builder
-                        .session
-                        .user
-                        .warn("the transaction file shows the preimage to everybody who can read it");
-                }
-                margin.checked(
-                    builder,
-                    builder.claim(target.hold, &Secret::read(preimage_file)?, *allow_seized)?,
-                )
+            Self::Claim { preimage_file, target, .. } => {
+                builder.steps(Secret::read(preimage_file)?.claim(target.hold))
             }
             Self::Release(target) => builder.steps(Operation::ReleaseHold { hold: target.hold }),
             Self::Refund(target) => builder.steps(Operation::RefundHold { hold: target.hold }),

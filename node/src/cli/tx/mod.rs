@@ -17,7 +17,7 @@ mod tests;
 use super::abi_files::AbiFiles;
 use super::terminal::Terminal;
 use crate::error::CliError;
-use arguments::{Margin, SendingArgs};
+use arguments::{ClaimRisks, SendingArgs};
 pub(super) use arguments::{SigningArgs, account_id, open_keys, sender};
 use clap::Subcommand;
 use commands::InstructionCommand;
@@ -33,7 +33,7 @@ use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
 use quorate_procedures::amounts::Units;
-use quorate_procedures::tx::holds::check_deadlines;
+use quorate_procedures::tx::holds::AcceptedRisks;
 use quorate_procedures::tx::{Sender, Sent, StepBuilder, describe, file, review, steps, submit};
 use quorate_rpc_client::Client;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
@@ -69,7 +69,7 @@ pub(crate) enum TxCommand {
         #[arg(value_name = "FILE", required = true)]
         files: Vec<PathBuf>,
         #[command(flatten)]
-        margin: Margin,
+        risks: ClaimRisks,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -81,7 +81,7 @@ pub(crate) enum TxCommand {
         /// The transaction file with all required signatures.
         file: PathBuf,
         #[command(flatten)]
-        margin: Margin,
+        risks: ClaimRisks,
         #[command(flatten)]
         sending: SendingArgs,
         #[command(flatten)]
@@ -108,8 +108,7 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             Ok(vec![command.instruction(builder.sender, builder.units)?.into()])
         }),
         TxCommand::Contract(command) => make(command.signing(), None, output, |builder| {
-            Margin::default()
-                .checked(builder, vec![command.instruction(builder.sender, builder.units)?.into()])
+            Ok(vec![command.instruction(builder.sender, builder.units)?.into()])
         }),
         TxCommand::Membership(command) => {
             make(command.signing(), built_in, output, |builder| command.steps(builder))
@@ -118,20 +117,22 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             make(&command.target().signing, built_in, output, |builder| command.steps(builder))
         }
         TxCommand::Hold(command) => {
-            make(command.signing(), built_in, output, |builder| command.steps(builder))
+            make_accepting(command.accepted_risks(), command.signing(), built_in, output, |builder| {
+                command.steps(builder)
+            })
         }
-        TxCommand::Steps { files, margin, signing } => make(&signing, None, output, |builder| {
-            let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
-            let written = lists.collect::<Result<Vec<_>, _>>()?.concat();
-            margin.checked(builder, builder.units.read_steps(&written, builder.sender)?)
-        }),
+        TxCommand::Steps { files, risks, signing } => {
+            make_accepting(risks.accepted(), &signing, None, output, |builder| {
+                let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
+                let written = lists.collect::<Result<Vec<_>, _>>()?.concat();
+                builder.units.read_steps(&written, builder.sender)
+            })
+        }
         TxCommand::File(command) => files::run(&command, output),
-        TxCommand::Submit { file, margin, sending, abis } => {
+        TxCommand::Submit { file, risks, sending, abis } => {
             let session = Session::new(sending.node.client()?, None).reporting(Terminal::new(output));
+            let session = session.accepting(risks.accepted());
             let file = file::read(&file)?;
-            if !margin.allow_short_deadline {
-                check_deadlines(&session, &file.body)?;
-            }
             // The logs and results of linked assets and system contracts are decoded without --abi.
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
@@ -149,7 +150,7 @@ pub(super) fn send_with_abi(
     abi: &Abi,
     output: Output,
 ) -> Result<(), CliError> {
-    make(args, Some(abi), output, |builder| Margin::default().checked(builder, vec![call.into()]))
+    make(args, Some(abi), output, |_| Ok(vec![call.into()]))
 }
 
 /// Makes and signs a transaction, then sends it or writes it to a file.
@@ -159,10 +160,21 @@ fn make(
     output: Output,
     steps: impl FnOnce(&StepBuilder) -> Result<Vec<Step>, CliError>,
 ) -> Result<(), CliError> {
+    make_accepting(AcceptedRisks::default(), args, abi, output, steps)
+}
+
+/// Runs [`make`] for a command whose options can accept the risks of holds.
+fn make_accepting(
+    risks: AcceptedRisks,
+    args: &SigningArgs,
+    abi: Option<&Abi>,
+    output: Output,
+    steps: impl FnOnce(&StepBuilder) -> Result<Vec<Step>, CliError>,
+) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
-    let session = args.trust.session(args.node())?.reporting(Terminal::new(output));
+    let session = args.trust.session(args.node())?.reporting(Terminal::new(output)).accepting(risks);
     let (mut sender, mut units) =
         (Sender::new(&session, account, &keys, args.chain_id)?, Units::of(&session)?);
     sender.abi = abi;

@@ -3,7 +3,6 @@
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
-use crate::mistakes::shared_claim;
 use crate::receipt::Receipt;
 use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer};
 use quorate_rpc_types::idempotency::{
@@ -58,14 +57,6 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    /// Refuses a claim that another step could undo, for a transaction that is sent without a review.
-    pub(crate) fn unless_shared_claim(self) -> Result<Self, Error> {
-        let Some(mistake) = shared_claim(&self.body.instructions) else { return Ok(self) };
-        Err(Error::invalid(format_args!(
-            "nothing was sent. {mistake} To send it anyway, use prepare and submit"
-        )))
-    }
-
     pub(crate) fn with_nonce(&self, nonce: Nonce) -> TransactionBody {
         TransactionBody { nonce, ..self.body.clone() }
     }
@@ -139,7 +130,7 @@ impl Account {
     /// # Errors
     /// See [`ErrorKind`]. Check [`Error::is_retry_safe`] before you repeat the call.
     pub async fn send(&self, steps: Vec<Step>, options: SendOptions) -> Result<Receipt, Error> {
-        let plan = self.plan(steps, options).await?.unless_shared_claim()?;
+        let plan = self.plan(steps, options).await?;
         self.send_plan(&plan).await
     }
 
@@ -163,7 +154,6 @@ impl Account {
         let signers = self.signers.iter().chain(&options.co_signers).map(|signer| signer.public_key());
         self.client.check_version(&body, signers.collect()).await?;
         self.client.check_consent(&body).await?;
-        self.client.check_deadlines(&body).await?;
         self.client.check_linked(&body).await?;
         Ok(Plan { body, options })
     }

@@ -56,7 +56,9 @@ impl Account {
     ) -> Result<Vec<Result<Receipt, Error>>, Error> {
         let mut plans = Vec::new();
         for (steps, options) in transactions {
-            plans.push(self.plan(steps, options).await?.unless_shared_claim()?);
+            let plan = self.plan(steps, options).await?;
+            self.client.check_holds(&plan.body).await?;
+            plans.push(plan);
         }
         let (mut results, mut stopped): (Results, _) = (plans.iter().map(|_| None).collect(), None);
         for batch in batches(&plans, &self.recorded(&plans).await) {

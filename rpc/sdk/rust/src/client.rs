@@ -39,8 +39,10 @@ pub struct Settings {
     pub consent: Consent,
     /// The function that receives warnings. Without one, [`Consent::Warn`] checks nothing.
     pub on_warning: Option<fn(&str)>,
-    /// Whether to skip [`Client::check_deadlines`], which demands a margin before the deadline of a hash-locked hold.
+    /// Whether [`Client::check_holds`] demands no margin before the deadline of a hash-locked hold.
     pub allow_short_deadlines: bool,
+    /// Whether [`Client::check_claims`] accepts a hold from which forced transfers have taken a part.
+    pub allow_seized_holds: bool,
 }
 
 impl Settings {
@@ -58,6 +60,7 @@ impl Settings {
             consent: Consent::Warn,
             on_warning: None,
             allow_short_deadlines: false,
+            allow_seized_holds: false,
         }
     }
 }
@@ -74,6 +77,7 @@ pub(crate) struct Shared {
     pub(crate) consent: Consent,
     pub(crate) on_warning: Option<fn(&str)>,
     pub(crate) allow_short_deadlines: bool,
+    pub(crate) allow_seized_holds: bool,
     /// The accounts whose next signature needs no further check of consent.
     pub(crate) consent_checked: Mutex<HashSet<AccountId>>,
     /// The position of the node that is tried first.
@@ -138,6 +142,7 @@ impl Client {
             consent,
             on_warning,
             allow_short_deadlines: settings.allow_short_deadlines,
+            allow_seized_holds: settings.allow_seized_holds,
             consent_checked: Mutex::default(),
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),

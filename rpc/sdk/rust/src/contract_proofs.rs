@@ -63,7 +63,7 @@ impl Client {
         let layout = Layout::of(address, layout)?;
         let mut slots = layout.slots(path, &[])?;
         for _ in 0..ROUNDS_MAX {
-            let call = storage(address, &slots, height)?;
+            let call = self.for_chain(storage(address, &slots, height)?).await?;
             let saved = self.state_proof(&call).await?;
             let known = known_slots(&json!(call.replay(&saved.proof().map_err(Error::unverified)?)?))?;
             match layout.more_slots(path, &known)? {
@@ -84,7 +84,8 @@ impl Client {
         slots: &[Word],
         height: At,
     ) -> Result<SavedProof, Error> {
-        self.state_proof(&storage(address, slots, height)?).await
+        let call = self.for_chain(storage(address, slots, height)?).await?;
+        self.state_proof(&call).await
     }
 
     /// Returns a proof of the code at an address, or of its absence.
@@ -94,7 +95,7 @@ impl Client {
     pub async fn prove_code(&self, address: Address, height: At) -> Result<SavedProof, Error> {
         let mut call = ContractCode::new(address);
         call.height = height;
-        self.state_proof(&call).await
+        self.state_proof(&self.for_chain(call).await?).await
     }
 
     /// Returns a proof of a transaction and its receipt, which contains all logs that contracts emitted in it.

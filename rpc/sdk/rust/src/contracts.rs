@@ -16,18 +16,9 @@ impl Client {
     /// Fails if the transaction needs protocol version 3 or 4, and the chain has an earlier one.
     pub async fn check_version(&self, body: &TransactionBody, signers: Vec<PublicKey>) -> Result<(), Error> {
         let known = self.0.version.load(Ordering::Relaxed);
-        if known < 4
-            && let Some(call) = needs_version_4(&body.instructions)
-        {
+        if let Some(call) = needs_version_4(&body.instructions) {
             // The chain would not reject this call, so the version needs a proof.
-            let version = match self.state(Rules::new()).await {
-                Ok(rules) => rules.value.map_or(0, |rules| rules.version),
-                // No chain starts with version 4 in its genesis document.
-                Err(error) if error.reason() == Some("not_provable") => self.unproven_version().await?,
-                Err(error) => return Err(error),
-            };
-            self.0.version.fetch_max(version, Ordering::Relaxed);
-            check_version_4(call, version).map_err(Error::invalid)?;
+            check_version_4(call, self.proven_version().await?).map_err(Error::invalid)?;
         } else if known < 3
             && let Some(feature) = needs_version_3(body, signers)
         {
@@ -35,6 +26,22 @@ impl Client {
             self.0.version.fetch_max(3, Ordering::Relaxed);
         }
         Ok(())
+    }
+
+    /// Returns the protocol version, with a proof if the client has a genesis document. Once it is 4, no node is asked again.
+    pub(crate) async fn proven_version(&self) -> Result<u16, Error> {
+        let known = self.0.version.load(Ordering::Relaxed);
+        if known >= 4 {
+            return Ok(known);
+        }
+        let version = match self.exact_state(Rules::new()).await {
+            Ok(rules) => rules.value.map_or(0, |rules| rules.version),
+            // No chain starts with version 4 in its genesis document.
+            Err(error) if error.reason() == Some("not_provable") => self.unproven_version().await?,
+            Err(error) => return Err(error),
+        };
+        self.0.version.fetch_max(version, Ordering::Relaxed);
+        Ok(version)
     }
 
     /// Returns the protocol version that a node reports, but at most 3.
@@ -78,12 +85,13 @@ impl Client {
     /// Returns the body with a gas limit for each contract call that has none. `inspect` receives the first simulation.
     ///
     /// # Errors
-    /// Fails if `inspect` does, if no node responds, or if the transaction fails in a [simulation](Error::simulation).
+    /// Fails if `inspect` or [`Self::check_holds`] does, if no node responds, or if the transaction fails in a [simulation](Error::simulation).
     pub async fn with_gas<E: From<Error>>(
         &self,
         body: &TransactionBody,
         inspect: impl FnOnce(&ReceiptView) -> Result<(), E>,
     ) -> Result<TransactionBody, E> {
+        self.check_holds(body).await?;
         let Some(mut estimate) = GasEstimate::new(body) else { return Ok(body.clone()) };
         self.catch_up().await?;
         let mut inspect = Some(inspect);

@@ -71,7 +71,7 @@ impl Account {
     ///
     /// `inspect` is that of [`Client::with_gas`]. `sign` receives the body with its gas limits and nonce, once for each
     /// nonce that is tried. It must randomise its signatures, unless the body has an idempotency key or a unique marker.
-    /// The call adds no step, and does not check the protocol version, consent or the deadlines of holds.
+    /// The call adds no step, and checks neither the protocol version nor consent.
     ///
     /// # Errors
     /// Fails as [`Self::send`] does, and with the errors of the two functions.
@@ -155,6 +155,7 @@ impl Client {
     /// # Errors
     /// Fails as [`Account::send`] does, and with [`ErrorKind::NeverCommitted`] if the nonce was used otherwise.
     pub async fn send_signed(&self, transaction: &Transaction, sending: Sending) -> Result<Sent, Error> {
+        self.check_holds(transaction.body()).await?;
         let delivered =
             sending.delivery(Origin::Fixed, self.0.timeout).run(&mut self.route(None), transaction).await;
         self.finish(transaction, delivered, true).await

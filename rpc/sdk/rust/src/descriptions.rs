@@ -3,7 +3,7 @@
 use crate::abi_calls::{Contract, ReadContractOptions};
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
-use crate::mistakes::find_mistakes;
+use crate::mistakes::{do_not_sign, find_mistakes};
 use quorate_abi::Abi;
 use quorate_rpc_types::ascii_look_alikes;
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
@@ -37,9 +37,15 @@ impl Client {
         }
         description.warnings.extend(find_mistakes(&file.body.instructions));
         if needs_version_4(&file.body.instructions).is_some() {
-            match self.check_version(&file.body, Vec::new()).await {
+            let checks = async {
+                self.check_version(&file.body, Vec::new()).await?;
+                self.check_holds(&file.body).await
+            };
+            match checks.await {
                 Err(error) if error.kind() == ErrorKind::InvalidInput => {
-                    description.warnings.push(format!("Do not sign, because {error}."));
+                    let warning = do_not_sign(&error);
+                    description.warnings.retain(|earlier| *earlier != warning);
+                    description.warnings.push(warning);
                 }
                 checked => checked?,
             }

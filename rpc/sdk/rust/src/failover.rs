@@ -2,6 +2,7 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
+use crate::holds::claiming_steps;
 use crate::host::{Request, Response};
 use quorate_rpc_types::statement::StatementOf;
 use quorate_rpc_types::{Call, RpcError, fits};
@@ -36,7 +37,7 @@ impl Client {
     ///
     /// # Errors
     /// Fails if the request is rejected, or if no node responds. Private calls fail too, because only a
-    /// [`Vault`](crate::private::Vault) sends them.
+    /// [`Vault`](crate::private::Vault) sends them. So does a request with a claim that [`Self::check_claims`] refuses.
     pub async fn ask<C: Call>(&self, call: &C) -> Result<C::Answer, Error> {
         self.ask_json(C::METHOD, &json!(call)).await
     }
@@ -46,6 +47,9 @@ impl Client {
     /// # Errors
     /// Fails in the same cases as [`Self::ask`].
     pub async fn ask_json<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, Error> {
+        if let Some(steps) = claiming_steps(method, params) {
+            Box::pin(self.check_claims(&steps)).await?;
+        }
         self.on_any_node(|node| self.call_node(node, method, params)).await
     }
 

@@ -70,6 +70,7 @@ pub use consent_policy::Consent;
 pub use delivery::{Sending, Sent};
 pub use error::{Error, ErrorKind};
 pub use events::{Checkpoint, Events};
+pub use holds::check_claim_is_alone;
 pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
 pub use lists::{Items, ListCall};
 pub use mistakes::find_mistakes;

@@ -1,6 +1,7 @@
 //! Finds mistakes in a transaction's steps that can be seen without a node.
 
-use quorate_rpc_types::idempotency::is_unique_marker;
+use crate::error::Error;
+use crate::holds::check_claim_is_alone;
 use quorate_rpc_types::operations::HashLock;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{AccountKey, check_keys};
@@ -10,19 +11,13 @@ use quorate_types::{Amount, Instruction, Step};
 /// uses a hash-locked hold in a way that is unsafe for a swap.
 #[must_use]
 pub fn find_mistakes(steps: &[Step]) -> Vec<String> {
-    steps.iter().filter_map(|step| mistake(&step.instruction)).chain(shared_claim(steps)).collect()
+    let shared_claim = check_claim_is_alone(steps).err().map(|error| do_not_sign(&error));
+    steps.iter().filter_map(|step| mistake(&step.instruction)).chain(shared_claim).collect()
 }
 
-/// Warns if another step can undo a claim. The steps of an idempotency key can, because they need storage.
-pub(crate) fn shared_claim(steps: &[Step]) -> Option<String> {
-    let has_claim =
-        steps.iter().any(|step| matches!(HashLock::of(&step.instruction), Some(HashLock::Claim { .. })));
-    let fallible = steps.iter().filter(|step| !is_unique_marker(step)).count();
-    (has_claim && fallible > 1).then(|| {
-        "A claim shares its transaction with a step that can fail. The preimage would then be public while the hold stays \
-         open. Send the claim alone and without an idempotency key, and pay the hold afterwards."
-            .to_owned()
-    })
+/// Words the error with which a transaction would be refused as a warning for its signers.
+pub(crate) fn do_not_sign(error: &Error) -> String {
+    format!("Do not sign, because {error}.")
 }
 
 fn mistake(instruction: &Instruction) -> Option<String> {

@@ -4,6 +4,7 @@ use crate::account::{Account, SendOptions};
 use crate::client::Client;
 use crate::delivery::Sending;
 use crate::error::{Error, ErrorKind};
+use crate::holds::check_claim_is_alone;
 use crate::host::Signer;
 use crate::receipt::Receipt;
 use quorate_rpc_types::description::{Description, assets_of};
@@ -13,8 +14,10 @@ use quorate_rpc_types::transaction_file::TransactionFile;
 ///
 /// # Errors
 /// Fails if the file has an invalid signature, if the signer fails, or if it signs with another key than it names.
+/// Also fails as [`check_claim_is_alone`] does.
 pub async fn sign_file(file: &mut TransactionFile, signer: &dyn Signer) -> Result<(), Error> {
     file.check_signatures().map_err(Error::invalid)?;
+    check_claim_is_alone(&file.body.instructions)?;
     let mut signed = file.clone();
     if let Some(witness) = signer.witnesses(vec![file.signing_bytes()]).await?.pop() {
         signed.add(witness);
@@ -89,7 +92,6 @@ impl Client {
         self.check_file(file).await?;
         self.check_version(&file.body, file.keys()).await?;
         self.check_consent(&file.body).await?;
-        self.check_deadlines(&file.body).await?;
         self.send_signed(&file.transaction().map_err(Error::invalid)?, Sending::default()).await?.receipt()
     }
 }

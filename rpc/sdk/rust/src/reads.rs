@@ -22,12 +22,31 @@ impl Client {
     /// Runs a state query. The value is `None` if the item does not exist.
     ///
     /// The response is verified if the client has a genesis document. It never reflects an older block than
-    /// an earlier state query, block or receipt of this client, unless the query names a height.
+    /// an earlier state query, block or receipt of this client, unless the query names a height. The client completes the
+    /// query with [`Self::for_chain`].
     ///
     /// # Errors
     /// Fails if no node gives a valid response. A verified query also fails, with the reason `not_provable`, before the
     /// chain's first block.
     pub async fn state<C: StateCall>(&self, call: C) -> Result<Verified<Option<C::Value>>, Error> {
+        self.exact_state(self.for_chain(call).await?).await
+    }
+
+    /// Returns a state query in the form that the chain's protocol version needs, for example to get the code of a
+    /// controlled asset.
+    ///
+    /// # Errors
+    /// Fails if the form depends on the version, and no node gives a valid response.
+    pub async fn for_chain<C: StateCall>(&self, call: C) -> Result<C, Error> {
+        let Some(newer) = call.for_version_4() else { return Ok(call) };
+        Ok(if Box::pin(self.proven_version()).await? >= 4 { newer } else { call })
+    }
+
+    /// Runs a state query as [`Self::state`] does, but without changing it.
+    pub(crate) async fn exact_state<C: StateCall>(
+        &self,
+        call: C,
+    ) -> Result<Verified<Option<C::Value>>, Error> {
         let (options, mut params) = (call.options(), json!(call));
         let mut min_height = options.min_height.unwrap_or_default();
         if options.height == At::Latest {

@@ -1,7 +1,7 @@
 //! The receipt that a successful call to send a transaction returns.
 
 use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView};
-use quorate_rpc_types::movements::Movement;
+use quorate_rpc_types::movements::{Action, Movement};
 use quorate_types::TimestampMs;
 use quorate_types::contracts::Log;
 use quorate_types::receipt::Event;
@@ -28,6 +28,12 @@ impl Receipt {
     #[must_use]
     pub fn movements(&self) -> Vec<Movement> {
         Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)
+    }
+
+    /// Returns the transaction's forced transfers, changes of holds and other actions of protocol version 4.
+    #[must_use]
+    pub fn actions(&self) -> Vec<Action> {
+        Action::all_of(self.transaction.account, &self.committed.receipt.events)
     }
 
     /// Returns the gas that the transaction's contract calls used.

@@ -46,6 +46,11 @@ export interface ClientOptions {
    * default, such a call throws `InvalidInput` with the reason `short_deadline`.
    */
   allowShortDeadlines?: boolean;
+  /**
+   * Whether a claim may take the rest of a hold from which forced transfers have taken a part. By default, such a claim throws
+   * `InvalidInput` with the reason `seized_hold`.
+   */
+  allowSeizedHolds?: boolean;
 }
 
 /** The options of a stream of events or blocks. */
@@ -84,7 +89,10 @@ export class Client {
 
   /** Creates a client of the nodes with these URLs. It uses the first one until that fails. */
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
-    checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent", "allowShortDeadlines"]);
+    checkNames(options, [
+      "genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent",
+      "allowShortDeadlines", "allowSeizedHolds",
+    ]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
     const ethereum = options.ethereum === undefined ? [] : [complete(options.ethereum)];
@@ -99,6 +107,7 @@ export class Client {
       request_timeout_ms: options.requestTimeoutMs,
       consent: this.#consent.setting,
       allow_short_deadlines: options.allowShortDeadlines,
+      allow_seized_holds: options.allowSeizedHolds,
     });
     this.native = new Asset(core.run("native") as AssetJson);
     this.#driver = new Driver(core, [...known, ...ethereum]);

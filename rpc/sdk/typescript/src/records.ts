@@ -89,6 +89,12 @@ export class Committed {
     }));
   }
 
+  /** The forced transfers, changes of holds and other actions of protocol version 4, which explain {@link Committed.movements}. */
+  get actions(): api.Action[] {
+    const events = this.events.filter((event) => event.type === "contract_ran");
+    return shared().run("actions", { sender: this.transaction.account, events }) as api.Action[];
+  }
+
   /** The `transfer` steps that took effect. Unlike {@link Committed.movements}, it omits mints, burns and payments through contracts. */
   get transfers(): Transfer[] {
     return this.transaction.instructions.flatMap((step) => {

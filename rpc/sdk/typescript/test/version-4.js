@@ -28,12 +28,23 @@ const amount = (await client.asset("NOTE", issuer)).amount("1.25");
 const create = steps.createHold({ amount, beneficiary: bob, deadlineMs: new Date(Date.now() + 3_600_000), digest });
 const hold = encoding.holdId(create, issuer);
 await assert.rejects(issuer.send([create]), { reason: "short_deadline" });
-await new Client(url, { allowShortDeadlines: true }).account(key).send([create]);
+const created = await new Client(url, { allowShortDeadlines: true }).account(key).send([create]);
+assert.deepEqual(created.actions.map((action) => [action.type, action.hold]), [["hold_created", hold]]);
 
-const [pay] = encoding.encode({ chainId: await client.chainId(), account: issuer, nonce: 0, steps: [steps.payHold({ hold })] }).instructions;
-const request = { method: "eth_sendTransaction", params: [{ to: pay.address, data: `0x${pay.input}` }] };
-await assert.rejects(issuer.provider().request(request), /the hold is not decided yet/);
-await issuer.send([steps.claimHold({ hold, preimage, actor: bob })], { coSigners: [bob] });
+const chainId = await client.chainId();
+function throughProvider(method, step) {
+  const [call] = encoding.encode({ chainId, account: issuer, nonce: 0, steps: [step] }).instructions;
+  return issuer.provider().request({ method, params: [{ to: call.address, data: `0x${call.input}` }] });
+}
+await assert.rejects(throughProvider("eth_sendTransaction", steps.payHold({ hold })), /the hold is not decided yet/);
+
+await issuer.send([steps.forceTransferFromHold({ hold, to: issuer, amount: amount.asset.amount("0.25"), reason: "Order 9" })]);
+for (const method of ["eth_call", "eth_estimateGas", "eth_sendTransaction"]) {
+  await assert.rejects(throughProvider(method, steps.claimHold({ hold, preimage })), /allow seized holds/);
+}
+const claim = [[steps.claimHold({ hold, preimage, actor: bob })], { coSigners: [bob] }];
+await assert.rejects(issuer.send(...claim), { reason: "seized_hold" });
+await new Client(url, { allowSeizedHolds: true }).account(key).send(...claim);
 await assert.rejects(issuer.send([steps.consent({ organisation, actor: bob })], { coSigners: [bob] }), { reason: "consent_refused" });
 
 const reader = new Reader(url, { genesis });

@@ -1,8 +1,8 @@
-//! The operations that read a written amount and list the amounts that a transaction moved.
+//! The operations that read a written amount and list a transaction's movements and actions.
 
 use crate::tasks::{Outcome, argument};
 use quorate_sdk::Asset;
-use quorate_sdk::api::movements::Movement;
+use quorate_sdk::api::movements::{Action, Movement};
 use quorate_sdk::types::Step;
 use quorate_sdk::types::receipt::Event;
 use serde_json::{Value, json};
@@ -18,4 +18,10 @@ pub(crate) fn movements(arguments: &Value) -> Outcome {
     let steps: Vec<Step> = argument(arguments, "instructions")?;
     let events: Vec<Event> = argument(arguments, "events")?;
     Ok(json!(Movement::all_of(&steps, &events)))
+}
+
+/// Returns the actions of a committed transaction with this `sender` and these `events`.
+pub(crate) fn actions(arguments: &Value) -> Outcome {
+    let events: Vec<Event> = argument(arguments, "events")?;
+    Ok(json!(Action::all_of(argument(arguments, "sender")?, &events)))
 }

@@ -37,6 +37,7 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         },
         "read_amount" => crate::amounts::read,
         "movements" => crate::amounts::movements,
+        "actions" => crate::amounts::actions,
         "show_amount" => |arguments| {
             Ok(json!(argument::<Asset>(arguments, "asset")?.units(argument(arguments, "units")?).to_string()))
         },

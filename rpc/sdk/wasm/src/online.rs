@@ -106,6 +106,8 @@ fn connect(arguments: &Value) -> Outcome {
     settings.consent = argument::<Option<String>>(arguments, "consent")?.unwrap_or_default().parse()?;
     settings.allow_short_deadlines =
         argument::<Option<bool>>(arguments, "allow_short_deadlines")?.unwrap_or_default();
+    settings.allow_seized_holds =
+        argument::<Option<bool>>(arguments, "allow_seized_holds")?.unwrap_or_default();
     for (name, setting) in
         [("timeout_ms", &mut settings.timeout), ("request_timeout_ms", &mut settings.request_timeout)]
     {

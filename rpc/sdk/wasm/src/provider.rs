@@ -72,8 +72,18 @@ impl Provider<'_> {
                 );
                 Ok(Err(json!({ "code": UNSUPPORTED, "message": message })))
             }
-            _ => ethereum_port::request(method, params).await,
+            _ => self.forward(method, params).await,
         }
+    }
+
+    /// Passes a request to the Ethereum API. A dry run such as `eth_call` would show a claim's preimage to the node.
+    async fn forward(&self, method: &str, params: &Value) -> Result<Reply, Error> {
+        if let Ok(call) = instruction(&params[0], ESTIMATED_GAS)
+            && let Err(error) = self.client.check_claims(&[call.into()]).await
+        {
+            return rejection(error);
+        }
+        ethereum_port::request(method, params).await
     }
 
     fn is_sender(&self, object: &Value) -> bool {

@@ -21,8 +21,6 @@ pub(crate) async fn gas_limit(
     let body = TransactionBody::new(client.chain_id().await?, sender, Nonce::ZERO, vec![call.clone()])?;
     if needs_version_4(&body.instructions).is_some() {
         client.check_version(&body, Vec::new()).await?;
-        // Even a simulation reveals a claim's preimage to the node.
-        client.check_deadlines(&body).await?;
     } else {
         check_callee(client, call).await?;
     }

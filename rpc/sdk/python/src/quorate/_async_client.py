@@ -50,6 +50,7 @@ class AsyncClient:
         request_timeout: float = 10,
         consent: str | None = None,
         allow_short_deadlines: bool = False,
+        allow_seized_holds: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -68,7 +69,8 @@ class AsyncClient:
         consents to that organisation, and refuses every other. The default is the environment variable `QUORATE_CONSENT`.
 
         A new hold with a digest needs three hours until its deadline, and a claim needs ten minutes. Otherwise the call raises
-        `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`.
+        `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`. A claim of a hold from which forced
+        transfers have taken a part raises it with the reason `seized_hold`, unless you set `allow_seized_holds`.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
@@ -87,6 +89,7 @@ class AsyncClient:
             request_timeout_ms=round(request_timeout * 1000),
             consent=consent,
             allow_short_deadlines=allow_short_deadlines,
+            allow_seized_holds=allow_seized_holds,
         )
         self._core, self._driver = core, AsyncDriver(core, known)
         self._vault_drivers: dict[Node, AsyncDriver] = {}

@@ -51,6 +51,7 @@ class Client:
         request_timeout: float = 10,
         consent: str | None = None,
         allow_short_deadlines: bool = False,
+        allow_seized_holds: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -69,7 +70,8 @@ class Client:
         consents to that organisation, and refuses every other. The default is the environment variable `QUORATE_CONSENT`.
 
         A new hold with a digest needs three hours until its deadline, and a claim needs ten minutes. Otherwise the call raises
-        `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`.
+        `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`. A claim of a hold from which forced
+        transfers have taken a part raises it with the reason `seized_hold`, unless you set `allow_seized_holds`.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
@@ -88,6 +90,7 @@ class Client:
             request_timeout_ms=round(request_timeout * 1000),
             consent=consent,
             allow_short_deadlines=allow_short_deadlines,
+            allow_seized_holds=allow_seized_holds,
         )
         self._core, self._driver = core, Driver(core, known)
         self._vault_drivers: dict[Node, Driver] = {}

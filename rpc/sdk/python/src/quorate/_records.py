@@ -95,6 +95,12 @@ class Committed:
         ]
 
     @property
+    def actions(self) -> list[api.Action]:
+        """The forced transfers, changes of holds and other actions of protocol version 4, which explain `movements`."""
+        actions: list[api.Action] = shared().run("actions", sender=self.transaction["account"], events=self.events)
+        return actions
+
+    @property
     def transfers(self) -> list[Transfer]:
         """The `transfer` steps that took effect. Unlike `movements`, it omits mints, burns and payments through contracts."""
         return [

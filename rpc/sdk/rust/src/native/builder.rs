@@ -75,9 +75,15 @@ impl ClientBuilder {
         self
     }
 
-    /// Skips [`Client::check_deadlines`], which demands a margin before the deadline of a hash-locked hold.
+    /// Lets [`Client::check_holds`] demand no margin before the deadline of a hash-locked hold.
     pub const fn allow_short_deadlines(mut self) -> Self {
         self.settings.allow_short_deadlines = true;
+        self
+    }
+
+    /// Lets [`Client::check_claims`] accept a hold from which forced transfers have taken a part.
+    pub const fn allow_seized_holds(mut self) -> Self {
+        self.settings.allow_seized_holds = true;
         self
     }
 
