@@ -25,12 +25,14 @@ def compiling(summary: str, command: str, environment: dict[str, str] | None = N
 def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
     """Returns the steps that build a release and upgrade a network from it."""
     tests = ["tests:network:release_upgrade::*"]
+    build = f"tests/releases/build.sh {version} {commit}"
     if version == "0.4.0":
         tests.append("tests:network:contract_upgrade::a_chain_of_the_previous_release_*")
     if version == "0.5.0":
         tests.append("tests:network:version4::the_previous_release_*")
+        build += " pay_many statement"
     return {
-        f"build-{version}": compiling(f"builds release {version}", f"tests/releases/build.sh {version} {commit}"),
+        f"build-{version}": compiling(f"builds release {version}", build),
         f"upgrade-{version}": Step(
             "all",
             f"a network of release {version} is upgraded under load",
@@ -58,6 +60,13 @@ SLOW_STEPS = {
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
     **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
+    "clients-0.5.0": Step(
+        "all",
+        "the command line and the SDKs of release 0.5.0 on a chain of protocol version 4, also with a lying node",
+        f"tests/releases/clients.sh {RELEASES['0.5.0']} {{0.5.0}} {{debug}}",
+        lanes=("scripts", "clusters"),
+        packages="python3-venv",
+    ),
     "simulation-upgrade": Step(
         "all",
         "twenty seeds of the whole-program simulator that upgrade from the previous release",

@@ -1,17 +1,15 @@
-//! Tests the vote for protocol version 4, and the programs of release 0.5.0 around it.
+//! Tests the vote for protocol version 4, and the validators of release 0.5.0 around it. `tests/releases/test_clients.py` tests
+//! the clients of that release.
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::load::Load;
 use crate::nodes::Node;
-use crate::program::{assert_says, command_of, fail, program, succeed, text, wait_until};
+use crate::program::{assert_says, fail, is_alive, program, succeed, wait_until};
 use crate::release_upgrade::previous_program;
 use serde_json::{Value, json};
-use std::fs;
-use std::path::Path;
 
 const KEY: &str = "--key @net/accounts/demo-1.json";
-const GENESIS: &str = "--genesis @net/genesis.json";
 
 fn online(devnet: &Devnet, line: &str) -> Vec<String> {
     command_line(devnet, &format!("{line} {}", rpc(devnet, 0)))
@@ -75,109 +73,96 @@ fn a_devnet_is_ready_after_its_vote_and_keeps_contracts_off() {
     assert_eq!(ask(&devnet, "query contract-settings")["mode"], "off");
 }
 
-#[test]
-#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.5.0` runs it"]
-fn the_previous_release_reaches_version_4_under_load() {
+/// Starts four validators of the previous release, each in a process that the test can replace.
+fn start_previous_release() -> (Devnet, Vec<Node>) {
     let previous = previous_program();
     let mut devnet = Devnet::start_with(&previous, 4, "");
     devnet.stop();
-    let mut nodes: Vec<_> = (0..4).map(|index| Node::start_release(&previous, &devnet.home(index))).collect();
+    let nodes = (0..4).map(|index| Node::start_release(&previous, &devnet.home(index))).collect();
+    devnet.chain().wait_until_voting();
+    (devnet, nodes)
+}
+
+/// Replaces a validator's program with this release, and waits until validator 0 knows the releases of all validators.
+fn replace_program(devnet: &Devnet, nodes: &mut [Node], index: usize) {
+    nodes[index].stop();
+    nodes[index] = Node::start(&devnet.home(index));
     let chain = devnet.chain();
     chain.wait_until_voting();
-    let payments = Load::fund(&chain, &mut devnet.wallets()).during(&chain, |wait_for_payments| {
-        for (index, node) in nodes.iter_mut().enumerate() {
+    wait_until("the releases are known", || {
+        let seats = ask(devnet, "validator status")["seats"].take();
+        (0..4).all(|index| seats[index]["program"] == chain.status(index).version)
+    });
+}
+
+/// Waits until validator 3 exits, and checks that it has asked for a newer release.
+fn assert_stops_at_version_4(devnet: &Devnet, node: &mut Node) {
+    wait_until("the old program exits", || !is_alive(node.pid()));
+    node.wait();
+    assert_says(&devnet.log(3), &["protocol version 4", "Install a newer release"]);
+}
+
+/// Executes all blocks of the stopped validator 3 again, including those that the previous release has written. Returns
+/// their number.
+fn replay(devnet: &Devnet) -> u64 {
+    let report = succeed(&command_line(devnet, "ledger verify --execute --json --home @net/validator-3"));
+    let report: Value = serde_json::from_str(&report).unwrap();
+    assert_eq!((&report["whole"], &report["executed_to"]), (&json!(true), &report["height"]), "{report}");
+    report["height"].as_u64().unwrap()
+}
+
+#[test]
+#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.5.0` runs it"]
+fn the_previous_release_reaches_version_4_under_load() {
+    let (devnet, mut nodes) = start_previous_release();
+    let chain = devnet.chain();
+    let mut load = Load::fund(&chain, &mut devnet.wallets());
+    let senders = load.addresses();
+    let funds = chain.sum_of_balances(0, &senders[..1]);
+    let payments = load.during(&chain, |wait_for_payments| {
+        for index in 0..4 {
             wait_for_payments(20);
             if index == 3 {
-                assert_says(
-                    &fail(&online(&devnet, &approve_next(&devnet))),
-                    &["validator-3 runs release 0.5.0"],
-                );
+                let refusal = fail(&online(&devnet, &approve_next(&devnet)));
+                assert_says(&refusal, &["validator-3 runs release 0.5.0"]);
             }
-            node.stop();
-            *node = Node::start(&devnet.home(index));
-            chain.wait_until_voting();
+            replace_program(&devnet, &mut nodes, index);
         }
-        wait_until("the last release is known", || {
-            !succeed(&online(&devnet, "validator status")).contains("0.5.0")
-        });
         upgrade(&devnet);
         wait_for_payments(20);
     });
     println!("{} payments were committed during the upgrade", payments.len());
-    chain.wait_for_agreement();
-    chain.check_all_blocks();
+
+    let blocks = chain.check_all_blocks();
+    assert_eq!([&blocks[0], blocks.last().unwrap()].map(|block| block.header.version), [3, 4]);
+    // Each acknowledged payment has used one nonce, and has moved one unit to the first sender.
+    let sent: Vec<_> =
+        senders.iter().map(|sender| chain.nodes[3].account(*sender).unwrap().nonce.0).collect();
+    assert_eq!(sent.iter().sum::<u64>(), payments.len() as u64);
+    assert_eq!(chain.sum_of_balances(3, &senders[..1]), funds + u128::from(sent[1..].iter().sum::<u64>()));
 
     // The old program refuses the directory, and leaves it intact.
     nodes.iter_mut().for_each(Node::stop);
-    let refusal = run_old(&previous, &command_line(&devnet, "node --home @net/validator-3")).unwrap_err();
-    assert_says(&refusal, &["version 4", "newer release"]);
-    let report = succeed(&command_line(&devnet, "ledger verify --execute --json --home @net/validator-3"));
-    let report: Value = serde_json::from_str(&report).unwrap();
-    assert_eq!((&report["whole"], &report["executed_to"]), (&json!(true), &report["height"]), "{report}");
-}
-
-/// Runs another release, and returns its output as an error if it fails.
-fn run_old(program: &Path, arguments: &[String]) -> Result<String, String> {
-    let output = command_of(program).args(arguments).output().unwrap();
-    if output.status.success() { Ok(text(&output)) } else { Err(text(&output)) }
-}
-
-/// Creates the controlled asset BOND, of which the second demo account gets 100 units. That account then loses 7 by force, gets
-/// them back, and has a hold of 20 refunded. Returns the asset's id.
-fn force_and_hold(devnet: &Devnet) -> String {
-    let [issuer, holder] = [0, 1].map(|index| devnet.manifest().accounts[index].address);
-    let send = |account: u8, steps: Value| {
-        fs::write(devnet.beside("steps.json"), steps.to_string()).unwrap();
-        ask(devnet, &format!("tx steps @steps.json --key @net/accounts/demo-{account}.json --wait"))
-    };
-    let created = ask(
-        devnet,
-        &format!("tx create-asset --symbol BOND --decimals 0 --supply 1000 --freezable {KEY} --wait"),
-    );
-    let asset = created["receipt"]["events"][0]["asset"].as_str().unwrap();
-    send(1, json!([{ "type": "link_address", "kind": "asset", "id": asset }]));
-    send(1, json!([{ "type": "control_asset", "asset": asset, "powers": ["force"] }]));
-    send(1, json!([{ "type": "transfer", "asset": asset, "to": holder, "amount": "100" }]));
-    for (from, to) in [(holder, issuer), (issuer, holder)] {
-        let step = json!({ "type": "force_transfer", "asset": asset, "holder": from, "to": to, "amount": "7", "reason": "Order 1" });
-        send(1, json!([step]));
-    }
-    let step = json!({
-        "type": "create_hold", "asset": asset, "amount": "20", "beneficiary": issuer, "arbiter": issuer, "deadline_ms": 1_u64 << 45,
-    });
-    send(2, json!([step]));
-    let holds = devnet.chain().nodes[0].call::<Value>("holds", &json!({ "address": holder })).unwrap();
-    for kind in ["refund_hold", "pay_hold"] {
-        send(1, json!([{ "type": kind, "hold": holds["holds"][0]["id"] }]));
-    }
-    asset.to_owned()
+    assert_stops_at_version_4(&devnet, &mut Node::start_release(&previous_program(), &devnet.home(3)));
+    assert!(replay(&devnet) >= blocks.len() as u64);
 }
 
 #[test]
 #[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.5.0` runs it"]
-fn the_previous_release_pays_reads_and_verifies_on_version_4() {
-    let previous = previous_program();
-    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
-    let asset = force_and_hold(&devnet);
-    let holder = devnet.manifest().accounts[1].address;
-    let old = |line: String| run_old(&previous, &online(&devnet, &format!("{line} {GENESIS}"))).unwrap();
-    old(format!("tx transfer --to {holder} --asset {asset} --amount 5 {KEY} --wait"));
-    assert_says(&old(format!("query account {holder}")), &["105"]);
-    assert_says(&old(format!("query asset {asset}")), &["BOND"]);
-    old(format!("statement {holder} --asset {asset} --proof @true.proof"));
+fn the_previous_release_stops_after_the_vote_and_this_one_catches_up() {
+    let (devnet, mut nodes) = start_previous_release();
+    (0..3).for_each(|index| replace_program(&devnet, &mut nodes, index));
+    ask(&devnet, &format!("{} --without validator-3", approve_next(&devnet)));
+    assert_stops_at_version_4(&devnet, &mut nodes[3]);
 
-    let saved: Value = serde_json::from_slice(&fs::read(devnet.beside("true.proof")).unwrap()).unwrap();
-    let verify_without = |omitted| {
-        let mut forged = saved.clone();
-        let blocks = forged["result"]["evidence"]["blocks"].as_array_mut().unwrap();
-        assert_eq!(blocks.len(), 6);
-        blocks.drain(omitted);
-        fs::write(devnet.beside("forged.proof"), forged.to_string()).unwrap();
-        run_old(&previous, &command_line(&devnet, &format!("proof verify @forged.proof {GENESIS}")))
-    };
-    verify_without(0..0).unwrap();
-    // Each of the last two pairs leaves the balance as it was.
-    for omitted in [1..2, 2..3, 3..4, 4..5, 1..3, 3..5] {
-        assert_says(&verify_without(omitted).unwrap_err(), &["omitted"]);
-    }
+    let chain = devnet.chain();
+    let mut wallets = devnet.wallets();
+    let receiver = wallets[0].address();
+    chain.transfer(0, &mut wallets[1], receiver, 1);
+    replace_program(&devnet, &mut nodes, 3);
+    // Without validator 2, a block commits only if validator 3 computes the same result.
+    nodes[2].stop();
+    let last = chain.transfer(3, &mut wallets[1], receiver, 1);
+    nodes[3].stop();
+    assert!(replay(&devnet) >= last.height.0);
 }
