@@ -1,17 +1,10 @@
 //! Compares a chain's receipts and state with the model.
 
 use super::chain::Chain;
-use super::model::Model;
+use super::model::{Balances, Model};
 use super::operation::{self, ASSETS, CONTROLLED, Kind, NATIVE_UNIT, PARTIES, PLAIN};
 use crate::version4::prelude::*;
 use std::collections::BTreeSet;
-
-/// The balances by asset and party.
-pub(super) type Balances = [[u128; PARTIES]; ASSETS];
-
-pub(super) fn balances(model: &Model) -> Balances {
-    model.assets.each_ref().map(|asset| asset.holders.each_ref().map(|holder| holder.balance))
-}
 
 impl Chain {
     fn entry<'a>(&self, books: &'a mut Balances, asset: &AssetId, account: &AccountId) -> &'a mut u128 {
@@ -56,7 +49,7 @@ impl Chain {
             let StateValue::Asset(entry) = &self.world.entries[&StateKey::Asset(token.id)] else {
                 panic!("no asset")
             };
-            assert_eq!(held, balances(model)[asset]);
+            assert_eq!(held, model.balances()[asset]);
             assert_eq!([held.iter().sum(), model.assets[asset].supply], [entry.supply.0; 2]);
             assert_eq!(held[operation::ESCROW], in_holds[asset], "the escrow must equal its holds");
         }

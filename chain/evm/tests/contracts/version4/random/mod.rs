@@ -3,6 +3,9 @@
 //! The model predicts the outcome of each step, the balances after each transaction and the state after each block.
 //! `QUORATE_V4_OPERATIONS` sets the number of operations. Each seed runs a new chain with about 2,000 of them, and
 //! `QUORATE_V4_SEED` sets the first seed.
+//!
+//! The whole-program simulator includes `operation.rs`, `model.rs` and `generator.rs` too. They may therefore use only one
+//! another, and the `Random` and the powers of their parent module.
 
 mod chain;
 mod comparison;
@@ -11,10 +14,10 @@ mod model;
 mod operation;
 
 use super::setup::{Random, configured};
+use super::steps::{APPROVE, FORCE, FREEZE, MINT, PAUSE};
 use super::verdict::verdict;
 use chain::Chain;
-use comparison::balances;
-use model::Model;
+use model::{Balances, Model};
 use operation::{ASSETS, Kind, Operation, Route};
 use quorate_types::receipt::{ExecutionError, ReceiptStatus};
 use std::collections::BTreeMap;
@@ -23,7 +26,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 const BLOCKS_PER_CHAIN: usize = 33;
 /// The number of operations after which a block takes no further transaction. It leaves gas for the longest one.
 const OPERATIONS_PER_BLOCK: usize = 60;
-const STEPS_PER_TRANSACTION: usize = 4;
 
 /// The numbers of failed and of successful operations, by kind, route and asset. Steps that were rolled back do not count.
 #[derive(Default)]
@@ -70,34 +72,12 @@ impl Tally {
 struct Prediction {
     operations: Vec<Operation>,
     failed_step: Option<usize>,
-    balances: comparison::Balances,
-}
-
-/// Extends an operation to a transaction, and applies that to the model unless its last step fails.
-fn predict(random: &mut Random, model: &mut Model, first: Operation) -> Prediction {
-    let mut draft = model.clone();
-    let mut operations = Vec::new();
-    let mut next = Some(first);
-    while let Some(operation) = next {
-        operations.push(operation);
-        if draft.apply(operation).is_none() {
-            return Prediction {
-                failed_step: Some(operations.len() - 1),
-                operations,
-                balances: balances(model),
-            };
-        }
-        let goes_on =
-            first.route != Route::Ethereum && operations.len() < STEPS_PER_TRANSACTION && random.one_in(5);
-        next = if goes_on { generator::operation(random, &draft, Some(first.actor)) } else { None };
-    }
-    *model = draft;
-    Prediction { operations, failed_step: None, balances: balances(model) }
+    balances: Balances,
 }
 
 fn run_block(random: &mut Random, chain: &mut Chain, model: &mut Model, tally: &mut Tally) {
     model.now = chain.world.next_time().0 / 1_000;
-    let mut books = balances(model);
+    let mut books = model.balances();
     // A sender that was frozen before the block would make it invalid.
     let was_frozen = model.is_frozen;
     let mut predictions = Vec::new();
@@ -106,9 +86,10 @@ fn run_block(random: &mut Random, chain: &mut Chain, model: &mut Model, tally: &
         if let Some(first) =
             generator::operation(random, model, None).filter(|first| !was_frozen[first.actor])
         {
-            let prediction = predict(random, model, first);
-            count += prediction.operations.len();
-            predictions.push(prediction);
+            let operations = generator::transaction(random, model, first);
+            let failed_step = model.execute(&operations);
+            count += operations.len();
+            predictions.push(Prediction { operations, failed_step, balances: model.balances() });
         }
     }
     let transactions =
