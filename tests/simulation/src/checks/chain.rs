@@ -5,10 +5,12 @@ use super::{observations, recovery};
 use crate::Result;
 use crate::plan::ARCHIVE;
 use crate::world::World;
+use crate::world::node::Node;
 use crate::world::timeline::{count, fail, note, retry};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{BlockResults, BlockView, CommittedView, TransactionView};
 use quorate_types::{AccountId, Height};
+use std::time::Duration;
 
 /// All blocks up to the end of the network's recovery. Later blocks may follow.
 pub struct Chain {
@@ -32,25 +34,8 @@ impl Chain {
         let limit = recovery::limit(world);
         let mut chain = Self { blocks: Vec::new(), model: Model::new(modelled) };
         for height in (1..=observations::highest().0).map(Height) {
-            let fetch = || -> Result<_> {
-                let results =
-                    archive.client.ask(&BlockResults { height: At::Height(height), prove: false })?;
-                Ok((archive.client.block(Some(height))?, results.value.receipts))
-            };
-            let (view, results) = retry(limit, fetch).unwrap_or_else(|error| {
-                fail("lost-block", format_args!("{ARCHIVE} does not serve block {height}: {error}"))
-            });
-            observations::saw_block(ARCHIVE, &view);
-            let receipts = results.into_iter().zip(0..);
-            let receipts =
-                receipts.map(|(of, index)| CommittedView { id: of.id, height, index, receipt: of.receipt });
-            let block = Block { view, receipts: receipts.collect() };
-            if !block.view.transactions.iter().map(|one| one.id).eq(block.receipts.iter().map(|one| one.id)) {
-                fail(
-                    "wrong-answer",
-                    format_args!("the receipts of block {height} are for other transactions"),
-                );
-            }
+            let block = Block::fetch(archive, height, limit);
+            observations::saw_block(ARCHIVE, &block.view);
             let proposer = |block: &Block| block.view.block.header.proposer;
             if chain.blocks.last().is_some_and(|last| proposer(last) != proposer(&block)) {
                 count("chain: new primary");
@@ -84,6 +69,24 @@ impl Chain {
 }
 
 impl Block {
+    /// Reads a block that the node must serve within the time limit.
+    pub(crate) fn fetch(node: &Node, height: Height, limit: Duration) -> Self {
+        let fetch = || -> Result<_> {
+            let results = node.client.ask(&BlockResults { height: At::Height(height), prove: false })?;
+            Ok((node.client.block(Some(height))?, results.value.receipts))
+        };
+        let (view, results) = retry(limit, fetch).unwrap_or_else(|error| {
+            fail("lost-block", format_args!("{} does not serve block {height}: {error}", node.name))
+        });
+        if !view.transactions.iter().map(|one| one.id).eq(results.iter().map(|one| one.id)) {
+            fail("wrong-answer", format_args!("the receipts of block {height} are for other transactions"));
+        }
+        let receipts = results.into_iter().zip(0..);
+        let receipts =
+            receipts.map(|(of, index)| CommittedView { id: of.id, height, index, receipt: of.receipt });
+        Self { view, receipts: receipts.collect() }
+    }
+
     /// Returns the block's transactions with their receipts.
     pub fn transactions(&self) -> impl Iterator<Item = (&TransactionView, &CommittedView)> {
         self.view.transactions.iter().zip(&self.receipts)

@@ -9,7 +9,7 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 /// The counts that show that the workloads succeed. Faults excuse their failure in any single run, but not in all.
-const REQUIRED: [&str; 7] = [
+const REQUIRED: [&str; 8] = [
     "contract: Success",
     "folder: status 201",
     "mempool: restored",
@@ -17,6 +17,7 @@ const REQUIRED: [&str; 7] = [
     "payment: made",
     "private: record committed",
     "private: record erased",
+    "version 4: Pay",
 ];
 /// The number of seeds from which a hunt must have reached all [`REQUIRED`] counts.
 const ENOUGH_SEEDS: u32 = 100;

@@ -4,7 +4,7 @@ pub(crate) mod damage;
 mod disk;
 mod host;
 mod network;
-mod process;
+pub(crate) mod process;
 
 use crate::activity::Kind;
 use crate::plan::Choose;

@@ -5,6 +5,7 @@ use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::World;
+use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, sleep_ms};
 use quorate_kernel::Random;
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 /// Crashes some hosts together, and starts their nodes again later.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Outage {
+pub(crate) struct Outage {
     nodes: Vec<String>,
     crash: Crash,
     /// The disk operation at which the first host crashes, or 0 for at once. The others follow it.
@@ -43,25 +44,31 @@ impl Activity for Outage {
     }
 
     fn run(&self, world: &World) -> Result {
+        self.strike(&world.nodes())
+    }
+}
+
+impl Outage {
+    /// Carries the outage out in the network of these nodes.
+    pub(crate) fn strike(&self, network: &[&Node]) -> Result {
         let mut crashed = Vec::new();
         for name in &self.nodes {
-            let node = world.node(name)?;
+            let node =
+                network.iter().find(|node| node.name == *name).ok_or(format!("there is no node {name}"))?;
             let Some(reservation) = node.reserve() else { continue };
             node.crash(self.crash, if crashed.is_empty() { self.at_operation } else { 0 })?;
             count(format_args!("outage: {:?}", self.crash));
             crashed.push((node, reservation));
         }
-        if world.nodes_in_service().is_empty() {
+        if !network.iter().any(|node| node.is_in_service()) {
             count("outage: all nodes");
         }
         sleep_ms(self.for_ms);
         crashed.iter().for_each(|(node, _)| node.start());
         Ok(())
     }
-}
 
-impl Outage {
-    fn choose(random: &mut Random, nodes: Vec<String>, for_ms: u64) -> Self {
+    pub(crate) fn choose(random: &mut Random, nodes: Vec<String>, for_ms: u64) -> Self {
         let crash = any_crash(random);
         let at_operation = if random.chance(0.6) { 1 + random.below(40) as u32 } else { 0 };
         Self { nodes, crash, at_operation, for_ms }

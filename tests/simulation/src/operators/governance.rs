@@ -19,7 +19,7 @@ const REPLAYER: &str = "replayer";
 const REPLAY_BLOCKS: usize = 20;
 
 /// Makes the members complete one proposal before they start the next.
-static TURN: Mutex<()> = Mutex::new(());
+pub(super) static TURN: Mutex<()> = Mutex::new(());
 
 /// A governance proposal that the members are dealing with.
 pub(super) struct Proposal<'a> {

@@ -9,6 +9,7 @@ mod membership;
 pub mod new_keys;
 mod parameters;
 pub(crate) mod procedure;
+pub(crate) mod protocol_version;
 mod remote_signer;
 mod restart;
 mod rotation;

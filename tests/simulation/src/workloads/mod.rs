@@ -11,6 +11,8 @@ mod reader;
 mod saved_mempool;
 mod shared_folder;
 mod subscriber;
+mod swaps;
+mod version4;
 mod webhook;
 
 use crate::activity::Kind;
@@ -28,4 +30,6 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<webhook::Webhook>(),
     Kind::of::<saved_mempool::SavedMempool>(),
     Kind::of::<nonces::Nonces>(),
+    Kind::of::<version4::Version4>(),
+    Kind::of::<swaps::Swaps>(),
 ];

@@ -18,6 +18,8 @@ use std::os::unix::fs::OpenOptionsExt;
 
 /// The path of the genesis document.
 pub const GENESIS: &str = "/tmp/genesis.json";
+/// The path of the chain parameters from which the genesis document is made.
+pub(super) const PARAMETERS: &str = "/tmp/parameters.json";
 /// The first balance of every account.
 pub const BALANCE: u128 = 1_000_000;
 
@@ -71,8 +73,8 @@ impl Genesis {
 
     /// Writes the key files and the genesis document, and returns the accounts of the reference model.
     pub(crate) fn write(self, world: &World) -> Result<Vec<AccountId>> {
-        fs::write("/tmp/parameters.json", json!(self.parameters).to_string())?;
-        let mut line = format!("genesis merge --parameters /tmp/parameters.json --out {GENESIS}");
+        fs::write(PARAMETERS, json!(self.parameters).to_string())?;
+        let mut line = format!("genesis merge --parameters {PARAMETERS} --out {GENESIS}");
         for name in world.plan.validators() {
             line += &format!(" {}/card.json", world.node(&name)?.home.display());
         }

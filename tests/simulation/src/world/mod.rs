@@ -6,6 +6,7 @@ pub mod genesis;
 mod log;
 pub mod node;
 pub mod programs;
+pub mod second_chain;
 pub mod service;
 pub mod suffering;
 pub mod timeline;

@@ -64,9 +64,7 @@ impl Activity for Contracts {
         genesis.add_account(ACCOUNT, "member");
         genesis.options.insert("--contracts", "open".to_owned());
         genesis.options.insert("--evm-chain-id", EVM_CHAIN_ID.to_string());
-        let listen =
-            |node: &Node| node.set("ethereum_listen", json!(format!("{}:{ETHEREUM_PORT}", node.address)));
-        world.nodes().into_iter().try_for_each(listen)
+        serve_ethereum(world)
     }
 
     fn run(&self, world: &World) -> Result<Record> {
@@ -178,7 +176,14 @@ fn read(random: &mut Random, node: &Node, height: Height, slot: usize) -> Result
     Ok(Read { source: format!("{method} on {}", node.name), height, slot, value })
 }
 
-fn call_ethereum(node: &Node, method: &str, params: &Value) -> Result<Value> {
+/// Turns on the Ethereum API of the nodes, which have not started yet.
+pub(super) fn serve_ethereum(world: &World) -> Result {
+    let listen =
+        |node: &Node| node.set("ethereum_listen", json!(format!("{}:{ETHEREUM_PORT}", node.address)));
+    world.nodes().into_iter().try_for_each(listen)
+}
+
+pub(super) fn call_ethereum(node: &Node, method: &str, params: &Value) -> Result<Value> {
     let client = Client::with_timeout(&format!("http://{}:{ETHEREUM_PORT}", node.address), REQUEST_TIMEOUT)?;
     let asked = now();
     // The codes stand for a revert, an unknown method, an invalid parameter and an internal error.
