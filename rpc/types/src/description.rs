@@ -146,7 +146,9 @@ fn explain_call(
             Some(_) => {
                 " This needs protocol version 4. On an earlier one, the call succeeds without that effect."
             }
-            None => "",
+            None => {
+                " This needs an asset with issuer's controls. If the asset is not linked, the call succeeds without effect."
+            }
         };
         return Some(format!("The call {}.{condition}", meaning.effect));
     }

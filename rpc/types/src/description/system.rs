@@ -2,7 +2,7 @@
 
 use super::{Assets, quoted};
 use crate::operations::calls::{SystemCall, hold_id, time_of};
-use quorate_types::contracts::ESCROW;
+use quorate_types::contracts::{ESCROW, account_address};
 use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::state::Powers;
 use quorate_types::{AccountId, Address, Amount, AssetId, Instruction, OrganisationId, Step, Word};
@@ -18,12 +18,15 @@ pub(super) struct Meaning {
 impl Meaning {
     /// Explains a step of a transaction from `sender`, or returns `None` unless it is a well-formed call.
     pub(super) fn of(step: &Step, sender: AccountId, assets: &Assets<'_>) -> Option<Self> {
+        let actor = step.actor.unwrap_or(sender);
         if let Some(call) = RegistryCall::of(&step.instruction) {
-            return registry_meaning(&call, step.actor.unwrap_or(sender), assets);
+            return registry_meaning(&call, actor, assets);
         }
         let call = SystemCall::of(&step.instruction).filter(|call| has_its_value(call, &step.instruction))?;
         Some(match hold_id(step, sender) {
-            Some(id) => Self { effect: new_hold(&call.words, id, assets)?, risk: None },
+            Some(id) => {
+                Self { effect: new_hold(&call.words, id, assets)?, risk: arbiter_risk(&call.words, actor) }
+            }
             None if call.contract == ESCROW => Self { effect: escrow_effect(&call)?, risk: None },
             None => Self { effect: token_effect(&call, assets)?, risk: token_risk(&call) },
         })
@@ -110,6 +113,19 @@ fn new_hold(terms: &[Word], id: Word, assets: &Assets<'_>) -> Option<String> {
         party(beneficiary),
         time_of(deadline).utc()
     ))
+}
+
+/// Returns a warning if a hold's arbiter is one of its parties. A native account's Ethereum address would not show that.
+fn arbiter_risk(terms: &[Word], payer: AccountId) -> Option<String> {
+    let &[_, _, beneficiary, _, _, arbiter, _] = terms else { return None };
+    let risk = if arbiter == Word::from(account_address(payer)) {
+        "makes the payer the arbiter of its own hold. The payer can take the amount back at any time until the hold is decided"
+    } else if arbiter == beneficiary && arbiter != Word::ZERO {
+        "makes the beneficiary the arbiter of the hold. The beneficiary can take the amount at any time before the deadline"
+    } else {
+        return None;
+    };
+    Some(risk.to_owned())
 }
 
 fn escrow_effect(call: &SystemCall<'_>) -> Option<String> {
@@ -204,5 +220,52 @@ fn amount(units: Word, token: Address, assets: &Assets<'_>) -> String {
         (Some(units), Some(asset)) => assets.amount(Amount(units), asset),
         (Some(units), None) => format!("{units} units of {}", name(token, assets)),
         (None, _) => format!("an unlimited amount of {}", name(token, assets)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::description::{Description, describe};
+    use crate::operations::Operation;
+    use quorate_types::codec::List;
+    use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, Step, TimestampMs, TransactionBody};
+
+    const SENDER: AccountId = AccountId([1; 32]);
+    const BENEFICIARY: AccountId = AccountId([2; 32]);
+    const OTHER: AccountId = AccountId([3; 32]);
+
+    fn described(operation: &Operation, actor: Option<AccountId>) -> Description {
+        let step = Step { actor, instruction: operation.instruction() };
+        let mut body =
+            TransactionBody::new(ChainId([1; 32]), SENDER, Nonce(0), vec![step.instruction.clone()]).unwrap();
+        body.instructions = List::new(vec![step]).unwrap();
+        describe(&body, &[])
+    }
+
+    #[test]
+    fn a_call_of_a_token_names_its_condition() {
+        let pause = Operation::PauseAsset { asset: AssetId([7; 32]), paused: true };
+        let line = &described(&pause, None).lines[1];
+        assert!(line.ends_with("If the asset is not linked, the call succeeds without effect."), "{line}");
+    }
+
+    #[test]
+    fn an_arbiter_that_is_a_party_of_the_hold_is_a_warning() {
+        let warnings = |arbiter, payer| {
+            let hold = Operation::CreateHold {
+                asset: AssetId::NATIVE,
+                amount: Amount(5),
+                beneficiary: BENEFICIARY,
+                deadline_ms: TimestampMs(9000),
+                digest: None,
+                arbiter: Some(arbiter),
+                salt: None,
+            };
+            described(&hold, payer).warnings.concat()
+        };
+        assert!(warnings(SENDER, None).contains("Step 1 makes the payer the arbiter"));
+        assert!(warnings(OTHER, Some(OTHER)).contains("Step 1 makes the payer the arbiter"));
+        assert!(warnings(BENEFICIARY, None).contains("Step 1 makes the beneficiary the arbiter"));
+        assert!(!warnings(SENDER, Some(OTHER)).contains("arbiter"));
     }
 }
