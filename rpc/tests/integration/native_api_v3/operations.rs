@@ -5,7 +5,7 @@ use quorate_rpc_types::fetched_response::to_saved;
 use quorate_rpc_types::operations::REASON_BYTES_MAX;
 use quorate_rpc_types::system_state::HOLDS_MAX;
 use quorate_types::codec::{Text, decode};
-use quorate_types::contracts::ESCROW;
+use quorate_types::contracts::{ESCROW, asset_address};
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, AssetId, Transaction, Word};
@@ -126,4 +126,29 @@ fn the_longest_reason_is_committed_and_a_longer_one_is_refused() {
 #[test]
 fn a_failed_estimate_is_explained() {
     assert_refused(&with_bond(), &json!({ "type": "pay_hold", "hold": Word::ZERO }), "there is no such hold");
+}
+
+#[test]
+fn a_call_of_an_asset_is_estimated_only_after_its_link() {
+    let mut chain = with_bond();
+    let note = asset_id(id(0), &Text::new("NOTE").unwrap());
+    let rules = json!({ "freeze": true });
+    send(
+        &mut chain,
+        &[
+            json!({ "type": "create_asset", "symbol": "NOTE", "decimals": 0, "rules": rules, "supply": "9 NOTE" }),
+        ],
+    );
+    let pause = json!({ "type": "pause_asset", "asset": note, "paused": true });
+    assert_refused(&chain, &pause, "is not linked to an asset");
+
+    let link = json!({ "type": "link_address", "kind": "asset", "id": note });
+    let too_late = json!({ "account": id(0), "nonce": 0, "instructions": [pause, link] });
+    let error = chain.client.call::<Value>("prepare_tx", &too_late).unwrap_err();
+    assert!(error.to_string().contains("is not linked to an asset"), "{error}");
+
+    // Release 0.5.0 prepared every call that has a gas limit.
+    send(&mut chain, &[json!({ "type": "call_contract", "address": asset_address(note), "gas": 90_000 })]);
+    send(&mut chain, &[link, json!({ "type": "control_asset", "asset": note, "powers": ["pause"] }), pause]);
+    assert_eq!(chain.proven("asset_controls", json!({ "id": note }))["paused"], true);
 }
