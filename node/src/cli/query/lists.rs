@@ -14,7 +14,7 @@ use quorate_rpc_client::types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
     ListOrganisations, ListTransactions, Page,
 };
-use quorate_rpc_client::types::movements::{ActionKind, Movement, TransactionRow, display_text};
+use quorate_rpc_client::types::movements::{Action, ActionKind, Movement, TransactionRow, display_text};
 use quorate_rpc_client::types::state::{AssetView, OrganisationView, PER_PAGE_MAX};
 use quorate_rpc_client::types::{Call, Time};
 use quorate_types::codec::Bytes;
@@ -203,10 +203,7 @@ fn transaction(row: &TransactionRow, units: &Units) -> String {
     kinds.dedup();
     lines.push(format!("  {} sent by {}", shown(&kinds.join(", ")), row.sender.bech32m()));
     lines.extend(row.movements.iter().map(|one| movement(one, units)));
-    for action in &row.actions {
-        let unit = action.asset.and_then(|asset| units.unit(asset).ok()?);
-        lines.push(format!("  {}", action.describe(unit.map(|unit| unit.decimals))));
-    }
+    lines.extend(row.actions.iter().map(|one| action(one, units)));
     lines.extend(row.documents.iter().map(|digest| format!("  document {digest}")));
     lines.join("\n")
 }
@@ -223,6 +220,14 @@ fn movement(movement: &Movement, units: &Units) -> String {
     lines.extend(movement.to.map(|to| format!("    to    {}", to.bech32m())));
     if !movement.memo.is_empty() {
         lines.push(format!("    memo  {}", display_text(&movement.memo)));
+    }
+    lines.join("\n")
+}
+
+fn action(action: &Action, units: &Units) -> String {
+    let mut lines = vec![format!("  {}", action.describe(None))];
+    if let Some((asset, amount)) = action.asset.zip(action.amount) {
+        lines.push(format!("    amount  {}", shown(&units.words(asset, amount))));
     }
     lines.join("\n")
 }
@@ -314,5 +319,23 @@ fn footer<T>(page: &Page<T>, is_empty: bool) -> String {
             "{more}\nThe list is incomplete, because this node has pruned or not indexed the blocks before \
              height {first}. Query an archive node for those."
         ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_rpc_client::types::description::AssetLabel;
+
+    #[test]
+    fn the_amount_of_an_action_names_its_symbol_and_issuer() {
+        let issuer = AccountId([1; 32]);
+        let euro: AssetLabel =
+            serde_json::from_value(json!({ "issuer": issuer, "symbol": "EUR", "decimals": 2 })).unwrap();
+        let hold = json!({ "type": "hold_created", "asset": euro.id(), "amount": "525" });
+        let units = Units::unknown();
+        units.learn(euro);
+        let text = action(&serde_json::from_value(hold).unwrap(), &units);
+        assert!(text.ends_with(&format!("amount  5.25 EUR issued by {}", issuer.bech32m())), "{text}");
     }
 }
