@@ -10,7 +10,6 @@ use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, Ethereum
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::lists::ListAssets;
 use quorate_rpc_client::types::state::{Asset, AssetView};
-use quorate_rpc_client::types::system_state::AssetControls;
 use quorate_types::contracts::asset_address;
 use quorate_types::instruction::SYMBOL_BYTES_MAX;
 use quorate_types::{AccountId, Address, AssetId};
@@ -102,38 +101,17 @@ impl AssetArg {
     /// Returns the id of an asset for a transaction instruction that only the asset's issuer can send, such
     /// as linking it to an ERC-20 address. A symbol selects one of the sender's own assets.
     pub fn of_issuer(&self, sender: AccountId, verb: &str, units: &Units) -> Result<AssetId, Error> {
-        self.own_or(sender, units, |symbol| {
-            reject(format!(
-                "only an asset's issuer can {verb} it, and {} has issued no asset with the symbol {symbol:?}. Check the \
-                 symbol and --key",
-                name(sender)
-            ))
-        })
+        self.own(sender, units, &format!("only an asset's issuer can {verb} it"))
     }
 
-    /// Returns the id of an asset for a step of its issuer, its office or a delegate. A symbol selects one of the sender's
-    /// own assets, or else a controlled asset whose symbol no other asset has.
+    /// Returns the id of an asset for a step of its issuer, its office or a delegate. A symbol selects only the sender's own
+    /// asset, because a stranger can issue one with the same symbol and make the sender its delegate.
     pub fn managed_by(&self, sender: AccountId, units: &Units) -> Result<AssetId, Error> {
-        self.own_or(sender, units, |symbol| {
-            let only = units.session.as_ref().and_then(|session| self.find_verified(session).ok());
-            let controls = only.and_then(|id| units.ask(AssetControls::new(id, None)).ok()?);
-            controls.map(|controls| controls.id).ok_or_else(|| {
-                Error::Usage(format!(
-                    "{} has issued no asset with the symbol {symbol:?}, and the symbol does not identify a controlled \
-                     asset. Check the symbol and --key, or give the asset's id",
-                    name(sender)
-                ))
-            })
-        })
+        self.own(sender, units, "another issuer's asset must be named by its id")
     }
 
-    /// Returns the asset's id. `other` resolves a symbol that the sender has not issued.
-    fn own_or(
-        &self,
-        sender: AccountId,
-        units: &Units,
-        other: impl FnOnce(&str) -> Result<AssetId, Error>,
-    ) -> Result<AssetId, Error> {
+    /// Returns the asset's id. `rule` starts the error about a symbol that the sender has not issued.
+    fn own(&self, sender: AccountId, units: &Units, rule: &str) -> Result<AssetId, Error> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),
             Self::Token(address) => {
@@ -147,7 +125,13 @@ impl AssetArg {
         let id = quorate_types::codec::Text::new(symbol.as_str())
             .map(|symbol| quorate_types::state::asset_id(sender, &symbol))
             .map_err(|error| Error::Usage(format!("invalid asset symbol: {error}")))?;
-        if units.label(id)?.is_some() { Ok(id) } else { other(symbol) }
+        if units.label(id)?.is_none() {
+            return reject(format!(
+                "{rule}, and {} has issued no asset with the symbol {symbol:?}. Check the symbol and --key",
+                name(sender)
+            ));
+        }
+        Ok(id)
     }
 
     /// Checks that the asset which a node has chosen for a symbol has that symbol.

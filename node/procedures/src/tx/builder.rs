@@ -54,7 +54,7 @@ impl<'a> StepBuilder<'a> {
             ));
         }
         let preparation = self.preparation(&operation)?;
-        self.announce(&operation);
+        self.announce(&operation)?;
         Ok(preparation.into_iter().map(Step::from).chain([step]).collect())
     }
 
@@ -74,7 +74,7 @@ impl<'a> StepBuilder<'a> {
             self.session.user.warn_or_ask(&warning, "Continue?")?;
         }
         let operation = Operation::MoveAccount { account, organisation };
-        self.announce(&operation);
+        self.announce(&operation)?;
         let step = |party| Step {
             actor: (party != self.sender).then_some(party),
             instruction: operation.instruction(),
@@ -199,7 +199,7 @@ impl<'a> StepBuilder<'a> {
         self.session.user.warn_or_ask(&warning, "Continue?")
     }
 
-    fn announce(&self, operation: &Operation) {
+    fn announce(&self, operation: &Operation) -> Result<(), Error> {
         let (user, units) = (&self.session.user, self.units);
         let force = |asset, amount, from: String, to| {
             let amount = units.exactly(asset, amount);
@@ -228,8 +228,8 @@ impl<'a> StepBuilder<'a> {
                 user.progress(&format!("giving up these powers over the asset {asset} for ever: {powers}"));
             }
             Operation::SetDelegate { delegate, powers, .. } if powers != Powers::default() => {
-                let account = self.session.node.account(delegate);
-                if let Some(organisation) = account.ok().and_then(|account| account.organisation) {
+                let account = self.session.find(Account::new(delegate))?;
+                if let Some(organisation) = account.and_then(|account| account.organisation) {
                     user.warn(&format!(
                         "the delegate belongs to the organisation {organisation}. Once it has consented, that \
                          organisation's admins can replace its keys and use these powers"
@@ -238,6 +238,7 @@ impl<'a> StepBuilder<'a> {
             }
             _ => {}
         }
+        Ok(())
     }
 }
 
