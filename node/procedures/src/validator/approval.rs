@@ -195,18 +195,23 @@ impl<'a> Member<'a> {
         }
     }
 
-    /// Reviews a proposal, and writes the member's approval to `out`, which defaults to `NAME.yes`.
+    /// Reviews a proposal, and writes the member's approval to `out`, which defaults to `NAME.yes`. With a `notice`, it
+    /// asks the user after it has shown the warnings.
     pub fn approve(
         &self,
         chain: &ChainState,
         proposal: &Instruction,
         out: Option<PathBuf>,
+        notice: Option<&str>,
         user: &dyn User,
     ) -> Result<Signed, Error> {
         let subject = Subject::of(proposal)
             .ok_or_else(|| Error::Usage("this is not a governance proposal".to_owned()))?;
         let warnings = review(subject, chain)?;
         warnings.iter().for_each(|warning| user.progress(&format!("warning: {warning}")));
+        if let Some(notice) = notice {
+            user.warn_or_ask(notice, "Sign it?")?;
+        }
         // The node is asked before anything is signed, so that its failure leaves no approval behind.
         let (mut rows, mut start_with) = (chain.changes(proposal)?, Vec::new());
         let file = out.unwrap_or_else(|| file_name(&self.seat.name, "yes"));

@@ -19,4 +19,4 @@ pub use renew::{Renewed, renew};
 pub use review::changed_contracts;
 pub use seal::seal;
 pub use subject::Subject;
-pub use upgrade::remaining_upgrades;
+pub use upgrade::{remaining_upgrades, verify_parameters};

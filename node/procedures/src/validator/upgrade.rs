@@ -4,12 +4,15 @@
 
 use super::approval::proposal;
 use crate::chain_settings::evm_chain_id_from;
-use crate::error::Error;
+use crate::error::{Error, reject};
 use quorate_governance::ChainState;
-use quorate_types::Instruction;
+use quorate_rpc_client::VerifyingClient;
+use quorate_rpc_client::types::state::ConsensusParams;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::decision::Decision;
 use quorate_types::registry::Setting;
+use quorate_types::{Height, Instruction};
+use std::path::Path;
 
 /// Returns the proposals that a chain still lacks, in the order in which they are to be applied. All members get the same ones.
 pub fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error> {
@@ -27,4 +30,26 @@ pub fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error>
         proposals.push(proposal(Setting::ExplicitConsent(true))?);
     }
     Ok(proposals)
+}
+
+/// Verifies the node's chain parameters against the genesis document in `home`, because the proposal of a version repeats them.
+///
+/// A proof does not show that they are the latest ones.
+pub fn verify_parameters(chain: &ChainState, home: &Path) -> Result<(), Error> {
+    let genesis = chain.genesis_in(home)?;
+    // The genesis state has no certificate, and therefore no proof.
+    let proven = if chain.status.height == Height::ZERO {
+        Some(genesis.parameters().clone())
+    } else {
+        VerifyingClient::new(chain.node.clone(), genesis.to_light_client())
+            .state(ConsensusParams::new())?
+            .value
+    };
+    if proven.as_ref() != Some(&chain.parameters) {
+        return reject(
+            "nothing was signed, because the node reported chain parameters that differ from the proven ones. Check that \
+             --rpc names your own node, and try again",
+        );
+    }
+    Ok(())
 }

@@ -133,7 +133,7 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
     let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref())?;
     let wanted = wanted(args, &chain)?;
     let Signed { file: out, warnings, mut rows, start_with, .. } =
-        member.approve(&chain, &wanted, args.out.clone(), &Terminal::new(output))?;
+        member.approve(&chain, &wanted, args.out.clone(), None, &Terminal::new(output))?;
     let (needed, mut next) = (chain.set.quorum().q(), Vec::new());
     next.push(format!(
         "Send this file to the other members. They approve the same proposal with:\n  \

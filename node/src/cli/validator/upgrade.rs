@@ -7,7 +7,7 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_governance::ChainState;
 use quorate_platform::output::{Output, quoted, table};
-use quorate_procedures::validator::{Decided, Member, decision_json, remaining_upgrades};
+use quorate_procedures::validator::{Decided, Member, decision_json, remaining_upgrades, verify_parameters};
 use quorate_procedures::{Session, tx};
 use quorate_types::Instruction;
 use serde_json::json;
@@ -47,13 +47,15 @@ pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
         let mut own = None;
         if args.home.is_some() || args.identity.is_some() {
             let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref())?;
+            if let (Some(home), Instruction::SetParameters { .. }) = (&args.home, next) {
+                verify_parameters(&chain, home)?;
+            }
             let changes = chain.changes(next)?.into_iter().map(|(name, change)| format!("{name} {change}"));
             let notice = format!(
                 "an approval cannot be revoked. This one is for: {}",
                 changes.collect::<Vec<_>>().join(", ")
             );
-            session.user.warn_or_ask(&notice, "Sign it?")?;
-            own = Some(member.approve(&chain, next, args.out.clone(), &*session.user)?.file);
+            own = Some(member.approve(&chain, next, args.out.clone(), Some(&notice), &*session.user)?.file);
         }
         let files: Vec<_> = args.approvals.iter().chain(&own).cloned().collect();
         let decided = Decided::read_matching(&chain, &files, next, &*session.user)?;
@@ -93,7 +95,7 @@ fn report_next(
     }
     let needed = chain.set.quorum().q();
     text += &format!(
-        "The upgrade is not complete. Each member approves the next proposal with:\n  \
+        "The upgrade is not complete. Each member approves the next proposal through its own node with:\n  \
          quorate validator upgrade --home DIR [--identity FILE] --rpc URL\n\
          With {needed} approval files, any account submits it with:\n  \
          quorate validator upgrade *.yes --key ACCOUNT.json --rpc URL"
