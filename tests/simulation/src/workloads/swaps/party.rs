@@ -10,11 +10,11 @@ use crate::faults::any_crash;
 use crate::operators::procedure::persist;
 use crate::plan::Choose;
 use crate::world::genesis::key_file;
-use crate::world::programs::{self, CURRENT, Failed};
-use crate::world::timeline::{count, note};
+use crate::world::programs::{self, CURRENT};
+use crate::world::timeline::{count, note, or_fail};
 use crate::world::{World, files};
 use quorate_kernel::Random;
-use quorate_kernel::control::{Request, disk_of, request};
+use quorate_kernel::control::{Crash, Request, disk_of, request};
 use quorate_rpc_types::Time;
 use quorate_rpc_types::system_state::{HoldView, HoldsView};
 use quorate_types::Word;
@@ -22,7 +22,8 @@ use quorate_types::state::{Hold, HoldState};
 use serde::Deserialize;
 use serde_json::Value;
 use std::net::Ipv4Addr;
-use std::os::unix::process::ExitStatusExt;
+use std::process::Command;
+use std::sync::mpsc;
 use std::time::Duration;
 use std::{fs, thread};
 
@@ -35,6 +36,8 @@ const LAST_CLAIM_HOUR: u64 = 12;
 const REFUND_HOUR: u64 = DEADLINE_HOURS[FIRST] + ROUND_HOURS;
 /// The hours for which a killed party stays away, unless it must be back earlier.
 const ABSENCES: [u64; 6] = [0, 0, 0, 2, 4, 100];
+/// The time after which a party ends a command. The command itself would wait for a minute if its node has lost power.
+const COMMAND_LIMIT: Duration = Duration::from_secs(3);
 const SHORT_DEADLINE: &str = "--allow-short-deadline";
 
 pub(super) struct Conduct {
@@ -261,22 +264,37 @@ impl<'a> Party<'a> {
         let line = format!("{arguments} --genesis {genesis} --rpc {}", self.random.pick(nodes).url());
         let command = programs::command(CURRENT, &disk_of(&self.name), &line);
         if !self.random.chance(kill) {
-            return programs::run(&self.name, command);
+            return self.run_within(COMMAND_LIMIT, command, Crash::Kill).unwrap_or_else(|| {
+                count("swap: command timed out");
+                Err(format!("`{arguments}` has timed out").into())
+            });
         }
         let crash = any_crash(&mut self.random);
         let longest_us = self.random.pick(&[3_000, 10_000, 30_000]);
-        let delay = Duration::from_micros(self.random.below(longest_us));
-        let result = thread::scope(|scope| -> Result<_> {
-            let running = scope.spawn(|| programs::run(&self.name, command));
-            thread::sleep(delay);
+        let limit = Duration::from_micros(self.random.below(longest_us));
+        let mut moment = "during";
+        if self.run_within(limit, command, crash).is_some() {
             request(&self.name, &Request::Crash(crash, 0))?;
-            Ok(running.join().map_err(|_| "a command's thread has panicked")?)
-        })?;
-        let failure = result.err().and_then(|error| error.downcast::<Failed>().ok());
-        let moment =
-            if failure.is_some_and(|failed| failed.status.signal().is_some()) { "during" } else { "after" };
+            moment = "after";
+        }
         note(format_args!("{} suffers {crash:?} {moment} `{arguments}`", self.name));
         count(format_args!("swap: client killed {moment} a command"));
         Err(Killed.into())
+    }
+
+    /// Runs a command. If that takes longer than the limit, it crashes the party's host and returns `None`.
+    fn run_within(&self, limit: Duration, command: Command, crash: Crash) -> Option<Result<Value>> {
+        let (sender, receiver) = mpsc::channel();
+        thread::scope(|scope| {
+            scope.spawn(|| sender.send(programs::run(&self.name, command)));
+            let result = receiver.recv_timeout(limit).ok();
+            if result.is_none() {
+                or_fail(
+                    "crashing a party",
+                    request(&self.name, &Request::Crash(crash, 0)).map_err(Into::into),
+                );
+            }
+            result
+        })
     }
 }

@@ -1,4 +1,4 @@
-//! Admits, moves and dismisses wallets, and predicts each outcome on an open chain with explicit consent (V7 to V9).
+//! Admits, moves and dismisses accounts, and predicts each outcome on an open chain with explicit consent (V7 to V9).
 
 use super::Random;
 use super::operation::ADMIN;
@@ -10,14 +10,13 @@ use crate::world::timeline::{count, fail};
 use quorate_rpc_types::block::Outcome;
 use quorate_rpc_types::operations::Operation as Typed;
 use quorate_types::codec::{List, Text};
-use quorate_types::contracts::account_address;
-use quorate_types::state::Roles;
+use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::{Instruction, OrganisationId};
 
 /// The only admin of each organisation, whose name also stands for that organisation.
 const ADMINS: [&str; 2] = ["wallet-bank", "fund"];
 const CHAIN_ADMIN: &str = NAMES[ADMIN];
-pub(super) const CLIENTS: [&str; 3] = ["wallet-client-a", "wallet-client-b", "wallet-client-c"];
+pub(super) const CLIENTS: [&str; 3] = ["wallet-client-a", "wallet-client-b", "native-client"];
 
 pub(super) fn organisation(admin: &str) -> OrganisationId {
     OrganisationId(key(&format!("the organisation of {admin}")).public().0)
@@ -91,11 +90,17 @@ impl Members {
 
 fn choose_admission(random: &mut Random, client: &str, is_new: bool) -> Result<Change> {
     let admin = random.pick(&ADMINS);
-    let step = typed(&Typed::AdmitWallet { wallet: account_address(account(client)) });
+    let account = account(client);
+    let result = is_new.then_some(Member { admin: Some(admin), has_consented: false });
+    let Some(wallet) = account.wallet_address() else {
+        let organisation = Some(organisation(admin));
+        let step = Instruction::RegisterAccount { account, organisation, roles: Roles::MEMBER };
+        return Ok(Change { name: "register", parties: vec![admin], step, result });
+    };
+    let step = typed(&Typed::AdmitWallet { wallet });
     Ok(if random.one_in(6) {
         Change { name: "admit through a contract", parties: vec![admin], step: relayed(&step)?, result: None }
     } else {
-        let result = is_new.then_some(Member { admin: Some(admin), has_consented: false });
         Change { name: "admit", parties: vec![admin], step, result }
     })
 }
@@ -123,10 +128,13 @@ fn choose_change(random: &mut Random, client: &'static str, member: Member) -> C
             }
         }
         2 | 3 => Change {
-            name: "replace the keys",
+            name: "manage",
             parties: vec![admin],
-            // An empty list stands for the account's first key, so the client can go on signing.
-            step: Instruction::SetAccountKeys { account, keys: List::default(), threshold: 1 },
+            // A wallet's key cannot be replaced. An empty list stands for the first key, so the client can go on signing.
+            step: match account.wallet_address() {
+                Some(_) => Instruction::SetAccountStatus { account, status: AccountStatus::Active },
+                None => Instruction::SetAccountKeys { account, keys: List::default(), threshold: 1 },
+            },
             result: (is_own && member.has_consented).then_some(member),
         },
         _ => choose_move(random, client, member),

@@ -134,7 +134,11 @@ fn call_step(operation: &Operation) -> Result<Instruction> {
         }
         Kind::Mint => of_token("mint(address,uint256)", &[to.into(), amount]),
         Kind::Burn => of_token("burn(uint256)", &[amount]),
-        // The typed operation cannot name a power that does not exist.
+        // A typed operation can have neither an empty reason nor a power that does not exist.
+        Kind::Force if operation.is_adverse => {
+            let function = "forcedTransfer(address,address,uint256,string)";
+            call(token, Amount(0), encode_call(function, &[from.into(), to.into(), amount], Some(&[])))
+        }
         Kind::Renounce => of_token("renounce(uint8)", &[u128::from(operation.powers).into()]),
         _ => Ok(typed(&typed_operation(operation)?)),
     }
@@ -146,13 +150,11 @@ fn typed_operation(operation: &Operation) -> Result<Typed> {
     let to = party(operation.to);
     let amount = Amount(operation.amount);
     let hold = hold_id(operation.hold)?;
+    let reason = Text::new("order")?;
     Ok(match kind {
         Kind::List => Typed::ApproveHolder { asset, holder: to, approved: !is_adverse },
         Kind::Pause => Typed::PauseAsset { asset, paused: is_adverse },
-        Kind::Force => {
-            let reason = Text::new(if is_adverse { "" } else { "order" })?;
-            Typed::ForceTransfer { asset, holder: party(operation.from), to, amount, reason }
-        }
+        Kind::Force => Typed::ForceTransfer { asset, holder: party(operation.from), to, amount, reason },
         Kind::Delegate => {
             Typed::SetDelegate { asset, delegate: to, powers: powers(operation.powers)?, mint_limit: amount }
         }
@@ -163,7 +165,7 @@ fn typed_operation(operation: &Operation) -> Result<Typed> {
         Kind::Release => Typed::ReleaseHold { hold },
         Kind::Refund => Typed::RefundHold { hold },
         Kind::Pay => Typed::PayHold { hold },
-        Kind::Seize => Typed::ForceTransferFromHold { asset, hold, to, amount, reason: Text::new("order")? },
+        Kind::Seize => Typed::ForceTransferFromHold { asset, hold, to, amount, reason },
         Kind::Forget => Typed::ForgetHold { hold },
         _ => return Err(format!("{kind:?} has no typed operation").into()),
     })
