@@ -10,7 +10,6 @@ use crate::codec::{List, Text};
 use crate::crypto::check_registrable;
 use crate::ids::{AccountId, OrganisationId, PublicKey};
 use crate::receipt::{Event, ExecutionError};
-use crate::state::membership::{is_marked, mark_slot};
 use crate::state::{
     ACCOUNT_KEYS_MAX, Account, AccountKey, AccountStatus, Organisation, Roles, Standing, StateKey,
     StateReader, StateValue, check_keys,
@@ -75,9 +74,8 @@ pub(super) fn register<R: StateReader>(
     match draft.account_entry(id)? {
         None => make(draft, actor, id, account)?,
         Some(existing) => {
-            // Only a chain admin restores roles that one has removed. On an open chain, even a payment gives a role.
-            let is_barred = draft.parameters.open || is_marked(draft, id)?;
-            let may_adopt = if is_barred { is_chain_admin(&acting) } else { managed };
+            // A payment makes a member on an open chain, so a chain admin must have removed the roles.
+            let may_adopt = if draft.parameters.open { is_chain_admin(&acting) } else { managed };
             ensure(may_adopt && is_adoptable(draft, id, &existing)?, ExecutionError::AccountExists)?;
             adopt(draft, id, Account { organisation, roles, ..existing })?;
         }
@@ -91,19 +89,13 @@ pub(super) fn register<R: StateReader>(
 
 /// Returns whether an account is a wallet that exists only because it has received a payment (V8).
 fn is_adoptable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId, account: &Account) -> Outcome<bool> {
-    Ok(is_unused_wallet(draft, id, account)
-        && account.roles == Roles::NONE
+    let switches = draft.rules.switches();
+    let is_unused = account.nonce.0 == 0 && account.roles == Roles::NONE && account.organisation.is_none();
+    Ok(switches.adopt_wallets
+        && is_wallet(switches, id)
+        && is_unused
         && account.status == AccountStatus::Active
         && !is_contract(draft, id)?)
-}
-
-/// Returns whether adoption applies to an account, apart from its roles and its status.
-fn is_unused_wallet<R: StateReader>(draft: &Draft<'_, R>, id: AccountId, account: &Account) -> bool {
-    let switches = draft.rules.switches();
-    switches.adopt_wallets
-        && is_wallet(switches, id)
-        && account.nonce.0 == 0
-        && account.organisation.is_none()
 }
 
 fn adopt<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, account: Account) -> Outcome {
@@ -112,7 +104,6 @@ fn adopt<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, account: Accou
     if let Some(organisation) = organisation {
         draft.charge_organisation(organisation, account.quota.state_bytes)?;
     }
-    draft.put_registry_value(mark_slot(id), 0)?;
     put_managed(draft, id, account, Event::AccountRegistered { account: id, organisation, roles })
 }
 
@@ -158,7 +149,7 @@ pub(super) fn set_organisation<R: StateReader>(
     let agreed = with_effective_keys(draft.rules.switches(), id, account.clone())
         .authorises(id, transaction.signers());
     ensure(agreed || account.nonce.0 == 0, ExecutionError::Unauthorised)?;
-    if draft.explicit_consent && account.status == AccountStatus::Frozen {
+    if draft.rules.switches().system_contracts && !agreed && account.status == AccountStatus::Frozen {
         // The organisation could otherwise thaw the account, because a freeze without an organisation is not recorded (V8).
         draft.put_standing(id, Standing { frozen_by_chain: true, ..draft.standing(id)? })?;
     }
@@ -240,9 +231,6 @@ pub(super) fn set_roles<R: StateReader>(
     if !roles.has(Roles::ADMIN) {
         admins::ensure_another(draft, actor, id)?;
     }
-    if is_unused_wallet(draft, id, &account) {
-        draft.put_registry_value(mark_slot(id), (roles == Roles::NONE).into())?;
-    }
     account.roles = roles;
     let admin = is_chain_admin(&account);
     put_managed(draft, id, account, Event::AccountRolesSet { account: id, roles })?;
@@ -270,9 +258,10 @@ pub(super) fn set_status<R: StateReader>(
     if status != AccountStatus::Active {
         admins::ensure_another(draft, actor, id)?;
     }
-    // A dismissed account keeps the record of its freeze until that ends.
-    let changes_record = account.organisation.is_some() || status != AccountStatus::Frozen;
-    if draft.rules.switches().record_chain_admin_freezes && changes_record {
+    let switches = draft.rules.switches();
+    // A dismissed account keeps the record of a chain admin's freeze until that ends.
+    let ends_freeze = switches.system_contracts && status != AccountStatus::Frozen;
+    if switches.record_chain_admin_freezes && (account.organisation.is_some() || ends_freeze) {
         let standing = draft.standing(id)?;
         let by_chain = standing.frozen_by_chain || is_chain_admin(&acting(draft, actor)?);
         let frozen_by_chain = status == AccountStatus::Frozen && by_chain;

@@ -11,7 +11,7 @@ use crate::ids::{AccountId, Nonce};
 /// The name of the setting that ends consent by a first transaction, which is also its slot.
 pub(crate) const EXPLICIT_CONSENT: [u8; 32] = *b"explicit_consent\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
 
-/// Returns the slot that marks an account which has acted without consent, or an unused wallet whose roles were removed.
+/// Returns the slot that marks an account which has acted without consent.
 pub(crate) fn mark_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/unconsented/1\0", account)
 }

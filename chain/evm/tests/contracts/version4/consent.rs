@@ -269,23 +269,23 @@ fn no_other_account_is_adopted_and_an_open_chain_needs_a_chain_admin() {
 }
 
 #[test]
-fn only_a_chain_admin_admits_a_wallet_whose_roles_were_removed() {
-    let mut world = consortium(false);
-    let barred = Wallet(30);
-    world.ok(CHAIN_ADMIN, admit(barred));
-    world.ok(CHAIN_ADMIN, set_roles(barred, Roles::NONE));
-    world.check(BANK_ADMIN, admit(barred), "account_exists");
-    world.ok(CHAIN_ADMIN, register(barred, Some(bank()), Roles::MEMBER));
-    // The wallet has not acted, so its organisation cannot change its roles yet.
-    world.check(BANK_ADMIN, set_roles(barred, Roles::NONE), "not_permitted");
-}
-
-#[test]
 fn an_organisation_cannot_thaw_an_account_that_was_frozen_before_its_assignment() {
     let mut world = consortium(false);
+    world.require_consent(false);
     let frozen = Wallet(30);
     world.ok(CHAIN_ADMIN, admit(frozen));
     world.ok(CHAIN_ADMIN, set_status(frozen, Frozen));
     world.ok(CHAIN_ADMIN, Instruction::SetAccountOrganisation { account: frozen.id(), organisation: bank() });
+    world.require_consent(true);
     world.check(BANK_ADMIN, set_status(frozen, Active), "not_permitted");
+}
+
+#[test]
+fn version_3_keeps_the_record_of_a_freeze_that_the_installation_of_a_contract_ended() {
+    let mut world = World::with(ContractMode::Open, Parameters::default());
+    let key = StateKey::Standing(CAROL.id());
+    let standing = StateValue::Standing(Standing { agreed: false, frozen_by_chain: true });
+    world.entries.insert(key.clone(), standing.clone());
+    world.ok(CHAIN_ADMIN, set_status(CAROL, Active));
+    assert_eq!(world.get(&key), Ok(Some(standing)));
 }
