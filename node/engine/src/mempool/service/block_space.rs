@@ -9,7 +9,7 @@ use quorate_types::Transaction;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
 use quorate_types::execution::{EXCESS_MAX, InvalidTransaction, Rules, gas_work};
 use quorate_types::parameters::Parameters;
-use quorate_types::state::{StateReader, is_independent};
+use quorate_types::state::{Roles, StateReader, is_independent};
 
 /// The sum of gas limits at which an honest primary may end a block, because the calls could write [`EXCESS_MAX`] bytes.
 const GAS_PROPOSED: u64 = EXCESS_MAX * GAS_PER_BYTE;
@@ -54,6 +54,8 @@ pub(super) fn claim(state: &BlockState, transaction: &Transaction) -> Result<Cla
     let id = body.sponsor.unwrap_or(body.account);
     let mut payer = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
     if payer.organisation.is_some() && state.rules()?.version >= 4 && is_independent(state, id, &payer)? {
+        // An admin without an organisation would get a chain admin's priority for its freezes.
+        payer.roles = Roles::MEMBER;
         payer.organisation = None;
     }
     // With a high `block_work_max`, gas limits fill a block before work does.

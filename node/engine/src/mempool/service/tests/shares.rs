@@ -6,14 +6,14 @@ use quorate_evm::EvmExecutor;
 use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_rpc::Rejection;
 use quorate_types::codec::{Bytes, List, Text};
-use quorate_types::contracts::{ContractMode, ContractSettings, ContractsEntry};
+use quorate_types::contracts::{ContractMode, ContractSettings, ContractsEntry, REGISTRY};
 use quorate_types::decision::Approval;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::state::{Account, AccountStatus, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{
-    Address, Amount, AssetId, Instruction, OrganisationId, PublicKey, Signature, TransactionBody,
+    Address, Amount, AssetId, Instruction, OrganisationId, PublicKey, Signature, TransactionBody, Word,
 };
 use std::ops::Range;
 
@@ -50,7 +50,8 @@ fn freeze(nonce: u64, account: u32) -> Transaction {
     sent(ADMIN, nonce, Instruction::SetAccountStatus { account: id(account), status: AccountStatus::Frozen })
 }
 
-fn genesis() -> GenesisState {
+/// Returns a state in which the given entries replace those of a chain with protocol version 3.
+fn genesis(changes: Vec<(StateKey, StateValue)>) -> GenesisState {
     let organisation = |number: u32| OrganisationId([number as u8; 32]);
     let account = |number: u32| {
         let roles = if number == ADMIN { Roles::ALL } else { Roles::MEMBER };
@@ -70,7 +71,9 @@ fn genesis() -> GenesisState {
         (StateKey::Contracts, StateValue::Contracts(contracts)),
     ];
     let entries = (ADMIN..=THIRD).chain(FLOOD).map(account).chain(organisations).chain(settings);
-    GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries.collect())
+    let kept = entries.filter(|(key, _)| changes.iter().all(|(changed, _)| changed != key));
+    let entries = kept.chain(changes.clone()).collect();
+    GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries)
 }
 
 struct Primary {
@@ -80,9 +83,13 @@ struct Primary {
 
 impl Primary {
     fn new() -> Self {
+        Self::with(Vec::new())
+    }
+
+    fn with(changes: Vec<(StateKey, StateValue)>) -> Self {
         let directory = tempfile::tempdir().unwrap();
         let options = LedgerOptions::default().with_executor(Arc::new(EvmExecutor::default()));
-        let ledger = options.open(directory.path(), &genesis()).unwrap().ledger;
+        let ledger = options.open(directory.path(), &genesis(changes)).unwrap().ledger;
         Self { node: Pipeline::new(ledger, readers()), _directory: directory }
     }
 
@@ -184,6 +191,17 @@ fn above_the_memory_budget_an_organisation_uses_up_only_its_own_allowance() {
         above_budget.send_replace(is_above_budget);
         assert_eq!((1..10).filter(|nonce| primary.submit(value(from, *nonce)).is_ok()).count(), accepted);
     }
+}
+
+#[test]
+fn v7_an_independent_admin_has_neither_its_organisations_share_nor_priority() {
+    let setting = Word(*b"explicit_consent\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0");
+    let primary = Primary::with(vec![
+        (StateKey::Rules, StateValue::Rules(RulesEntry { version: 4, decided: TimestampMs(1) })),
+        (StateKey::Slot(REGISTRY, setting), StateValue::Slot(1.into(), REGISTRY.account())),
+    ]);
+    let claim = super::super::block_space::claim(&primary.node.mempool.tip, &freeze(0, THIRD)).unwrap();
+    assert_eq!((claim.organisation(), claim.is_freeze()), (None, false));
 }
 
 /// Only execution checks a setting's approvals, so its transaction must have no priority. Its sender's share is enough.
