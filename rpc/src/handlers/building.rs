@@ -105,12 +105,12 @@ fn assemble_ed25519(body: TransactionBody, signatures: &[KeySignature]) -> Resul
 mod version_3 {
     use super::{Api, ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
     use quorate_ledger::LedgerError;
-    use quorate_rpc_types::contract_calls::{Estimated, GasEstimate};
+    use quorate_rpc_types::contract_calls::{Estimated, GasEstimate, tokens_needing_a_link};
     use quorate_rpc_types::description::tokens_of;
     use quorate_rpc_types::operations::explain_system_failure;
     use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
     use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
-    use quorate_types::contracts::{LinkKind, asset_address, system_abi};
+    use quorate_types::contracts::system_abi;
     use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
     use quorate_types::execution::Rules;
     use quorate_types::state::ContractReader;
@@ -168,28 +168,21 @@ mod version_3 {
 
     /// Checks that a transaction calls only built-in contracts. An asset's address has no code until it is linked.
     fn check_estimable(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
-        let mut linked = Vec::new();
-        for step in body.instructions.iter() {
-            match step.instruction {
-                Instruction::LinkAddress { kind: LinkKind::Asset, id } => {
-                    linked.push(asset_address(AssetId(id.0)));
-                }
-                Instruction::CallContract { address, .. } if system_abi(address).is_none() => {
-                    let message = "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";
-                    return Err(ApiError::BadParameters(message.to_owned()));
-                }
-                Instruction::CallContract { address, .. }
-                    if address.is_asset()
-                        && !linked.contains(&address)
-                        && reader.latest()?.linked_asset(address).map_err(LedgerError::from)?.is_none() =>
-                {
-                    return Err(ApiError::BadParameters(format!(
-                        "the address {} is not linked to an asset, so a call of it would succeed without effect. Check \
-                         the asset, or let its issuer send a link_address step first",
-                        address.checksummed()
-                    )));
-                }
-                _ => {}
+        let calls_other_code = body.instructions.iter().any(|step| {
+            matches!(step.instruction, Instruction::CallContract { address, .. } if system_abi(address).is_none())
+        });
+        if calls_other_code {
+            let message =
+                "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";
+            return Err(ApiError::BadParameters(message.to_owned()));
+        }
+        for token in tokens_needing_a_link(&body.instructions, |_| true) {
+            if reader.latest()?.linked_asset(token).map_err(LedgerError::from)?.is_none() {
+                return Err(ApiError::BadParameters(format!(
+                    "the address {} is not linked to an asset, so a call of it would succeed without effect. Check the \
+                     asset, or let its issuer send a link_address step first",
+                    token.checksummed()
+                )));
             }
         }
         Ok(())

@@ -5,11 +5,16 @@ use crate::block::{Outcome, ReceiptView};
 use crate::idempotency::{IdempotencyKey, is_repetition};
 use crate::submit::SimulateTx;
 use quorate_types::codec::{Bytes, List};
-use quorate_types::contracts::{CREATE2_FACTORY, INIT_CODE_BYTES_MAX, TRANSACTION_GAS_MAX};
+use quorate_types::contracts::{
+    CREATE2_FACTORY, INIT_CODE_BYTES_MAX, LinkKind, TRANSACTION_GAS_MAX, asset_address,
+};
 use quorate_types::execution::intrinsic_gas;
 use quorate_types::receipt::Event;
 use quorate_types::text::shown;
-use quorate_types::{Address, Amount, Instruction, PublicKey, Signature, Transaction, TransactionBody, Word};
+use quorate_types::{
+    Address, Amount, AssetId, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody, Word,
+};
+use std::collections::BTreeSet;
 
 /// The placeholder gas limit that asks the command line or an SDK to estimate the real one. A node rejects a
 /// call that still has it.
@@ -23,6 +28,28 @@ const GRANTS: [(&str, &str); 3] = [
     ("OwnershipTransferred(address,address)", "the contract's ownership"),
     ("RoleGranted(bytes32,address,address)", "a role"),
 ];
+
+/// Returns the assets' addresses that these steps call before any of them links the asset. Unless the asset is linked already,
+/// such a call succeeds without effect. `is_checked` selects the calls by their gas limit.
+#[must_use]
+pub fn tokens_needing_a_link(steps: &[Step], is_checked: impl Fn(u64) -> bool) -> BTreeSet<Address> {
+    let mut linked = Vec::new();
+    let mut tokens = BTreeSet::new();
+    for step in steps {
+        match step.instruction {
+            Instruction::LinkAddress { kind: LinkKind::Asset, id } => {
+                linked.push(asset_address(AssetId(id.0)))
+            }
+            Instruction::CallContract { address, gas, .. }
+                if address.is_asset() && is_checked(gas) && !linked.contains(&address) =>
+            {
+                tokens.insert(address);
+            }
+            _ => {}
+        }
+    }
+    tokens
+}
 
 /// Returns the call to the CREATE2 factory that deploys `init_code` at [`contract_address`].
 ///

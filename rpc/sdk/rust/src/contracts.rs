@@ -4,13 +4,20 @@ use crate::client::Client;
 use crate::error::Error;
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::ReceiptView;
-use quorate_rpc_types::contract_calls::{ESTIMATED_GAS, Estimated, GasEstimate};
+use quorate_rpc_types::contract_calls::{ESTIMATED_GAS, Estimated, GasEstimate, tokens_needing_a_link};
 use quorate_rpc_types::state::Rules;
 use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
 use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
-use quorate_types::contracts::{LinkKind, asset_address};
-use quorate_types::{AssetId, Instruction, PublicKey, TransactionBody};
+use quorate_types::{Address, PublicKey, TransactionBody};
 use std::sync::atomic::Ordering;
+
+/// Returns the error for a call of an asset's address that has no link.
+pub(crate) fn not_linked(token: Address) -> Error {
+    Error::invalid(format_args!(
+        "there is no linked asset at {}, so the call would have no effect. Check the asset",
+        token.checksummed()
+    ))
+}
 
 impl Client {
     /// Fails if the transaction needs protocol version 3 or 4, and the chain has an earlier one.
@@ -52,24 +59,9 @@ impl Client {
     /// Fails if a step without a gas limit calls the token of an asset that is not linked. Such a call, for example to
     /// pause the asset, would succeed without effect.
     pub(crate) async fn check_linked(&self, body: &TransactionBody) -> Result<(), Error> {
-        let mut linked = Vec::new();
-        for step in body.instructions.iter() {
-            match step.instruction {
-                Instruction::LinkAddress { kind: LinkKind::Asset, id } => {
-                    linked.push(asset_address(AssetId(id.0)))
-                }
-                Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }
-                    if address.is_asset() && !linked.contains(&address) =>
-                {
-                    if !self.has_code(address, At::Latest).await? {
-                        return Err(Error::invalid(format_args!(
-                            "there is no linked asset at {}, so the call would have no effect. Check the asset",
-                            address.checksummed()
-                        )));
-                    }
-                    linked.push(address);
-                }
-                _ => {}
+        for token in tokens_needing_a_link(&body.instructions, |gas| gas == ESTIMATED_GAS) {
+            if !self.has_code(token, At::Latest).await? {
+                return Err(not_linked(token));
             }
         }
         Ok(())

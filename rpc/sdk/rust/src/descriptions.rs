@@ -2,10 +2,12 @@
 
 use crate::abi_calls::{Contract, ReadContractOptions};
 use crate::client::Client;
+use crate::contracts::not_linked;
 use crate::error::{Error, ErrorKind};
 use crate::mistakes::{do_not_sign, find_mistakes};
 use quorate_abi::Abi;
 use quorate_rpc_types::ascii_look_alikes;
+use quorate_rpc_types::contract_calls::tokens_needing_a_link;
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, Description, assets_of, tokens_of};
 use quorate_rpc_types::state::Asset;
@@ -15,6 +17,7 @@ use quorate_types::codec::Text;
 use quorate_types::state::asset_id;
 use quorate_types::text::shown;
 use quorate_types::{Address, AssetId};
+use std::collections::BTreeSet;
 
 impl Client {
     /// Describes a transaction file with the symbols and decimals of its assets and ERC-20 tokens. Unlike
@@ -23,18 +26,24 @@ impl Client {
     /// # Errors
     /// Fails if no node gives a valid response.
     pub async fn describe(&self, file: &TransactionFile) -> Result<Description, Error> {
-        let (linked, contracts): (Vec<_>, Vec<_>) =
+        let (mut reserved, contracts): (BTreeSet<_>, BTreeSet<_>) =
             tokens_of(&file.body).into_iter().partition(|token| token.is_asset());
+        let mut unlinked = tokens_needing_a_link(&file.body.instructions, |_| true);
+        reserved.extend(&unlinked);
         let mut assets = assets_of(&file.body);
-        for token in linked {
+        for token in reserved {
             let view = self.state(EthereumAddress::new(AnyAddress::Ethereum(token))).await?.value;
-            assets.extend(view.and_then(|view| view.asset));
+            if let Some(asset) = view.and_then(|view| view.asset) {
+                assets.push(asset);
+                unlinked.remove(&token);
+            }
         }
         let labels = self.labels(assets).await?;
         let mut description = file.describe(Some(&labels));
         for label in &labels {
             description.warnings.extend(self.look_alike_warning(label).await?);
         }
+        description.warnings.extend(unlinked.into_iter().map(|token| do_not_sign(&not_linked(token))));
         description.warnings.extend(find_mistakes(&file.body.instructions));
         if needs_version_4(&file.body.instructions).is_some() {
             let checks = async {
