@@ -216,6 +216,18 @@ fn a_statement_proves_forced_transfers_mints_and_holds_and_cannot_omit_one() {
 }
 
 #[test]
+fn an_action_is_not_listed_under_the_asset_of_another_step() {
+    let mut register = Register::start();
+    let to = register.id(PAYER);
+    let payment =
+        json!({ "type": "transfer", "asset": AssetId::NATIVE, "to": to, "amount": "1", "memo": "" });
+    register.send(ISSUER, &[register.forced(1, "Order 18"), payment]);
+    for (asset, expected) in [(register.asset, "forced_transfer"), (AssetId::NATIVE, "")] {
+        assert_eq!(register.list(json!({ "asset": asset, "action": "forced_transfer" })), expected);
+    }
+}
+
+#[test]
 fn the_parties_of_a_hold_find_it_although_their_balances_do_not_change() {
     let mut register = Register::start();
     let [issuer, payer, beneficiary, arbiter] =

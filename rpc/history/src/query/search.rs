@@ -75,8 +75,8 @@ impl<'a> Filter<'a> {
     }
 
     /// Checks the condition that search terms cannot express: with a receiver or a memo, all conditions on
-    /// movements (transfers, mints and burns) must hold for the same movement or forced transfer. An action type and a hold
-    /// must belong to the same action.
+    /// movements (transfers, mints and burns) must hold for the same movement or forced transfer. An action type, a hold
+    /// and an asset must belong to the same action.
     fn accepts(&self, row: &TransactionRow) -> bool {
         let call = self.call;
         #[cfg(feature = "v0_5")]
@@ -106,6 +106,7 @@ impl<'a> Filter<'a> {
     fn is_wanted(&self, action: &Action) -> bool {
         self.call.action.is_none_or(|kind| kind == action.kind)
             && self.call.hold.is_none_or(|hold| Some(hold) == action.hold)
+            && self.call.asset.is_none_or(|asset| action.token == Some(Action::token_of(asset)))
     }
 
     /// Returns whether an action is a forced transfer that matches, with its reason in place of a memo.
