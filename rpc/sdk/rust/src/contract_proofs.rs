@@ -112,7 +112,9 @@ impl Client {
         if call.options().height == At::Latest {
             params["min_height"] = json!(self.seen_height());
         }
-        self.proof(C::METHOD, params).await
+        let saved = self.proof(C::METHOD, params).await?;
+        let proof = saved.proof().map_err(Error::unverified)?;
+        self.check_form(call, &proof).map(|()| saved)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Checks the creation and the claim of a hash-locked hold, because a swap with another ledger relies on them (V14).
 //!
-//! A claim reveals its preimage even if it fails or is only simulated. Every path on which one leaves the client therefore
-//! runs [`Client::check_claims`] first.
+//! A claim reveals its preimage even if it fails or is only simulated. The methods that send, simulate or read a claim therefore
+//! run [`Client::check_claims`] first.
 
 use crate::client::Client;
 use crate::error::Error;
@@ -10,6 +10,7 @@ use quorate_rpc_types::contract_calls::ESTIMATED_GAS;
 use quorate_rpc_types::contracts::ContractRead;
 use quorate_rpc_types::idempotency::is_unique_marker;
 use quorate_rpc_types::operations::{HashLock, hold_id};
+use quorate_rpc_types::status::SignedTxStatus;
 use quorate_rpc_types::system_state::{HoldOf, HoldView};
 use quorate_types::codec::decode;
 use quorate_types::state::{Hold, HoldState};
@@ -82,6 +83,9 @@ pub(crate) fn claiming_steps(method: &str, params: &Value) -> Option<Vec<Step>> 
     let steps = if method == ContractRead::METHOD {
         let ContractRead { address, input, value, .. } = ContractRead::deserialize(params).ok()?;
         vec![Instruction::CallContract { address: address?, value, gas: ESTIMATED_GAS, input }.into()]
+    } else if method == SignedTxStatus::METHOD {
+        // The caller must be able to learn that its claim has failed.
+        return None;
     } else {
         // The methods that simulate, check or submit a transaction all take it in this parameter.
         let bytes = hex::decode(params["tx"].as_str()?).ok()?;

@@ -11,6 +11,7 @@ use quorate_types::TimestampMs;
 use quorate_types::proof::Proof;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use std::sync::atomic::Ordering;
 
 /// The only part of a response that a verifying client reads.
 #[derive(Deserialize)]
@@ -40,6 +41,19 @@ impl Client {
     pub async fn for_chain<C: StateCall>(&self, call: C) -> Result<C, Error> {
         let Some(newer) = call.for_version_4() else { return Ok(call) };
         Ok(if Box::pin(self.proven_version()).await? >= 4 { newer } else { call })
+    }
+
+    /// Refuses the proof of a query that lacks the form which the proof's block needs. A node that had hidden the vote for
+    /// version 4 from [`Self::for_chain`] could otherwise present a controlled asset as a plain one.
+    pub(crate) fn check_form(&self, call: &impl StateCall, proof: &Proof) -> Result<(), Error> {
+        let version = proof.block.header.version;
+        if version < 4 || call.for_version_4().is_none() {
+            return Ok(());
+        }
+        self.0.version.fetch_max(version, Ordering::Relaxed);
+        Err(Error::unverified(
+            "the chain has protocol version 4, but a node reported an earlier one. Repeat the request",
+        ))
     }
 
     /// Runs a state query as [`Self::state`] does, but without changing it.
@@ -97,6 +111,7 @@ impl Client {
             Err(error) => return Err(error),
         })?;
         self.verify(node, &proof).await?;
+        self.check_form(call, &proof)?;
         if call.options().height == At::Latest {
             known.check_latest(&proof.block)?;
         }
