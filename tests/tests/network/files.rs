@@ -90,7 +90,7 @@ fn noise(seed: u64, length: usize) -> Vec<u8> {
 
 /// Starts a JSON-RPC proxy in front of a node. `answer` receives each request and a function that forwards
 /// it. The proxy serves no event streams.
-fn proxy(
+pub(crate) fn proxy(
     port: u16,
     node: &str,
     answer: impl Fn(Value, &dyn Fn(&Value) -> Vec<u8>) -> Vec<u8> + Send + Sync + 'static,

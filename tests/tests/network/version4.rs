@@ -3,9 +3,10 @@
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
+use crate::files::proxy;
 use crate::load::Load;
 use crate::nodes::Node;
-use crate::program::{assert_says, fail, is_alive, program, succeed, wait_until};
+use crate::program::{assert_says, fail, is_alive, program, run, succeed, text, wait_until};
 use crate::release_upgrade::previous_program;
 use serde_json::{Value, json};
 
@@ -62,6 +63,31 @@ fn one_command_takes_a_single_validator_from_version_1_to_version_4() {
     succeed(&apply);
     assert_eq!(settings()["explicit_consent"], false);
     assert_says(&fail(&apply), &["already in effect"]);
+}
+
+#[test]
+fn a_member_is_warned_before_it_signs_and_signs_only_proven_parameters() {
+    let devnet = Devnet::start_with(program(), 1, "");
+    let liar = proxy(devnet.spare_port(0), &devnet.manifest().validators[0].rpc, |request, ask| {
+        let mut response: Value = serde_json::from_slice(&ask(&request)).unwrap();
+        if request["method"] == "consensus_params" && request["params"]["prove"] != true {
+            response["result"]["max_ahead_ms"] = json!(777);
+        }
+        response.to_string().into_bytes()
+    });
+    let sign = "validator upgrade --home @net/validator-0 --out @own.yes";
+    // The first round is at height 0, which has no proof.
+    for symbol in ["A", "B"] {
+        let error = fail(&command_line(&devnet, &format!("{sign} --rpc {liar}")));
+        assert_says(&error, &["differ from the proven ones"]);
+        assert!(!devnet.beside("own.yes").exists());
+        succeed(&online(&devnet, &format!("tx create-asset --symbol {symbol} {KEY} --wait")));
+    }
+
+    let shown = text(&run(&online(&devnet, sign)));
+    let (before, _) = shown.split_once("an approval cannot be revoked").unwrap();
+    assert_says(before, &["cannot be reversed"]);
+    assert!(devnet.beside("own.yes").exists());
 }
 
 #[test]

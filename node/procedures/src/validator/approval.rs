@@ -116,17 +116,21 @@ impl Approved {
 
     /// Returns the approval file's signatures on a governance proposal, with their signers' current validator
     /// indices, which shift when a validator is removed.
-    pub(super) fn approvals(&self, chain: &ChainState) -> Result<Vec<Approval>, Error> {
+    pub(super) fn approvals(&self, chain: &ChainState, path: &Path) -> Result<Vec<Approval>, Error> {
         let Some((subject, approvals)) = Subject::split(&self.instruction) else { return Ok(Vec::new()) };
         let reseated = |approval: &Approval| {
             let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
             tries.find(|one| subject.is_approved_by(one, chain)).ok_or_else(|| {
-                Error::Usage(format!(
-                    "the approval of {} was changed after it was signed, or that member is no longer a \
-                     validator. Leave out its file",
-                    self.validator
-                ))
+                // The validator's name in the file is not signed, so it could blame another member.
+                Error::in_file(
+                    path,
+                    format!(
+                        "the approval of {} was changed after it was signed, or names the wrong member, or that member is no \
+                         longer a validator. Leave out this file",
+                        self.validator
+                    ),
+                )
             })
         };
         approvals.iter().map(reseated).collect()

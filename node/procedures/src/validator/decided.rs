@@ -72,7 +72,7 @@ impl Decided {
                      a time"
                 ));
             }
-            for approval in file.approvals(chain)? {
+            for approval in file.approvals(chain, path)? {
                 if !approval.counts(since, now) {
                     stale.insert(approval.seat);
                 } else if counting.get(&approval.seat).is_none_or(|other| other.time_ms < approval.time_ms) {
