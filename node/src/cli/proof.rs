@@ -99,7 +99,8 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
             return reject(format!("the parameter {param:?} is not in the form NAME=VALUE"));
         };
         let number = value.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name)).map(Value::from);
-        if params.insert(name.to_owned(), number.unwrap_or_else(|| json!(value))).is_some() {
+        let flag = value.parse::<bool>().ok().filter(|_| name == "version_4").map(Value::from);
+        if params.insert(name.to_owned(), number.or(flag).unwrap_or_else(|| json!(value))).is_some() {
             return reject(format!("the parameter {name} is given twice"));
         }
     }
@@ -112,7 +113,7 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&messages.join("\n"), &json)?)
 }
 
-/// The names of the API parameters that are numbers. All others are passed as text, even if they consist of
+/// The names of the API parameters that are numbers. All others except `version_4` are passed as text, even if they consist of
 /// digits.
 const NUMBERS: [&str; 7] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit", "offset"];
 

@@ -2,6 +2,7 @@
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
+use crate::files::proxy;
 use crate::program::{assert_says, program, run, text, wait_for, wait_until};
 use quorate_sdk::abi::Abi;
 use quorate_sdk::api::At;
@@ -127,6 +128,8 @@ fn accounts_consent_move_and_leave() {
 
     let move_alice = format!("move-account --address {alice} --organisation {new} --key @new");
     shell.fails("alice", &move_alice, "has not agreed");
+    shell.fails("alice", &move_alice, "an admin of each organisation");
+    shell.fails("alice", &format!("admit-wallet --address {}", Address([7; 20])), "not an admin");
     shell.tx("alice", &format!("{move_alice} --key @old"));
     assert_eq!(organisation_of(&alice), new);
     shell.fails("new", &format!("dismiss-account --address {bob}"), "A chain admin can dismiss");
@@ -147,6 +150,7 @@ fn powers_are_delegated_handed_over_and_renounced() {
     let heir = shell.register("heir", "--role member,issuer");
     shell.tx("root", "create-asset --symbol BOND --supply 100 --mintable --freezable");
     shell.fails("root", "pause --asset BOND", "has no controls");
+    shell.fails("root", &format!("pause --asset {}", "7".repeat(64)), "there is no");
     shell.shows(
         "tx control-asset --asset BOND --powers pause --key @root --out @few",
         &["omits them: mint, freeze"],
@@ -160,6 +164,7 @@ fn powers_are_delegated_handed_over_and_renounced() {
     shell.fails("root", &format!("{delegate} --powers mint"), "--mint-limit");
     let grant = format!("{delegate} --powers mint,freeze --mint-limit 5 --idempotency-key grant");
     shell.tx("root", &grant);
+    shell.fails("agent", "pause --asset BOND", "must be named by its id");
     shell.tx("agent", &mint);
     assert_says(&shell.tx("root", &grant), &["was made before"]);
     shell.fails("agent", &mint, "may mint only 2 more");
@@ -195,6 +200,30 @@ fn powers_are_delegated_handed_over_and_renounced() {
     shell.shows("query asset BOND --genesis @genesis", &["force, freeze", "suspended"]);
 }
 
+#[test]
+fn no_step_calls_an_unlinked_asset_unnoticed() {
+    let shell = Shell::start("--protocol-version 4");
+    for symbol in ["BOND", "OTHER"] {
+        shell.tx("root", &format!("create-asset --symbol {symbol} --supply 100 --freezable"));
+    }
+    shell.tx("root", "control-asset --asset BOND --powers pause,freeze");
+    let id = |symbol| shell.json(&format!("query asset {symbol}"))["id"].take();
+    let pause = |symbol| json!({ "type": "pause_asset", "asset": id(symbol), "paused": true });
+    let mut steps = json!([pause("BOND"), pause("OTHER")]);
+    fs::write(shell.0.beside("steps"), steps.to_string()).unwrap();
+    shell.fails("root", "steps @steps", "no linked asset");
+
+    // With a gas limit, the author may send the call, but a review warns the other signers.
+    steps[1]["gas"] = json!(100_000);
+    fs::write(shell.0.beside("steps"), steps.to_string()).unwrap();
+    shell.succeed("tx steps @steps --key @root --out @prepared");
+    let file = TransactionFile::from_json(&fs::read_to_string(shell.0.beside("prepared")).unwrap()).unwrap();
+    let warnings = block_on(async { shell.sdk().build()?.describe(&file).await }).unwrap().warnings;
+    let refusals: Vec<_> = warnings.iter().filter(|warning| warning.starts_with("Do not sign")).collect();
+    assert_eq!(refusals.len(), 1, "{warnings:?}");
+    assert_says(refusals[0], &[&shell.token("OTHER").checksummed()]);
+}
+
 /// Takes one bond from a hold with a direct call, because `force-transfer` rejects control characters.
 fn a_reason_is_escaped(shell: &Shell, hold: &str, to: &str) {
     let token = shell.token("BOND");
@@ -218,6 +247,7 @@ fn holds_are_created_decided_and_paid() {
     let [bob, carol] = ["bob", "carol"].map(|name| shell.register(name, ""));
     shell.tx("root", "create-asset --symbol EUR --decimals 2 --supply 100.00");
     let terms = format!("--to {bob} --amount 2.50EUR --arbiter {carol} --deadline 2999-01-01");
+    shell.shows(&format!("tx create-hold {terms} --key @root --out @far"), &["over a year away"]);
     let prepared = shell.json(&format!("tx create-hold {terms} --key @root --out @hold"));
     let hold = shell.hold(&terms);
     assert_eq!(prepared["holds"][0], hold);
@@ -232,6 +262,9 @@ fn holds_are_created_decided_and_paid() {
     shell.tx("bob", &format!("pay-hold {hold}"));
     shell.shows(&format!("query account {bob}"), &["holds      0", "2.50 EUR"]);
     shell.fails("root", &format!("transfer --to {ESCROW} --amount 1EUR"), "create-hold");
+    let lost =
+        shell.run(&format!("contract call {} transfer {ESCROW} 1 --key @root --wait", shell.token("EUR")));
+    assert_says(&text(&lost), &["cannot transfer to the escrow"]);
     secrets_are_kept(&shell, &bob);
     an_expired_hold_is_refunded_and_forgotten(&shell, &bob);
 }
@@ -390,6 +423,9 @@ fn a_controlled_asset_has_its_real_code_unless_the_request_is_that_of_release_0_
     shell.shows(&format!("contract prove {token} --code --genesis @genesis --out @code"), &[&hash]);
     shell.shows("proof verify @code --genesis @genesis", &[&hash]);
 
+    shell.proves("contract_code", &format!("address={token} version_4=true"), &[&hash]);
+    a_node_cannot_hide_the_version(&shell, token);
+
     let fetch = |version_4: bool| -> Value {
         let params = json!({ "address": token, "prove": true, "version_4": version_4 });
         let response: Value = shell.0.node(0).call("contract_code", &params).unwrap();
@@ -401,6 +437,23 @@ fn a_controlled_asset_has_its_real_code_unless_the_request_is_that_of_release_0_
     let released = fetch(false);
     assert_eq!(released["code"], hex::encode(ASSET_CODE));
     assert_eq!(released.get("version_4"), None, "release 0.5.0 would reject the proof file");
+}
+
+fn a_node_cannot_hide_the_version(shell: &Shell, token: Address) {
+    let liar = proxy(shell.0.spare_port(0), &shell.0.manifest().validators[0].rpc, |request, ask| {
+        if request["method"] != "rules" || request["params"]["prove"] != true {
+            return ask(&request);
+        }
+        let error = json!({ "code": 1014, "message": "no block yet", "data": { "reason": "not_provable" } });
+        json!({ "jsonrpc": "2.0", "id": request["id"], "error": error }).to_string().into_bytes()
+    });
+    let client = || Client::builder([&liar]).genesis_file(shell.0.beside("genesis")).build().unwrap();
+    let [reader, prover] = [client(), client()];
+    let read = || block_on(reader.state(ContractCode::new(token)));
+    for error in [read().unwrap_err(), block_on(prover.prove_code(token, At::Latest)).unwrap_err()] {
+        assert_says(&error.to_string(), &["reported an earlier one"]);
+    }
+    assert_ne!(read().unwrap().value.unwrap().code[..], ASSET_CODE[..]);
 }
 
 /// Freezes an organisation with a member that has not consented, and returns the request for that member's status and roles.
@@ -457,4 +510,16 @@ fn an_earlier_version_refuses_the_commands_and_shows_no_new_rows() {
     }
     assert!(!text(&shell.succeed(&format!("query account {root}"))).contains("holds"));
     assert!(!text(&shell.succeed("query asset BOND")).contains("controls"));
+}
+
+#[test]
+fn a_hold_waits_for_the_first_block_of_version_4() {
+    let shell = Shell::start("--max-idle-ms 0");
+    let bob = shell.register("bob", "");
+    shell.succeed("validator approve --home @net/validator-0 --protocol-version 4 --out @vote");
+    shell.succeed("validator apply @vote --key @root");
+    let terms = format!("--to {bob} --amount 5 --arbiter {bob} --expires-in 1day");
+    shell.fails("root", &format!("create-hold {terms}"), "the block after the vote");
+    shell.register("carol", "");
+    shell.hold(&terms);
 }

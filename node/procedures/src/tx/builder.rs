@@ -8,6 +8,7 @@ use crate::links::{issuer_name, name};
 use crate::sdk::run;
 use crate::session::Session;
 use crate::system_state::controls;
+use quorate_platform::clock::now;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_client::types::operations::Operation;
 use quorate_rpc_client::types::state::{Account, Asset, AssetView};
@@ -19,6 +20,8 @@ use quorate_types::{
     TransactionBody,
 };
 use std::collections::BTreeSet;
+
+const YEAR_MS: u64 = 366 * 24 * 3_600_000;
 
 /// The context in which the steps of one transaction are built.
 #[non_exhaustive]
@@ -48,6 +51,7 @@ impl<'a> StepBuilder<'a> {
         if let Some(asset) = controlled_asset(&operation)
             && controls(self.session, asset)?.is_none()
         {
+            self.issued_asset(asset)?;
             return reject(format!(
                 "the asset {asset} has no controls. On protocol version 4, its issuer can add them with `quorate tx \
                  control-asset` while it holds the whole supply"
@@ -212,12 +216,25 @@ impl<'a> StepBuilder<'a> {
             Operation::ForceTransferFromHold { asset, hold, to, amount, .. } => {
                 force(asset, amount, format!("the hold {hold}"), to);
             }
-            Operation::CreateHold { asset, amount, beneficiary, deadline_ms, .. } => user.progress(&format!(
-                "holding {} for {} until {}",
-                units.exactly(asset, amount),
-                name(beneficiary),
-                deadline_ms.utc()
-            )),
+            Operation::CreateHold { asset, amount, beneficiary, deadline_ms, .. } => {
+                let (amount, deadline) = (units.exactly(asset, amount), deadline_ms.utc());
+                user.progress(&format!("holding {amount} for {} until {deadline}", name(beneficiary)));
+                if deadline_ms.0.saturating_sub(now().0) > YEAR_MS {
+                    let warning = format!(
+                        "the payer cannot take the amount back before {deadline}, which is over a year away"
+                    );
+                    user.warn_or_ask(&warning, "Continue?")?;
+                }
+            }
+            Operation::AdmitWallet { .. } => {
+                let sender = self.session.find(Account::new(self.sender))?;
+                if sender.is_some_and(|sender| !sender.roles.has(Roles::ADMIN)) {
+                    return reject(
+                        "the sender is not an admin, so the wallet would get no organisation and could not be admitted again. \
+                         Check --key",
+                    );
+                }
+            }
             Operation::Consent { organisation }
             | Operation::MoveAccount { organisation: Some(organisation), .. } => {
                 user.progress(&format!(

@@ -12,27 +12,37 @@ use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::ReceiptView;
-use quorate_rpc_client::types::contract_calls::{ESTIMATED_GAS, created_address, factory_grant, revert_data};
+use quorate_rpc_client::types::contract_calls::{
+    ESTIMATED_GAS, created_address, factory_grant, revert_data, tokens_needing_a_link,
+};
 use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
 use quorate_rpc_client::types::operations::explain_system_failure;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{
-    CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, ESCROW, LinkKind, asset_address,
+    CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, ESCROW, REGISTRY, encode_call,
 };
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::{AccountId, AssetId, Instruction, Step, Word};
 
-/// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`.
+const NOT_A_HOLD: &str = "cannot transfer to the escrow. To fund a hold, use `quorate tx create-hold`";
+
+/// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`, and an ERC-20 transfer to the
+/// escrow, which would be lost.
 pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error> {
+    let to_escrow = encode_call("transfer(address,uint256)", &[ESCROW.into()], None);
     for step in steps {
+        if matches!(&step.instruction, Instruction::CallContract { input, .. } if input.starts_with(&to_escrow))
+        {
+            return reject(NOT_A_HOLD);
+        }
         if let Instruction::Transfer { to, asset, .. } = &step.instruction
             && *asset == AssetId::NATIVE
             && let Some(address) = to.wallet_address()
             && has_code(node, address, At::Latest) == Some(true)
         {
             if address == ESCROW {
-                return reject("cannot transfer to the escrow. To fund a hold, use `quorate tx create-hold`");
+                return reject(NOT_A_HOLD);
             }
             return reject(format!(
                 "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
@@ -45,22 +55,24 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error
 }
 
 /// Rejects a call without a gas limit to an address without code, because the EVM lets it succeed and transfers its value.
-/// Only the first call is checked, because it can create the contracts that the others call.
+/// Apart from the calls of assets, only the first call is checked, because it can create the contracts that the others call.
 pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
+    for token in tokens_needing_a_link(steps, |gas| gas == ESTIMATED_GAS) {
+        if has_code(node, token, At::Latest) == Some(false) {
+            return reject(unlinked_asset(token));
+        }
+    }
     let first = steps.iter().map(|step| &step.instruction).find(|step| step.gas_limit().is_some());
     let Some(Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }) = first else { return Ok(()) };
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
-    if is_precompile || has_code(node, *address, At::Latest) != Some(false) {
+    if is_precompile || address.is_asset() || has_code(node, *address, At::Latest) != Some(false) {
         return Ok(());
     }
-    if address.is_asset() {
-        let links_it = |step: &Step| match step.instruction {
-            Instruction::LinkAddress { kind: LinkKind::Asset, id } => {
-                asset_address(AssetId(id.0)) == *address
-            }
-            _ => false,
-        };
-        return if steps.iter().any(links_it) { Ok(()) } else { reject(unlinked_asset(*address)) };
+    if matches!(*address, ESCROW | REGISTRY) {
+        return reject(
+            "protocol version 4 installs its contracts in the block after the vote, which does not exist yet. Send any other \
+             transaction, and try again",
+        );
     }
     reject(format!(
         "there is no contract at {}, so the call would run no code. Check the address and --rpc, or pay an account with \

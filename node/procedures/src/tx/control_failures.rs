@@ -8,7 +8,7 @@ use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::ContractSettingsOf;
 use quorate_rpc_client::types::system_state::{AssetControls, HoldsOf, RegistrySettings};
 use quorate_types::contracts::{ContractMode, ESCROW, REGISTRY};
-use quorate_types::receipt::ExecutionError::{self, AgainstRules, HoldsAssets, NotPermitted};
+use quorate_types::receipt::ExecutionError::{self, AgainstRules, HoldsAssets, NotPermitted, Reverted};
 use quorate_types::registry::RegistryCall;
 use quorate_types::state::{Power, Powers};
 use quorate_types::{AccountId, Amount, AssetId, Instruction};
@@ -35,6 +35,7 @@ pub(super) fn explain(
             missing_power(node, asset, actor, Power::Freeze, Amount(0))
         }
         (NotPermitted, call) => registry_permission(&RegistryCall::of(call)?).map(str::to_owned),
+        (Reverted, call) => registry_parties(node, actor, &RegistryCall::of(call)?),
         (
             AgainstRules,
             Instruction::Transfer { asset, .. }
@@ -50,6 +51,12 @@ pub(super) fn explain(
 pub(super) fn transfer_obstacle(node: &Client, asset: AssetId, to: Option<AccountId>) -> Option<String> {
     let controls = node.ask(&AssetControls::new(asset, to)).ok()?.value;
     let office = party_name(controls.office);
+    if controls.paused && controls.suspended {
+        return Some(
+            "The asset is paused and its office is suspended. A chain admin can run `quorate tx unpause`"
+                .to_owned(),
+        );
+    }
     if controls.paused {
         return Some(format!(
             "The asset is paused. Its office {office} can end that with `quorate tx unpause`"
@@ -113,6 +120,34 @@ const fn registry_permission(call: &RegistryCall) -> Option<&'static str> {
         }
         _ => None,
     }
+}
+
+/// Names the account's organisation, and the parties that a change of its membership needs.
+fn registry_parties(node: &Client, actor: AccountId, call: &RegistryCall) -> Option<String> {
+    let (account, rule) = match *call {
+        RegistryCall::Consent(_) => (actor, "It can consent only to that one"),
+        RegistryCall::Move(account, Some(_)) => (
+            account,
+            "It signs a move to another one together with a chain admin, or with an admin of each organisation",
+        ),
+        RegistryCall::Move(account, None) => (
+            account,
+            "It signs together with a chain admin. On an open chain, an admin of its organisation can sign instead",
+        ),
+        RegistryCall::Dismiss(account) => {
+            (account, "If it has consented, it must sign, so use `quorate tx move-account --leave`")
+        }
+        _ => return None,
+    };
+    Some(match node.account(account).ok()?.organisation {
+        Some(organisation) => {
+            format!("The account {} is in the organisation {organisation}. {rule}", name(account))
+        }
+        None => format!(
+            "The account {} has no organisation. To join one, it signs with an admin of it",
+            name(account)
+        ),
+    })
 }
 
 fn closing_obstacle(node: &Client, account: AccountId) -> Option<String> {

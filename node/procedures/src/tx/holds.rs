@@ -120,9 +120,9 @@ pub(crate) fn explain_refusal(error: Error) -> Error {
 }
 
 impl StepBuilder<'_> {
-    /// Refuses a hash-locked hold or a claim that the sender would refuse later.
+    /// Refuses a hash-locked hold that the sender would refuse later.
     pub fn check_holds(&self, steps: &[Step]) -> Result<(), Error> {
-        run(self.session.sdk()?.check_holds(&self.draft(steps.to_vec())?)).map_err(explain_refusal)
+        check_holds(self.session, &self.draft(steps.to_vec())?)
     }
 }
 

@@ -211,7 +211,12 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     run(sdk.check_version(&file.body, file.keys()))?;
     // Wallets and offline signers have not been warned.
     check_explicit(&file.body)?;
-    check_holds(session, &file.body)?;
+    check_holds(session, &file.body).map_err(|error| match error {
+        Error::Usage(refusal) => Error::Usage(format!(
+            "{refusal}. If the file was submitted before, that copy can still commit. Check its id with `quorate tx status`"
+        )),
+        other => other,
+    })?;
     check_consent(session, consenting(&file.body), &file.keys())?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;

@@ -164,8 +164,8 @@ pub(crate) enum InstructionCommand {
     },
     /// Mint more of an asset, as its issuer or with the power mint.
     Mint {
-        /// The asset's id, its ERC-20 address or its symbol. A symbol selects the asset that the sender has issued, or else a
-        /// controlled asset whose symbol no other asset has.
+        /// The asset's id, its ERC-20 address or its symbol. A symbol selects only an asset that the sender has issued, so
+        /// a delegate or a successor must give the id or the address.
         #[arg(long, value_name = "ASSET")]
         asset: AssetArg,
         /// The address of the receiving account.
@@ -192,8 +192,8 @@ pub(crate) enum InstructionCommand {
     },
     /// Block or unblock an account's transfers of one asset.
     FreezeHolder {
-        /// The asset's id, its ERC-20 address or its symbol. A symbol selects the asset that the sender has issued, or else a
-        /// controlled asset whose symbol no other asset has.
+        /// The asset's id, its ERC-20 address or its symbol. A symbol selects only an asset that the sender has issued, so
+        /// a delegate or a successor must give the id or the address.
         #[arg(long, value_name = "ASSET")]
         asset: AssetArg,
         /// The address of the account that holds the asset.

@@ -113,8 +113,8 @@ pub(crate) enum ControlCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct Target {
-    /// The asset's id, its ERC-20 address or its symbol. A symbol selects the asset that the sender has issued, or else a
-    /// controlled asset whose symbol no other asset has.
+    /// The asset's id, its ERC-20 address or its symbol. A symbol selects only an asset that the sender has issued, so
+    /// a delegate or a successor must give the id or the address.
     #[arg(long, value_name = "ASSET")]
     asset: AssetArg,
     #[command(flatten)]
