@@ -230,8 +230,7 @@ impl<'a> StepBuilder<'a> {
                 let sender = self.session.find(Account::new(self.sender))?;
                 if sender.is_some_and(|sender| !sender.roles.has(Roles::ADMIN)) {
                     return reject(
-                        "the sender is not an admin, so the wallet would get no organisation and could not be admitted again. \
-                         Check --key",
+                        "the sender is not an admin, so it cannot admit a wallet to an organisation. Check --key",
                     );
                 }
             }
