@@ -35,9 +35,22 @@ pub(super) fn is_implied<R: StateReader>(
 ) -> bool {
     #[cfg(feature = "v0_5")]
     if draft.rules.switches().system_contracts {
-        return !draft.explicit_consent && !super::contract_steps::moves(transaction, id);
+        return !draft.explicit_consent && !moves(transaction, id);
     }
     true
+}
+
+/// Returns whether a transaction calls the registry to move an account (V9).
+#[cfg(feature = "v0_5")]
+fn moves(transaction: &Transaction, id: AccountId) -> bool {
+    use super::engine::call_of;
+    use crate::contracts::{REGISTRY, account_address};
+    use crate::registry::RegistryCall;
+    let steps = transaction.body().instructions.iter();
+    steps
+        .filter_map(|step| call_of(account_address(id), &step.instruction))
+        .filter(|call| call.to == Some(REGISTRY))
+        .any(|call| matches!(RegistryCall::decode(call.input), Some(RegistryCall::Move(moved, _)) if moved == id))
 }
 
 /// Records that an account which has sent no transaction acts in another account's.

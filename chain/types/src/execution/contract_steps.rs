@@ -1,6 +1,6 @@
 //! Executes the instructions that enable contracts and call them.
 
-use super::engine::{Call, Effects, Environment, Run, RunResult};
+use super::engine::{Call, Effects, Environment, Run, RunResult, call_of};
 use super::gas::{gas_work, minimum_work};
 use super::links::put_link;
 use super::pending_state::{Draft, Outcome, Stop};
@@ -10,14 +10,12 @@ use super::write_back::{install_system_contracts, preinstalled_entries, write_ba
 use crate::block::Header;
 use crate::codec::{Bytes, List};
 use crate::contracts::{
-    CREATE2_FACTORY, ContractSettings, ContractsEntry, EthereumTransaction, REGISTRY, REVERT_BYTES_MAX,
-    account_address,
+    CREATE2_FACTORY, ContractSettings, ContractsEntry, REGISTRY, REVERT_BYTES_MAX, account_address,
 };
-use crate::ids::{AccountId, Address, Digest, Height, TimestampMs};
+use crate::ids::{AccountId, Digest, Height, TimestampMs};
 use crate::instruction::Instruction;
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
-use crate::registry::RegistryCall;
 use crate::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
 
@@ -135,30 +133,6 @@ fn start<R: StateReader>(
     // Only a simulation gets here while contracts are off, because such a block is invalid.
     let environment = draft.contracts.environment.as_ref().ok_or(ExecutionError::NotPermitted)?;
     Ok(engine.run(draft, environment, &call)?)
-}
-
-/// Returns the call that an instruction makes, if it makes one.
-fn call_of(sender: Address, instruction: &Instruction) -> Option<Call<'_>> {
-    match instruction {
-        Instruction::CallContract { address, value, gas, input } => {
-            Some(Call::new(sender, Some(*address), value.0.into(), *gas, input))
-        }
-        Instruction::Ethereum { gas, raw } => {
-            let EthereumTransaction { nonce, to, value, input, access_list, .. } =
-                EthereumTransaction::decode(raw).ok()?;
-            Some(Call { nonce: Some(nonce), access_list, ..Call::new(sender, to, value, *gas, input) })
-        }
-        _ => None,
-    }
-}
-
-/// Returns whether a transaction calls the registry to move an account (V9).
-pub(super) fn moves(transaction: &Transaction, id: AccountId) -> bool {
-    let steps = transaction.body().instructions.iter();
-    steps
-        .filter_map(|step| call_of(account_address(id), &step.instruction))
-        .filter(|call| call.to == Some(REGISTRY))
-        .any(|call| matches!(RegistryCall::decode(call.input), Some(RegistryCall::Move(moved, _)) if moved == id))
 }
 
 /// Returns the actors of a transaction's steps that call the registry with this input.

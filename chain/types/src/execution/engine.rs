@@ -4,8 +4,11 @@
 //! quotas and the check that no money was created.
 
 use super::switches::Switches;
-use crate::contracts::{AccessList, BLOCK_GAS_MAX, ContractMode, ContractsEntry, GAS_PER_WORK, Log};
+use crate::contracts::{
+    AccessList, BLOCK_GAS_MAX, ContractMode, ContractsEntry, EthereumTransaction, GAS_PER_WORK, Log,
+};
 use crate::ids::{Address, Amount, AssetId, Height, ResultHash, TimestampMs, TransactionId, Word};
+use crate::instruction::Instruction;
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
 use crate::registry::Setting;
@@ -109,6 +112,21 @@ impl<'a> Call<'a> {
     #[must_use]
     pub const fn new(sender: Address, to: Option<Address>, value: Word, gas: u64, input: &'a [u8]) -> Self {
         Self { sender, nonce: None, to, value, gas, input, access_list: Vec::new(), transaction: None }
+    }
+}
+
+/// Returns the call that an instruction makes, if it makes one.
+pub(super) fn call_of(sender: Address, instruction: &Instruction) -> Option<Call<'_>> {
+    match instruction {
+        Instruction::CallContract { address, value, gas, input } => {
+            Some(Call::new(sender, Some(*address), value.0.into(), *gas, input))
+        }
+        Instruction::Ethereum { gas, raw } => {
+            let EthereumTransaction { nonce, to, value, input, access_list, .. } =
+                EthereumTransaction::decode(raw).ok()?;
+            Some(Call { nonce: Some(nonce), access_list, ..Call::new(sender, to, value, *gas, input) })
+        }
+        _ => None,
     }
 }
 
