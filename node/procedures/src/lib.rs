@@ -43,5 +43,6 @@ pub mod validator;
 pub mod webhooks;
 
 pub use error::{Error, bad, reject};
+pub use sdk::AcceptedRisks;
 pub use session::{Session, User, access};
 pub use trust::Trust;

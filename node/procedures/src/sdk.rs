@@ -1,7 +1,6 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
-use crate::tx::holds::AcceptedRisks;
 use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
 use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, block_on};
 use quorate_types::proof::{LightClient, Proof};
@@ -16,6 +15,16 @@ const TRY_FOR: Duration = Duration::from_secs(30);
 thread_local! {
     /// The failure of this thread's latest request or of its proof. The SDK gets only its text.
     static FAILURE: RefCell<Option<Error>> = const { RefCell::new(None) };
+}
+
+/// The risks of hash-locked holds that the user has accepted.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct AcceptedRisks {
+    /// Whether a hold may be created or claimed close to its deadline.
+    pub short_deadline: bool,
+    /// Whether a hold may be claimed although forced transfers have taken a part of it.
+    pub seized: bool,
 }
 
 struct Connection<F> {

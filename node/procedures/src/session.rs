@@ -1,9 +1,8 @@
 //! The node that a procedure works with, and the user to whom it reports.
 
 use crate::error::{Error, reject};
-use crate::sdk::connect;
+use crate::sdk::{AcceptedRisks, connect};
 use crate::trust::Trust;
-use crate::tx::holds::AcceptedRisks;
 use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;

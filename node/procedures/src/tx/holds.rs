@@ -75,16 +75,6 @@ pub fn parse_word(text: &str) -> Result<Word, &'static str> {
     format!("0x{digits}").parse().map_err(|_| "expected 32 bytes as 64 hex digits")
 }
 
-/// The risks of hash-locked holds that the user has accepted.
-#[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
-pub struct AcceptedRisks {
-    /// Whether a hold may be created or claimed close to its deadline.
-    pub short_deadline: bool,
-    /// Whether a hold may be claimed although forced transfers have taken a part of it.
-    pub seized: bool,
-}
-
 /// Runs the SDK's checks of holds, and asks before a claim that an arbiter or the issuer's controls can thwart.
 pub(super) fn check_holds(session: &Session, body: &TransactionBody) -> Result<(), Error> {
     run(session.sdk()?.check_holds(body)).map_err(explain_refusal)?;

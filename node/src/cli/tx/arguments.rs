@@ -6,7 +6,7 @@ use crate::cli::trust::Trust;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
-use quorate_procedures::tx::holds::AcceptedRisks;
+use quorate_procedures::AcceptedRisks;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
