@@ -110,6 +110,7 @@ impl<'a> StepBuilder<'a> {
         })
     }
 
+    /// Refuses an operation that cannot succeed, and returns the steps that must come before it.
     fn preparation(&self, operation: &Operation) -> Result<Vec<Instruction>, Error> {
         let mut steps = Vec::new();
         match *operation {
@@ -117,6 +118,14 @@ impl<'a> StepBuilder<'a> {
                 let asset = self.issued_asset(asset)?;
                 self.check_controls(&asset, powers)?;
                 steps.extend(self.asset_link(&asset)?);
+            }
+            Operation::AdmitWallet { .. } => {
+                let sender = self.session.find(Account::new(self.sender))?;
+                if sender.is_some_and(|sender| !sender.roles.has(Roles::ADMIN)) {
+                    return reject(
+                        "the sender is not an admin, so it cannot admit a wallet to an organisation. Check --key",
+                    );
+                }
             }
             // An address can be approved before its account exists.
             Operation::ApproveHolder { holder, approved: true, .. }
@@ -224,14 +233,6 @@ impl<'a> StepBuilder<'a> {
                         "the payer cannot take the amount back before {deadline}, which is over a year away"
                     );
                     user.warn_or_ask(&warning, "Continue?")?;
-                }
-            }
-            Operation::AdmitWallet { .. } => {
-                let sender = self.session.find(Account::new(self.sender))?;
-                if sender.is_some_and(|sender| !sender.roles.has(Roles::ADMIN)) {
-                    return reject(
-                        "the sender is not an admin, so it cannot admit a wallet to an organisation. Check --key",
-                    );
                 }
             }
             Operation::Consent { organisation }

@@ -10,7 +10,7 @@ use quorate_abi::Abi;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{folder_of, read_as, sync_name, unnamed_in};
-use quorate_rpc_client::types::operations::{Operation, hold_id};
+use quorate_rpc_client::types::operations::{HashLock, Operation, hold_id};
 use quorate_rpc_client::types::system_state::HoldOf;
 use quorate_sdk::ErrorKind;
 use quorate_types::contracts::ESCROW;
@@ -118,7 +118,10 @@ impl StepBuilder<'_> {
 
 /// Returns the id of the hold whose preimage is in a transaction.
 pub(super) fn claimed_hold(body: &TransactionBody) -> Option<Word> {
-    body.instructions.iter().find_map(|step| called_hold(step, &["claim"]))
+    body.instructions.iter().find_map(|step| match HashLock::of(&step.instruction)? {
+        HashLock::Claim { hold, .. } => Some(hold),
+        _ => None,
+    })
 }
 
 /// Returns the ids of the holds that a transaction's steps create if they succeed.
