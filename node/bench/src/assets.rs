@@ -6,7 +6,7 @@ use crate::options::Kind;
 use crate::target_network::{Network, Node};
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::operations::Operation;
-use quorate_rpc_client::types::system_state::RegistrySettingsView;
+use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::{LinkKind, asset_address};
 use quorate_types::registry::RegistryCall;
@@ -66,8 +66,8 @@ fn creation(network: &Network, node: &Node) -> Result<(AssetId, Instruction), Be
 
 /// Fails before protocol version 4, where the calls that add controls would have no effect.
 fn check_version(node: &Node) -> Result<(), BenchError> {
-    match node.client.call::<RegistrySettingsView>("registry_settings", &serde_json::json!({})) {
-        Ok(settings) if settings.installed => Ok(()),
+    match node.client.ask(&RegistrySettings::new()) {
+        Ok(settings) if settings.value.installed => Ok(()),
         Err(error) if error.reason() != Some("unknown_method") => Err(error.into()),
         _ => Err(BenchError::Invalid(
             "--mix controlled needs protocol version 4. Start the devnet with --protocol-version 4, or upgrade the \
