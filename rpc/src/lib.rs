@@ -102,6 +102,7 @@ pub use private_access::{Collections, PrivateAccess, PrivateRight};
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
 pub use quorate_types::rejection::Rejection;
+pub use rest_transport::typed_parameter;
 pub use server::{ServeError, Server};
 pub use service::{JsonRpcService, Notifications, ServiceResult};
 pub use tls::{TlsError, TlsFiles};

@@ -163,6 +163,14 @@ fn typed(schema: Option<&Value>, text: String) -> Value {
     number.or(truth).unwrap_or(Value::String(text))
 }
 
+/// Converts the text of a method's parameter to a number or a Boolean if its schema says so, as REST does with a URL.
+#[must_use]
+pub fn typed_parameter(method: &str, name: &str, text: &str) -> Value {
+    let calls = Calls::new();
+    let schema = calls.entries.get(method).and_then(|entry| entry.params.get("properties")?.get(name));
+    typed(schema, text.to_owned())
+}
+
 fn json(text: String) -> Response {
     ([(header::CONTENT_TYPE, "application/json")], text).into_response()
 }

@@ -16,6 +16,7 @@ use quorate_procedures::proof::saving;
 use quorate_procedures::proof::verifier::{Verifier, check_copy, read_file};
 use quorate_procedures::query::age;
 use quorate_procedures::statement::StatementPages;
+use quorate_rpc::typed_parameter;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::{Saved, SavedProof, Verified};
@@ -98,9 +99,7 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
         let Some((name, value)) = param.split_once('=') else {
             return reject(format!("the parameter {param:?} is not in the form NAME=VALUE"));
         };
-        let number = value.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name)).map(Value::from);
-        let flag = value.parse::<bool>().ok().filter(|_| name == "version_4").map(Value::from);
-        if params.insert(name.to_owned(), number.or(flag).unwrap_or_else(|| json!(value))).is_some() {
+        if params.insert(name.to_owned(), typed_parameter(&args.method, name, value)).is_some() {
             return reject(format!("the parameter {name} is given twice"));
         }
     }
@@ -112,10 +111,6 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     };
     Ok(output.answer(&messages.join("\n"), &json)?)
 }
-
-/// The names of the API parameters that are numbers. All others except `version_4` are passed as text, even if they consist of
-/// digits.
-const NUMBERS: [&str; 7] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit", "offset"];
 
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let text = read_file(&args.file)?;
