@@ -4,6 +4,7 @@ use crate::abi_calls::{Contract, ReadContractOptions};
 use crate::client::Client;
 use crate::contracts::not_linked;
 use crate::error::{Error, ErrorKind};
+use crate::holds::check_claim_is_alone;
 use crate::mistakes::{do_not_sign, find_mistakes};
 use quorate_abi::Abi;
 use quorate_rpc_types::ascii_look_alikes;
@@ -48,13 +49,15 @@ impl Client {
         if needs_version_4(&file.body.instructions).is_some() {
             let checks = async {
                 self.check_version(&file.body, Vec::new()).await?;
-                self.check_holds(&file.body).await
+                // `find_mistakes` has reported a claim that is not alone.
+                if check_claim_is_alone(&file.body.instructions).is_ok() {
+                    self.check_holds(&file.body).await?;
+                }
+                Ok::<_, Error>(())
             };
             match checks.await {
                 Err(error) if error.kind() == ErrorKind::InvalidInput => {
-                    let warning = do_not_sign(&error);
-                    description.warnings.retain(|earlier| *earlier != warning);
-                    description.warnings.push(warning);
+                    description.warnings.push(do_not_sign(&error));
                 }
                 checked => checked?,
             }
