@@ -62,7 +62,7 @@ impl Devnet {
         files.filter(|file| file.extension().unwrap() == "base").collect()
     }
 
-    fn wait_until_caught_up(&self, index: u16) {
+    pub(crate) fn wait_until_caught_up(&self, index: u16) {
         let tip = self.node(0).status().unwrap().height;
         wait_until("it has caught up", || self.node(index).status().is_ok_and(|status| status.height >= tip));
     }

@@ -4,7 +4,7 @@
 
 use crate::devnet::Devnet;
 use crate::program::{
-    assert_says, command, fail, is_alive, program, send, signal_node, succeed, wait_for, wait_until,
+    assert_says, command_of, fail, is_alive, program, send, signal_node, succeed, wait_for, wait_until,
 };
 use crate::reload::{add_token, is_served};
 use crate::seats::{path, secret};
@@ -20,7 +20,7 @@ use std::time::Duration;
 const WARNING: &str = "proactive recovery gives no protection against an intruder";
 
 /// A `quorate supervise` process that runs validator 3.
-struct Supervisor {
+pub(crate) struct Supervisor {
     child: Child,
     log: PathBuf,
     dir: String,
@@ -28,8 +28,13 @@ struct Supervisor {
 
 impl Supervisor {
     fn start(devnet: &Devnet, node: &Path, options: &[&str]) -> Self {
+        Self::start_with(program(), devnet, node, options)
+    }
+
+    /// Starts the command `supervise` of the given binary, which runs the binary `node`.
+    pub(crate) fn start_with(program: &Path, devnet: &Devnet, node: &Path, options: &[&str]) -> Self {
         let (log, home) = (devnet.beside("supervisor.log"), path(devnet.home(3)));
-        let mut command = command();
+        let mut command = command_of(program);
         command.args([
             "supervise",
             "--every",
@@ -49,11 +54,11 @@ impl Supervisor {
         fs::read_to_string(&self.log).unwrap()
     }
 
-    fn wait_until_it_says(&self, words: &str) {
+    pub(crate) fn wait_until_it_says(&self, words: &str) {
         wait_until(words, || self.said().contains(words));
     }
 
-    fn ask(&self, what: &str) -> String {
+    pub(crate) fn ask(&self, what: &str) -> String {
         succeed(&["supervise", "--dir", &self.dir, what])
     }
 

@@ -36,7 +36,7 @@ impl Devnet {
 
     /// Has a validator's organisation (member) approve a governance proposal, and returns the path of its
     /// approval file.
-    fn approve(&self, member: u16, name: &str, what: &[&str]) -> String {
+    pub(crate) fn approve(&self, member: u16, name: &str, what: &[&str]) -> String {
         let (home, out) =
             (path(self.home(member.into())), path(self.beside(&format!("{name}-{member}.yes"))));
         succeed(&self.validator(member, &[&["approve", "--home", &home, "--out", &out], what].concat()));
