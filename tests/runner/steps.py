@@ -53,6 +53,15 @@ FULL_STEPS = {
         nice=10,
         deadline_seconds=3600,
     ),
+    # This uses the debug example, because no other step needs an optimised one.
+    "simulation-service": Step(
+        "full",
+        "a replicated service stays linearizable while validators change and recover, in the whole-program simulator",
+        """sh -c 'exec "$0" "$1" --jobs 1 --plan tests/simulation/plans/service/*.json' {simulate} {examples}/kv_for_tests""",
+        lanes=("simulation",),
+        nice=10,
+        deadline_seconds=3600,
+    ),
     "simulation": Step(
         "full",
         "four seeds of the whole-program simulator, twice",

@@ -95,6 +95,7 @@ fn require_among(path: &str, name: &str, choices: &[&str]) -> Result {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::world::files::list;
 
     const PLAN: &str = r#"{"seed":1, "victim":"v0", "parameters":{}, "settings":{},
         "nodes":[{"name":"v0","is_validator":true,"settings":{}}, {"name":"v1","is_validator":false,"settings":{}}],
@@ -107,10 +108,13 @@ mod tests {
 
     #[test]
     fn every_committed_plan_is_valid() {
-        let files: Vec<_> = Path::new(env!("CARGO_MANIFEST_DIR")).join("plans").read_dir().unwrap().collect();
-        assert!(!files.is_empty());
-        for file in files {
-            read(&file.unwrap().path()).unwrap();
+        for directory in ["plans", "plans/service"] {
+            let mut files = list(&Path::new(env!("CARGO_MANIFEST_DIR")).join(directory));
+            files.retain(|path| path.is_file());
+            assert!(!files.is_empty());
+            for file in files {
+                read(&file).unwrap();
+            }
         }
     }
 

@@ -4,8 +4,9 @@ use super::procedure::{has_previous_release, persist};
 use crate::Result;
 use crate::activity::Activity;
 use crate::faults::any_crash;
-use crate::faults::damage::Harm;
+use crate::faults::damage::{Harm, corrupt_value};
 use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
+use crate::workloads::service::{LASTING_VALUE, Service};
 use crate::world::World;
 use crate::world::conditions::impose;
 use crate::world::files::list;
@@ -41,7 +42,7 @@ pub(super) struct ProactiveRecovery {
     mishap: Option<Mishap>,
 }
 
-/// Something that happens to the victim just before its recovery.
+/// Something that happens to a node just before its recovery.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Mishap {
@@ -50,6 +51,8 @@ enum Mishap {
     DamageWithoutPeers,
     /// The consensus key's file becomes empty.
     LostKey,
+    /// A value of the workload `service` is changed in the state store.
+    CorruptValue,
 }
 
 impl Activity for ProactiveRecovery {
@@ -73,6 +76,9 @@ impl Activity for ProactiveRecovery {
             name = plan.victim();
             let [journal, store] = [Harm::to_journal(&name), Harm::to_store(&name)].map(Mishap::Damage);
             mishap = Some(random.pick(&[journal, store, Mishap::DamageWithoutPeers, Mishap::LostKey]));
+        }
+        if plan.steps.iter().any(|step| step.run == Service::NAME) && random.chance(0.5) {
+            mishap = Some(Mishap::CorruptValue);
         }
         let crash = (any_crash(random), random.below(800));
         let step = Self {
@@ -105,7 +111,11 @@ impl Activity for ProactiveRecovery {
             mishap.inflict(world, node)?;
         }
         let recovered = thread::scope(|scope| {
-            let mut request = scope.spawn(|| request_recovery(node));
+            let mut request = scope.spawn(|| {
+                if !matches!(mishap, Some(Mishap::CorruptValue)) {
+                    request_recovery(node);
+                }
+            });
             if matches!(mishap, Some(Mishap::DamageWithoutPeers)) {
                 or_fail("cutting a node off", cut_off(world, node));
             }
@@ -160,6 +170,13 @@ impl Mishap {
                 // The recovery replaces the key, so the operator need not.
                 sleep_ms(1);
                 node.forget_old_votes();
+            }
+            // A running node might overwrite the damage from its cache, or repair it before the recovery begins.
+            Self::CorruptValue => {
+                node.stop();
+                corrupt_value(node, LASTING_VALUE);
+                request_recovery(node);
+                node.start();
             }
         }
         Ok(())

@@ -9,6 +9,7 @@ pub mod private_records;
 mod progress;
 mod reader;
 mod saved_mempool;
+pub(crate) mod service;
 mod shared_folder;
 mod subscriber;
 mod swaps;
@@ -32,4 +33,5 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<nonces::Nonces>(),
     Kind::of::<version4::Version4>(),
     Kind::of::<swaps::Swaps>(),
+    Kind::of::<service::Service>(),
 ];

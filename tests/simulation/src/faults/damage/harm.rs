@@ -153,6 +153,35 @@ impl Harm {
     }
 }
 
+/// Changes every copy of a text in the database of a stopped node.
+pub(crate) fn corrupt_value(node: &Node, text: &str) {
+    let _suffering = node.suffer(Fault::StoreDamage);
+    let database = node.home.join(SLED);
+    for path in list(&database).into_iter().chain(list(&database.join("blobs"))).filter(|path| path.is_file())
+    {
+        match flip_copies(&path, text.as_bytes()) {
+            Ok(0) => {}
+            Ok(copies) => {
+                note(format_args!("{copies} copies of {text:?} are corrupted in {}", path.display()));
+                count("damage: a value in the state");
+            }
+            Err(error) => note(format_args!("cannot damage {}: {error}", path.display())),
+        }
+    }
+}
+
+/// Durably flips the first bit of every copy of a text in a file, and returns their number.
+fn flip_copies(path: &Path, text: &[u8]) -> io::Result<usize> {
+    let file = File::options().write(true).open(path)?;
+    let bytes = fs::read(path)?;
+    let offsets: Vec<_> = (0..bytes.len()).filter(|offset| bytes[*offset..].starts_with(text)).collect();
+    for offset in &offsets {
+        file.write_all_at(&[bytes[*offset] ^ 1], *offset as u64)?;
+    }
+    file.sync_all()?;
+    Ok(offsets.len())
+}
+
 /// Returns the length without the preallocated sectors at the end.
 fn used_length(bytes: &[u8]) -> usize {
     let last = bytes.chunks(SECTOR_BYTES).rposition(|sector| sector != [0; SECTOR_BYTES]);
