@@ -38,11 +38,13 @@ use quorate_ledger::{BlockExecutor, ParentState};
 use quorate_types::Block;
 use quorate_types::contracts::AccessList;
 use quorate_types::execution::{
-    Call, ContractEngine, Environment, Executed, Run, RunResult, execute_block_with, simulate_registry_call,
+    Call, ContractEngine, Environment, Executed, Run, RunResult, execute_block_with, simulate_native_call,
 };
+use quorate_types::service::Services;
 use quorate_types::state::{StateError, StateReader};
 use revm::context::{BlockEnv, TxEnv};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use transact::{Aborted, Request, Transacted};
 
@@ -60,7 +62,28 @@ pub fn engine_faults() -> u64 {
     FAULTS.load(Ordering::Relaxed)
 }
 
-/// The executor for native instructions and contracts. It caches analysed contract code, so keep one instance.
+static SERVICES: OnceLock<Services> = OnceLock::new();
+
+/// Gives every [`EvmExecutor`] of this process these services. They belong to the program, so that no node, tool or trace can
+/// run without them.
+///
+/// # Panics
+/// Panics if it is called twice, or if the program is built with `panic = "abort"`. One operation could then stop all nodes.
+pub fn register_services(services: impl Into<Services>) {
+    #[allow(clippy::assertions_on_constants, reason = "programs without a service may abort")]
+    {
+        assert!(cfg!(panic = "unwind"), "a program with a service must not be built with panic = \"abort\"");
+    }
+    assert!(SERVICES.set(services.into()).is_ok(), "the services of a program can be registered only once");
+}
+
+/// Returns the services that [`register_services`] has registered, if any.
+#[must_use]
+pub fn registered_services() -> &'static Services {
+    SERVICES.get().unwrap_or(Services::none())
+}
+
+/// The executor for native instructions, contracts and the [registered services](register_services). It caches analysed contract code, so keep one instance.
 ///
 /// Every call fails with [`StateError::Store`] if the EVM crashes because this machine lacks a resource.
 #[derive(Debug)]
@@ -88,7 +111,7 @@ impl EvmExecutor {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<(Run, AccessList), StateError> {
-        if let Some(run) = simulate_registry_call(state, environment, call)? {
+        if let Some(run) = simulate_native_call(self, state, environment, call)? {
             return Ok((run, Vec::new()));
         }
         let request = Request::new(environment, call);
@@ -172,16 +195,24 @@ impl ContractEngine for EvmExecutor {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<Run, StateError> {
-        // In a block, a call of the registry never reaches the engine.
-        if let Some(run) = simulate_registry_call(state, environment, call)? {
+        // In a block, a call of the registry or the service never reaches the engine.
+        if let Some(run) = simulate_native_call(self, state, environment, call)? {
             return Ok(run);
         }
         self.guarded(state, Request::new(environment, call), effects::run_of, |run| run)
+    }
+
+    fn services(&self) -> &Services {
+        registered_services()
     }
 }
 
 impl BlockExecutor for EvmExecutor {
     fn execute(&self, state: &ParentState<'_>, block: &Block) -> Result<Executed, StateError> {
         execute_block_with(self, state, state.chain_parameters(), block)
+    }
+
+    fn services(&self) -> &Services {
+        registered_services()
     }
 }

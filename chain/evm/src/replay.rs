@@ -5,9 +5,10 @@ use crate::transact::Request;
 use crate::{EvmExecutor, effects};
 use quorate_types::codec::List;
 use quorate_types::execution::{
-    Call, ContractEngine, Environment, Run, execute_block_with, simulate_registry_call,
+    Call, ContractEngine, Environment, Run, execute_block_with, simulate_native_call,
 };
 use quorate_types::receipt::Receipt;
+use quorate_types::service::Services;
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{Block, TransactionId};
 use std::cell::RefCell;
@@ -60,7 +61,11 @@ impl ContractEngine for Tracing<'_> {
         Ok(run)
     }
 
-    fn note_registry_call(&self, call: &Call<'_>, run: &Run) {
+    fn services(&self) -> &Services {
+        self.evm.services()
+    }
+
+    fn note_native_call(&self, call: &Call<'_>, run: &Run) {
         let mut wanted = self.steps.borrow_mut();
         if let Some(steps) = call.transaction.and_then(|id| wanted.get_mut(&id)) {
             steps.push(self.recorder.borrow_mut().finish(call, run));
@@ -122,7 +127,7 @@ impl EvmExecutor {
         recorder: &mut Recorder,
     ) -> Result<(Run, Vec<Frame>), StateError> {
         let request = Request { recorder: Some(recorder), ..Request::new(environment, call) };
-        let run = match simulate_registry_call(state, environment, call)? {
+        let run = match simulate_native_call(self, state, environment, call)? {
             Some(run) => run,
             None => self.guarded(state, request, effects::run_of, |run| run)?,
         };

@@ -5,6 +5,8 @@ use quorate_types::block::Block;
 use quorate_types::execution::{BlockError, Executed, Parent, execute_block, validate_block};
 use quorate_types::ids::{ChainId, TransactionId};
 use quorate_types::parameters::Parameters;
+#[cfg(feature = "v0_5")]
+use quorate_types::service::Services;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use std::fmt;
 use std::sync::Arc;
@@ -60,6 +62,10 @@ pub trait BlockExecutor: fmt::Debug + Send + Sync {
         block: &Block,
         authentic: &dyn Fn(TransactionId) -> bool,
     ) -> Result<(), BlockError> {
+        #[cfg(feature = "v0_5")]
+        if block.header.version >= 4 {
+            self.services().of_chain(state)?;
+        }
         validate_block(state, state.chain_parameters(), state.chain(), parent, block, authentic)
     }
 
@@ -69,6 +75,12 @@ pub trait BlockExecutor: fmt::Debug + Send + Sync {
     /// Fails only if the state cannot be read or the block's protocol version is unknown. Either stops the node. A
     /// transaction that fails gets a receipt that says so, because a valid block cannot be withdrawn.
     fn execute(&self, state: &ParentState<'_>, block: &Block) -> Result<Executed, StateError>;
+
+    /// Returns the services that this executor can run. By default it has none, so it refuses a chain with a service.
+    #[cfg(feature = "v0_5")]
+    fn services(&self) -> &Services {
+        Services::none()
+    }
 }
 
 /// The built-in executor, which runs the native instructions of [`quorate_types::execution`].

@@ -95,6 +95,8 @@ pub mod registry;
 pub mod rejection;
 #[cfg(feature = "schema")]
 mod schema;
+#[cfg(feature = "v0_5")]
+pub mod service;
 pub mod state;
 pub mod text;
 pub mod transaction;

@@ -10,6 +10,7 @@ use crate::crypto::{SecretKey, strict};
 use crate::governance::{Approval, Approvals};
 use crate::ids::{AccountId, Address, Amount, ChainId, OrganisationId, TimestampMs, ValidatorIndex, Word};
 use crate::instruction::Instruction;
+use crate::service::ServiceId;
 use crate::state::Powers;
 use crate::state::membership::EXPLICIT_CONSENT;
 use crate::validator::ValidatorSet;
@@ -36,17 +37,23 @@ const CONTROL_ASSET: &str = "controlAsset(address,uint8)";
 pub enum Setting {
     /// Whether an account consents to its organisation only explicitly, and not by its first transaction.
     ExplicitConsent(bool),
+    /// The service that executes the chain's operations.
+    Service(ServiceId),
 }
 
 impl Setting {
     /// Returns the setting's name, which is also its slot, and its value.
     pub(crate) fn words(self) -> [Word; 2] {
-        let Self::ExplicitConsent(is_on) = self;
-        [Word(EXPLICIT_CONSENT), u128::from(is_on).into()]
+        match self {
+            Self::ExplicitConsent(is_on) => [Word(EXPLICIT_CONSENT), u128::from(is_on).into()],
+            Self::Service(id) => [ServiceId::SETTING, id.word()],
+        }
     }
 
     fn from_words(words: [Word; 2]) -> Option<Self> {
-        [false, true].map(Self::ExplicitConsent).into_iter().find(|setting| setting.words() == words)
+        let service = ServiceId::from_word(words[1]).map(Self::Service);
+        let mut candidates = [false, true].map(Self::ExplicitConsent).into_iter().chain(service);
+        candidates.find(|setting| setting.words() == words)
     }
 
     fn signed_bytes(self, chain: ChainId, time_ms: TimestampMs) -> Vec<u8> {

@@ -8,6 +8,8 @@ use crate::ids::{
 #[cfg(feature = "v0_5")]
 use crate::ids::{Address, CollectionId, Commitment, Word};
 use crate::proof::Hexed;
+#[cfg(feature = "v0_5")]
+use crate::service::ServiceId;
 use crate::state::Roles;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use std::borrow::Cow;
@@ -57,6 +59,12 @@ text! {
     AccountId: "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58}|0x[0-9a-fA-F]{40})$",
         "The address of an account, which is its first public key, in hexadecimal. Requests can also use \
          the bech32m form (quorate1…), or the Ethereum address of a wallet account.";
+}
+
+#[cfg(feature = "v0_5")]
+text! {
+    ServiceId: "^[a-z0-9_-]{1,28}:[0-9]{1,10}$",
+        "The name and version of a service, such as kv:1.";
 }
 
 #[cfg(feature = "v0_5")]

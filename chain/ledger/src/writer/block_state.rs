@@ -71,6 +71,13 @@ impl BlockState {
         Rules::known(self.context.rules)
     }
 
+    /// Returns the services that the ledger's executor can run.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn services(&self) -> &quorate_types::service::Services {
+        self.reader.executor().services()
+    }
+
     /// Checks a child of the block, as [`Ledger::validate`] does.
     ///
     /// # Errors

@@ -22,7 +22,7 @@ pub use events::{BalanceChange, Log};
 pub use rejection::ContractRejection;
 pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_MAX};
 pub use solidity::{Arguments, encode_call, selector};
-pub use system::{ESCROW, REGISTRY, system_abi};
+pub use system::{ESCROW, REGISTRY, SERVICE, system_abi};
 
 /// The gas that every Ethereum transaction costs before its data and its execution.
 pub const BASE_GAS: u64 = 21_000;

@@ -3,7 +3,7 @@
 use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
 
 /// The reason why a transaction that calls or creates a contract is rejected before it runs. Only mempools
-/// and honest primaries check `IntrinsicGas` and `InitCode`. The other reasons also make a block invalid.
+/// and honest primaries check `IntrinsicGas` and `InitCode`, and only mempools check `NoService` and `Operation`. The other reasons also make a block invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ContractRejection {
@@ -46,4 +46,12 @@ pub enum ContractRejection {
         /// The size of the init code, in bytes.
         bytes: usize,
     },
+    /// The transaction has an operation, but the chain runs no service.
+    #[error(
+        "this chain runs no service. The validators can start one with `validator upgrade` of the service's program"
+    )]
+    NoService,
+    /// The chain's service has rejected an operation with this message.
+    #[error("the service rejects the operation: {0}")]
+    Operation(&'static str),
 }

@@ -8,10 +8,15 @@ use crate::ids::{Address, Word};
 pub const REGISTRY: Address = Address(literal(b"51756f7261746500000000000000000000000001"));
 /// The address of the escrow, which keeps holds from protocol version 4. Its source is `Escrow.sol`.
 pub const ESCROW: Address = Address(literal(b"51756f7261746500000000000000000000000002"));
+/// The address that receives the operations of the chain's [service](crate::service), and whose namespace has its data. The vote
+/// for a service gives it code that only reverts.
+pub const SERVICE: Address = Address(literal(b"51756f7261746500000000000000000000000003"));
 
-/// The code at the system addresses. That of the registry only reverts, because contracts cannot use it.
+/// The code of the registry and of the service, which only reverts, because contracts cannot use them.
+pub(crate) const REVERTING_CODE: &[u8] = &[0x5f, 0x5f, 0xfd];
+/// The code that the first block of protocol version 4 installs.
 pub(crate) static SYSTEM_CODE: [(Address, &[u8]); 2] =
-    [(REGISTRY, &[0x5f, 0x5f, 0xfd]), (ESCROW, include_bytes!("escrow.bin"))];
+    [(REGISTRY, REVERTING_CODE), (ESCROW, include_bytes!("escrow.bin"))];
 
 /// The bytecode of every controlled asset. Its source is `ControlledToken.sol`.
 pub(crate) static CONTROLLED_CODE: &[u8] = include_bytes!("controlled_token.bin");

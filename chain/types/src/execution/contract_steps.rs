@@ -1,26 +1,27 @@
 //! Executes the instructions that enable contracts and call them.
 
-use super::engine::{Call, Effects, Environment, Run, RunResult, call_of};
+use super::engine::{Call, ContractEngine, Effects, Environment, Run, RunResult, call_of};
 use super::gas::{gas_work, minimum_work};
 use super::links::put_link;
 use super::pending_state::{Draft, Outcome, Stop};
 use super::protocol_versions::Rules;
-use super::registry_calls;
 use super::write_back::{install_system_contracts, preinstalled_entries, write_back};
+use super::{registry_calls, service_calls};
 use crate::block::Header;
 use crate::codec::{Bytes, List};
 use crate::contracts::{
-    CREATE2_FACTORY, ContractSettings, ContractsEntry, REGISTRY, REVERT_BYTES_MAX, account_address,
+    CREATE2_FACTORY, ContractSettings, ContractsEntry, REGISTRY, REVERT_BYTES_MAX, SERVICE, account_address,
 };
 use crate::ids::{AccountId, Digest, Height, TimestampMs};
 use crate::instruction::Instruction;
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
+use crate::service::Services;
 use crate::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
 
 /// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18). The first
-/// block of protocol version 4 also installs the system contracts.
+/// block of protocol version 4 also installs the system contracts. Fails if this program lacks the chain's service (S2).
 pub(super) fn begin_block<R: StateReader>(
     draft: &mut Draft<'_, R>,
     header: &Header,
@@ -28,8 +29,12 @@ pub(super) fn begin_block<R: StateReader>(
     if !draft.rules.switches().contracts {
         return Ok(());
     }
-    if draft.rules.switches().system_contracts && draft.code_hash(REGISTRY)?.is_none() {
-        install_system_contracts(draft)?;
+    if draft.rules.switches().system_contracts {
+        if draft.code_hash(REGISTRY)?.is_none() {
+            install_system_contracts(draft)?;
+        }
+        let services = draft.contracts.engine.map_or(Services::none(), ContractEngine::services);
+        draft.contracts.service = services.of_chain(&*draft)?;
     }
     let entry = draft.contracts_entry()?;
     if !entry.settings.is_enabled() {
@@ -104,7 +109,7 @@ pub(super) fn run<R: StateReader>(
     outcome
 }
 
-/// Runs a contract instruction in the registry or on the EVM. For the EVM, an acting account without an Ethereum address of its
+/// Runs a contract instruction in the registry, in the service or on the EVM. For the EVM, an acting account without an Ethereum address of its
 /// own is first linked to its reserved one.
 fn start<R: StateReader>(
     draft: &mut Draft<'_, R>,
@@ -115,10 +120,14 @@ fn start<R: StateReader>(
     let sender = account_address(actor);
     let call = call_of(sender, instruction).ok_or(ExecutionError::Halted)?;
     let call = Call { transaction: Some(transaction.id()), ..call };
-    if call.to == Some(REGISTRY) && draft.rules.switches().system_contracts {
-        let run = registry_calls::run(draft, actor, &call, &callers(transaction, call.input))?;
+    if matches!(call.to, Some(REGISTRY | SERVICE)) && draft.rules.switches().system_contracts {
+        let run = if call.to == Some(REGISTRY) {
+            registry_calls::run(draft, actor, &call, &callers(transaction, call.input))?
+        } else {
+            service_calls::run(draft, actor, &call, service_calls::payment(transaction.body(), instruction))?
+        };
         if let Some(engine) = draft.contracts.engine {
-            engine.note_registry_call(&call, &run);
+            engine.note_native_call(&call, &run);
         }
         return Ok(run);
     }

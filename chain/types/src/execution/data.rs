@@ -3,6 +3,7 @@
 
 use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{Act, Case, Who, acting, living, permitted, standing_for};
+use super::wallets::is_system;
 use crate::codec::Bytes;
 use crate::ids::{AccountId, Digest};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
@@ -55,6 +56,8 @@ fn may<R: StateReader>(
     namespace: AccountId,
     owner: AccountId,
 ) -> Outcome {
+    // Only the service changes its entries (S4).
+    ensure(!is_system(draft.rules.switches(), namespace), ExecutionError::NotDataOwner)?;
     if actor == owner {
         return Ok(());
     }
@@ -90,6 +93,26 @@ pub(super) fn put<R: StateReader>(
     let entry = DataEntry { owner: actor, payer: actor, value: value.clone(), height: draft.height };
     store(draft, namespace, key, before, Some(entry))?;
     draft.emit(Event::DataPut { namespace, key: key.clone() });
+    Ok(())
+}
+
+/// Stores the writes of an operation, at the expense of its caller's storage quota. Deletions come first, so that their refunds
+/// count (S4).
+#[cfg(feature = "v0_5")]
+pub(super) fn put_for_service<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    payer: AccountId,
+    writes: crate::service::store::Writes,
+) -> Outcome {
+    let owner = crate::contracts::SERVICE.account();
+    let (deletions, values): (Vec<_>, Vec<_>) = writes.into_iter().partition(|(_, value)| value.is_none());
+    for (key, value) in deletions.into_iter().chain(values) {
+        let before = entry(draft, owner, &key)?;
+        if before.is_some() || value.is_some() {
+            let entry = value.map(|value| DataEntry { owner, payer, value, height: draft.height });
+            store(draft, owner, &key, before, entry)?;
+        }
+    }
     Ok(())
 }
 

@@ -12,6 +12,7 @@ use crate::instruction::Instruction;
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
 use crate::registry::Setting;
+use crate::service::{Service, Services};
 use crate::state::{StateError, StateReader};
 
 /// An Ethereum Virtual Machine. The crate `quorate-evm` implements it.
@@ -27,8 +28,13 @@ pub trait ContractEngine {
         call: &Call<'_>,
     ) -> Result<Run, StateError>;
 
-    /// Learns of a call that the registry has handled in place of the EVM. An engine that traces calls needs this.
-    fn note_registry_call(&self, _call: &Call<'_>, _run: &Run) {}
+    /// Returns the services that this program can run. By default it has none.
+    fn services(&self) -> &Services {
+        Services::none()
+    }
+
+    /// Learns of a call that the registry or the service has handled in place of the EVM. An engine that traces calls needs this.
+    fn note_native_call(&self, _call: &Call<'_>, _run: &Run) {}
 }
 
 /// The block in which a contract runs (C16, C17).
@@ -166,7 +172,7 @@ pub enum RunResult {
     NotPermitted,
     /// The EVM implementation crashed (C29).
     Fault,
-    /// The registry refused the call with this error (V5).
+    /// The registry or the ledger refused the call with this error (V5).
     Refused(ExecutionError),
 }
 
@@ -207,6 +213,8 @@ pub(super) struct BlockContext<'a> {
     pub(super) engine: Option<&'a dyn ContractEngine>,
     /// The environment in which contracts run, or `None` while contracts are off.
     pub(super) environment: Option<Environment>,
+    /// The service that executes the block's operations, if the chain has one.
+    pub(super) service: Option<&'a dyn Service>,
     /// The work units (quota cost) still to be charged for the transaction's gas, beyond the minimum that was
     /// charged in advance.
     pub(super) extra_work: u64,

@@ -1,7 +1,9 @@
 //! The conversion between gas and work units (the measure of cost for quotas), and the limits on gas (C26,
 //! C27, C31).
 
-use crate::contracts::{BASE_GAS, ContractRejection, EthereumTransaction, GAS_PER_WORK, INIT_CODE_BYTES_MAX};
+use crate::contracts::{
+    BASE_GAS, ContractRejection, EthereumTransaction, GAS_PER_WORK, INIT_CODE_BYTES_MAX, SERVICE,
+};
 use crate::ids::{Address, Word};
 use crate::instruction::Instruction;
 use crate::transaction::Transaction;
@@ -45,6 +47,8 @@ pub fn intrinsic_gas(input: &[u8], creates: bool, access_list: &[(Address, Vec<W
 /// below the intrinsic gas.
 pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), ContractRejection> {
     let (gas, needed) = match instruction {
+        // The service charges no gas for its input (S5).
+        Instruction::CallContract { address: SERVICE, gas, .. } => (*gas, BASE_GAS),
         Instruction::CallContract { gas, input, .. } => (*gas, intrinsic_gas(input, false, &[])),
         Instruction::Ethereum { gas, raw } => {
             // Verifying the witness rejects bytes that do not decode.

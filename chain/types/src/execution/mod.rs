@@ -40,6 +40,8 @@ mod governance_proposals;
 mod invalid_transaction;
 #[cfg(feature = "v0_5")]
 mod links;
+#[cfg(feature = "v0_5")]
+mod native_calls;
 mod parameter_bounds;
 mod pending_state;
 mod permission;
@@ -50,6 +52,8 @@ mod protocol_versions;
 mod quota;
 #[cfg(feature = "v0_5")]
 mod registry_calls;
+#[cfg(feature = "v0_5")]
+mod service_calls;
 #[cfg(feature = "v0_5")]
 mod slots;
 mod switches;
@@ -71,13 +75,15 @@ pub use evm_accounts::{EvmAccount, evm_account};
 pub use gas::{gas_work, intrinsic_gas};
 pub use invalid_transaction::InvalidTransaction;
 pub(crate) use invalid_transaction::retry_advice;
+#[cfg(feature = "v0_5")]
+pub use native_calls::simulate_native_call;
 pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, earliest_block_time};
 pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
 #[cfg(feature = "v0_5")]
-pub use registry_calls::simulate_registry_call;
+pub use service_calls::check_operations;
 pub use transaction_validation::{Admission, check_form};
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 #[cfg(feature = "v0_5")]
@@ -108,7 +114,7 @@ pub struct Executed {
 /// # Errors
 /// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
 /// failed transaction is not an error, and is reported in its receipt. This function has no EVM, so it also fails
-/// for a block that calls a contract. Use `execute_block_with` for those. Steps for private data and settings need a state that
+/// for a block that calls a contract, and on a chain with a service. Use `execute_block_with` for those. Steps for private data and settings need a state that
 /// implements [`StateReader::chain_id`].
 pub fn execute_block<R: StateReader>(
     parent_state: &R,
@@ -121,7 +127,8 @@ pub fn execute_block<R: StateReader>(
 /// Executes a valid block as [`execute_block`] does, and runs its contract calls on `engine`.
 ///
 /// # Errors
-/// Fails if the state cannot be read, or if this release does not support the block's protocol version.
+/// Fails if the state cannot be read, if this release does not support the block's protocol version, or if the engine lacks the
+/// chain's service.
 #[cfg(feature = "v0_5")]
 pub fn execute_block_with<R: StateReader>(
     engine: &dyn ContractEngine,

@@ -12,6 +12,8 @@ use crate::state::{
     Account, Asset, Changes, Holding, HoldingNote, Organisation, RulesEntry, Standing, StateError, StateKey,
     StateReader, StateValue,
 };
+#[cfg(feature = "v0_5")]
+use crate::{contracts::REGISTRY, ids::Word};
 use hashbrown::{DefaultHashBuilder, HashTable};
 use std::hash::BuildHasher;
 
@@ -294,14 +296,16 @@ impl<'a, R: StateReader> Draft<'a, R> {
     pub(super) fn put_registry_value(&mut self, slot: [u8; 32], number: u128) -> Result<(), StateError> {
         #[cfg(feature = "v0_5")]
         if self.rules.switches().system_contracts {
-            use crate::contracts::REGISTRY;
-            let key = StateKey::Slot(REGISTRY, crate::ids::Word(slot));
-            let value = (number != 0).then(|| StateValue::Slot(number.into(), REGISTRY.account()));
-            if self.get(&key)? != value {
-                self.put(key, value)?;
-            }
+            self.put_registry_word(Word(slot), number.into())?;
         }
         Ok(())
+    }
+
+    #[cfg(feature = "v0_5")]
+    pub(super) fn put_registry_word(&mut self, slot: Word, word: Word) -> Result<(), StateError> {
+        let key = StateKey::Slot(REGISTRY, slot);
+        let value = (word != Word::ZERO).then(|| StateValue::Slot(word, REGISTRY.account()));
+        if self.get(&key)? == value { Ok(()) } else { self.put(key, value) }
     }
 
     /// Records the time at which a governance proposal was applied, which invalidates the validators' earlier

@@ -158,8 +158,9 @@ impl Rules {
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn needs_contracts(&self, transaction: &Transaction) -> bool {
+        use crate::contracts::{REGISTRY, SERVICE};
         transaction.body().instructions.iter().any(|step| match step.instruction {
-            Instruction::CallContract { address: crate::contracts::REGISTRY, .. } => {
+            Instruction::CallContract { address: REGISTRY | SERVICE, .. } => {
                 !self.switches().system_contracts
             }
             _ => step.instruction.gas_limit().is_some(),

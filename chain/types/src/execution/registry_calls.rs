@@ -5,25 +5,25 @@ use super::admins::is_chain_admin;
 use super::assets::issued_by;
 use super::consent::set_agreed;
 use super::controls::count_office;
-use super::engine::{Call, Effects, Environment, Run, RunResult};
+use super::engine::{Call, Effects, Run, RunResult};
 use super::gas::intrinsic_gas;
 use super::links::put_link;
 use super::pending_state::{Draft, Stop, ensure};
 use super::permission::{acting, is_admin_of, living};
-use super::protocol_versions::Rules;
 use super::slots::write_slot;
+use super::write_back::install_service;
 use crate::codec::{Bytes, List};
 use crate::contracts::solidity::mapped;
 use crate::contracts::{Log, REGISTRY, account_address, selector};
 use crate::governance::{Approvals, check_approvals};
-use crate::ids::{AccountId, Address, ChainId, Digest, Height, OrganisationId, TimestampMs, Word};
+use crate::ids::{AccountId, Address, Digest, OrganisationId, Word};
 use crate::receipt::ExecutionError;
 use crate::registry::{CALL_GAS, RegistryCall, Setting, organisation_word};
 use crate::state::controls::{APPROVED_SLOT, CAP_SLOT, CONTROLS_SLOT};
 use crate::state::membership::is_marked;
 use crate::state::{
     AccountStatus, ContractReader, Controls, Power, Powers, Roles, StateError, StateKey, StateReader,
-    StateValue, has_consented,
+    has_consented,
 };
 
 /// The reason why a call of the registry fails.
@@ -53,40 +53,6 @@ fn log(signature: &str, indexed: &[Word], data: &[u8]) -> Logged {
         return Err(ExecutionError::EngineFault.into());
     };
     Ok(Some(Log::new(REGISTRY, topics, data)))
-}
-
-/// A state of any type, in the sized form that a [`Draft`] needs.
-struct AnyState<'a>(&'a dyn StateReader);
-
-impl StateReader for AnyState<'_> {
-    fn chain_id(&self) -> Option<ChainId> {
-        self.0.chain_id()
-    }
-
-    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
-        self.0.get(key)
-    }
-}
-
-/// Returns the outcome that a call of the registry would have as the only step of a transaction, as `eth_call` needs it. Returns
-/// `None` if the call is one for the EVM. The state does not change.
-///
-/// # Errors
-/// Fails if the state cannot be read.
-pub fn simulate_registry_call(
-    state: &dyn StateReader,
-    environment: &Environment,
-    call: &Call<'_>,
-) -> Result<Option<Run>, StateError> {
-    if call.to != Some(REGISTRY) || !Rules::after(state)?.switches().system_contracts {
-        return Ok(None);
-    }
-    let parameters = state.parameters()?;
-    let time = TimestampMs(environment.timestamp.saturating_add(1).saturating_mul(1_000));
-    let parent = AnyState(state);
-    let mut draft = Draft::new(&parent, Rules::after(state)?, &parameters, Height::ZERO, time, 1)?;
-    let actor = state.address_owner(call.sender)?.unwrap_or_else(|| call.sender.account());
-    run(&mut draft, actor, call, &[actor]).map(Some)
 }
 
 /// Executes a call. `parties` are the actors of all steps of the transaction that make this same call.
@@ -140,13 +106,16 @@ fn set_setting<R: StateReader>(draft: &mut Draft<'_, R>, setting: Setting, appro
 
 /// Stores the setting that the block has changed, if any.
 pub(super) fn end_block<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
-    match draft.contracts.setting.map(Setting::words) {
-        // If a later step has failed the call's transaction, the time of the decision was rolled back.
-        Some([name, value]) if draft.rules_entry()?.decided == draft.timestamp_ms => {
-            draft.put_registry_value(name.0, value.to_u128().unwrap_or_default())
-        }
-        _ => Ok(()),
+    let Some(setting) = draft.contracts.setting else { return Ok(()) };
+    // If a later step has failed the call's transaction, the time of the decision was rolled back.
+    if draft.rules_entry()?.decided != draft.timestamp_ms {
+        return Ok(());
     }
+    if matches!(setting, Setting::Service(_)) {
+        install_service(draft)?;
+    }
+    let [name, value] = setting.words();
+    draft.put_registry_word(name, value)
 }
 
 fn admit<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, wallet: Address) -> Logged {

@@ -70,7 +70,7 @@ pub(super) struct Switches {
     /// approval is applied twice. When off, only honest primaries wait for that time.
     #[cfg_attr(not(feature = "random"), allow(dead_code))]
     pub(super) approvals_apply_once: bool,
-    /// The chain has the registry, the escrow and controlled assets (V5 to V14).
+    /// The chain has the registry, the escrow and controlled assets (V5 to V14), and can run a service (S1 to S9).
     pub(super) system_contracts: bool,
     /// An admin's registration adopts a wallet account that has only received payments (V8).
     pub(super) adopt_wallets: bool,

@@ -7,6 +7,8 @@
 use super::pending_state::{Draft, Outcome};
 use super::switches::Switches;
 use crate::codec::List;
+#[cfg(feature = "v0_5")]
+use crate::contracts::{ESCROW, REGISTRY, SERVICE};
 use crate::crypto::check_registrable;
 use crate::ids::{AccountId, PublicKey};
 use crate::receipt::ExecutionError;
@@ -25,12 +27,11 @@ pub(super) fn is_zero_address(switches: &Switches, id: AccountId) -> bool {
     is_wallet(switches, id) && id.0.ends_with(&[0; 20])
 }
 
-/// Returns whether the account is the registry or the escrow (V5).
+/// Returns whether the account is that of the registry, the escrow or the service (V5).
 #[inline]
 pub(super) fn is_system(switches: &Switches, id: AccountId) -> bool {
     #[cfg(feature = "v0_5")]
-    return switches.system_contracts
-        && matches!(id.wallet_address(), Some(crate::contracts::REGISTRY | crate::contracts::ESCROW));
+    return switches.system_contracts && matches!(id.wallet_address(), Some(REGISTRY | ESCROW | SERVICE));
     #[cfg(not(feature = "v0_5"))]
     false
 }

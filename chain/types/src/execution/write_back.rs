@@ -11,8 +11,8 @@ use super::pending_state::{Draft, Outcome, entry_bytes};
 use super::quota::Limits;
 use super::slots::write_slot;
 use crate::codec::Bytes;
-use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, SYSTEM_CODE};
-use crate::contracts::{AssetSlot, BalanceChange, PREINSTALLED};
+use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, REVERTING_CODE, SYSTEM_CODE};
+use crate::contracts::{AssetSlot, BalanceChange, PREINSTALLED, SERVICE};
 use crate::ids::{AccountId, Address, Amount, AssetId, Nonce, Word};
 use crate::receipt::ExecutionError;
 use crate::state::{Account, Holding, Roles, StateError, StateKey, StateReader, StateValue};
@@ -168,8 +168,14 @@ pub(super) fn install_system_contracts<R: StateReader>(draft: &mut Draft<'_, R>)
     draft.put(StateKey::Code(CONTROLLED_CODE_HASH), Some(StateValue::Code(code)))
 }
 
-fn installed_entries<E>(
-    contracts: [(Address, &[u8]); 2],
+/// Takes over the service's address, so that a contract's call of it fails (S1).
+pub(super) fn install_service<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
+    let entries = installed_entries([(SERVICE, REVERTING_CODE)], |id| draft.account_entry(id))?;
+    entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
+}
+
+fn installed_entries<E, const N: usize>(
+    contracts: [(Address, &[u8]); N],
     existing: impl Fn(AccountId) -> Result<Option<Account>, E>,
 ) -> Result<Vec<(StateKey, StateValue)>, E> {
     let mut entries = Vec::new();

@@ -15,6 +15,7 @@ mod permit;
 mod powers;
 mod random;
 mod registry;
+mod services;
 mod settings;
 mod setup;
 mod steps;

@@ -82,7 +82,7 @@ impl Execution {
             None => self.opened.insert(self.setup.open(&self.directory, &self.genesis)?),
         };
         let ledger = &mut opened.ledger;
-        // A protocol version that this release lacks is no damage.
+        // A protocol version or a service that this program lacks is no damage.
         ledger.rules().map_err(LedgerError::from)?;
         let done = ledger
             .execute(block)
