@@ -102,6 +102,13 @@ impl Replica {
         all
     }
 
+    /// Returns whether the replica is still checking its vote log against its peers. Until then, it may have forgotten votes that
+    /// [`Self::in_flight`] should show (R47).
+    #[must_use]
+    pub const fn is_checking_vote_log(&self) -> bool {
+        self.epoch.recalling.is_some()
+    }
+
     /// Returns the block from which the current view started.
     #[must_use]
     pub const fn anchor(&self) -> Anchor {
