@@ -31,6 +31,8 @@ use quorate_rpc_types::private::{
 use quorate_rpc_types::publishers::ListPublishers;
 use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::service::{AvailableServices, ServiceQuery};
 use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
     Validators,
@@ -260,6 +262,8 @@ impl Growing {
         self.read("/assets/{id}/controls", Never, |api, call: AssetControls| api.state(call));
         #[cfg(feature = "v0_5")]
         self.read("/holds/{id}", Never, |api, call: HoldOf| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/services", Never, |api, _: AvailableServices| async move { Ok(api.available_services()) });
         self.read("/validators", Never, |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
@@ -318,6 +322,8 @@ impl Growing {
         self.post("/contract_storage", Scope::Read, |api, call: ContractStorage| api.much_state(call));
         #[cfg(feature = "v0_5")]
         self.post("/contract_read", Scope::Read, |api, call: ContractRead| api.contract_read(call));
+        #[cfg(feature = "v0_5")]
+        self.post("/service_query", Scope::Read, |api, call: ServiceQuery| api.service_query(call));
         self.post("/transactions/prepare", Scope::Read, |api, call: PrepareWrittenTx| api.prepare_tx(call));
         self.post("/transactions/assemble", Scope::Read, |api, call: AssembleTx| api.assemble_tx(call));
         self.post("/transactions/decode", Scope::Read, |api, call: DecodeTx| api.decode_tx(call));

@@ -26,8 +26,10 @@ pub(crate) fn operation_steps(generator: &mut SchemaGenerator) -> Vec<Value> {
     let union = quorate_rpc_types::operations::Operation::json_schema(generator).to_value();
     let as_step = |operation: &Value| {
         let mut properties = operation["properties"].clone();
+        let is_estimated = properties["type"]["const"] != "call_service";
+        let default = if is_estimated { " By default, it is estimated." } else { "" };
         properties["gas"] = json!({
-            "description": "The gas limit of the `call_contract` step that this becomes. By default, it is estimated.",
+            "description": format!("The gas limit of the `call_contract` step that this becomes.{default}"),
             "type": "integer",
             "format": "uint64",
             "minimum": 0

@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 
 pub(super) const fn kind(reason: &ContractRejection) -> ErrorKind {
     match reason {
-        ContractRejection::Disabled => ErrorKind::ContractsDisabled,
+        ContractRejection::Disabled | ContractRejection::NoService => ErrorKind::ContractsDisabled,
+        ContractRejection::Operation(_) => ErrorKind::Undecodable,
         ContractRejection::ChainId { .. } => ErrorKind::WrongEvmChain,
         ContractRejection::InitCode { .. } => ErrorKind::TransactionTooLarge,
         _ => ErrorKind::BadGasLimit,
@@ -19,6 +20,7 @@ pub(super) fn data(reason: &ContractRejection) -> Value {
         ContractRejection::InitCode { bytes } => json!({ "bytes": bytes, "max_bytes": INIT_CODE_BYTES_MAX }),
         ContractRejection::IntrinsicGas { needed, .. } => json!({ "min_gas": needed }),
         ContractRejection::Work { work, max } => json!({ "work": work, "max_work": max }),
+        ContractRejection::Operation(message) => json!({ "service_error": message }),
         _ => Value::Null,
     }
 }

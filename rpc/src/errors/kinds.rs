@@ -70,7 +70,7 @@ error_kinds! {
     OriginRefused => (1019, FORBIDDEN, "origin_refused", "", "The requesting web page's origin is not listed in `rpc_origins`, or it used Basic authentication across origins."),
     RateLimited => (1020, TOO_MANY_REQUESTS, "rate_limited", "retry_after", "The client's IP address exceeded the rate limit, so retry after `retry_after` seconds."),
     TooManySubscriptions => (1021, TOO_MANY_REQUESTS, "too_many_subscriptions", "max", "The WebSocket connection already has `max` subscriptions."),
-    Undecodable => (2001, BAD_REQUEST, "undecodable", "", "The bytes are not a transaction in the canonical binary encoding."),
+    Undecodable => (2001, BAD_REQUEST, "undecodable", "service_error", "The bytes are not a transaction in the canonical binary encoding, or the chain's service rejects an operation with the message `service_error`."),
     TransactionTooLarge => (2002, PAYLOAD_TOO_LARGE, "transaction_too_large", "bytes, max_bytes", "The transaction, or the init code of the contract that it creates, exceeds `max_bytes`."),
     WrongChain => (2003, UNPROCESSABLE_ENTITY, "wrong_chain", "expected, found", "The transaction is for another chain, and `expected` and `found` are the first four bytes of the two chain ids."),
     InvalidSignature => (2004, UNPROCESSABLE_ENTITY, "invalid_signature", "", "A signature on the transaction is invalid."),
@@ -90,7 +90,7 @@ error_kinds! {
     NotYet => (2018, UNPROCESSABLE_ENTITY, "not_yet", "rules", "An instruction, role or kind of key in the transaction, or its size, needs a later protocol version than the chain's current one, which is `rules`."),
     Undecided => (2019, UNPROCESSABLE_ENTITY, "undecided", "", "The governance proposal in the transaction is not validly approved, and the message gives the cause."),
     #[cfg(feature = "v0_5")]
-    ContractsDisabled => (2020, UNPROCESSABLE_ENTITY, "contracts_disabled", "", "The transaction calls or creates a contract, but the chain's contract mode is `off`."),
+    ContractsDisabled => (2020, UNPROCESSABLE_ENTITY, "contracts_disabled", "", "The transaction calls or creates a contract, but the chain's contract mode is `off`, or the request is for a service and the chain runs none."),
     #[cfg(feature = "v0_5")]
     WrongEvmChain => (2021, UNPROCESSABLE_ENTITY, "wrong_evm_chain", "expected, found", "The Ethereum transaction was signed for the EVM chain id `found`, but the chain has `expected`."),
     #[cfg(feature = "v0_5")]

@@ -17,6 +17,8 @@ pub(crate) mod reads;
 pub(crate) mod recent_activity;
 pub(crate) mod recent_submissions;
 mod recovery;
+#[cfg(feature = "v0_5")]
+mod service;
 mod simulation;
 mod state;
 pub(crate) mod submission;
@@ -105,6 +107,9 @@ pub(crate) struct Shared {
     proving: Arc<Semaphore>,
     /// The queue of simulations that run contracts.
     simulations: simulation::Queue,
+    /// The queue of the service's queries, which can take a tenth of a second each.
+    #[cfg(feature = "v0_5")]
+    service_queries: simulation::Queue,
     recoveries: watch::Receiver<Recoveries>,
     /// The source of the node's diagnosis of faults for health reports, if the node has set one.
     pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
@@ -156,6 +161,8 @@ impl Api {
             has_predecessor: began.is_some_and(|began| began.predecessor.is_some()),
             proving: Arc::new(Semaphore::new(1)),
             simulations: simulation::Queue::default(),
+            #[cfg(feature = "v0_5")]
+            service_queries: simulation::Queue::default(),
             recoveries,
             diagnosis: Arc::default(),
             mempool: Arc::default(),

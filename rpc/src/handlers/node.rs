@@ -12,9 +12,9 @@ use quorate_rpc_types::node::{
 };
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_rpc_types::submit::{BroadcastEvidence, EvidenceView};
-use quorate_types::Height;
 use quorate_types::proof::SignedAttestation;
 use quorate_types::rejection::Rejection;
+use quorate_types::{Digest, Height};
 use serde_json::value::RawValue;
 use tokio::sync::oneshot;
 
@@ -160,17 +160,29 @@ impl Api {
     }
 
     pub(crate) async fn attest(self, call: Attest) -> Result<SignedAttestation, ApiError> {
-        let signed = self.ask(|answer| Question::Attest { challenge: call.challenge, answer }).await?;
+        #[cfg(feature = "v0_5")]
+        if quorate_rpc_types::service::ServiceQuery::is_result_challenge(call.challenge) {
+            let why = "this challenge is reserved for the results of service_query. Choose 32 random bytes";
+            return Err(ApiError::BadParameters(why.to_owned()));
+        }
+        self.sign_attestation(call.challenge).await
+    }
+
+    pub(super) async fn sign_attestation(&self, challenge: Digest) -> Result<SignedAttestation, ApiError> {
+        let signed = self.ask(|answer| Question::Attest { challenge, answer }).await?;
         signed.ok_or(ApiError::NotAValidator)
     }
 
-    /// Signs an attestation (a statement of this validator's latest block) after all heights that are now in
-    /// progress have been committed. A quorum voted for every block that any node has committed, and each of
-    /// those voters has the block in progress or committed.
     pub(crate) async fn attest_settled(self, call: AttestSettled) -> Result<SignedAttestation, ApiError> {
-        let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
-        self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
+        self.settle().await?;
         self.attest(Attest { challenge: call.challenge }).await
+    }
+
+    /// Waits until all heights that are now in progress have been committed. A quorum voted for every block that any node has
+    /// committed, and each of those voters has the block in progress or committed.
+    pub(super) async fn settle(&self) -> Result<(), ApiError> {
+        let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
+        self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await
     }
 
     pub(crate) async fn evidence(self, call: BroadcastEvidence) -> Result<EvidenceView, ApiError> {

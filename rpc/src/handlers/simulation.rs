@@ -17,7 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 /// The maximum number of simulations with contract calls that wait for their turn.
 const SIMULATIONS_WAITING_MAX: usize = 64;
 
-/// Lets one simulation with contract calls run at a time. Each can take half a second, so more would take processor
+/// Lets one simulation with contract calls, or one query of the service, run at a time. Each can take long, so more would take processor
 /// cores from consensus and ledger reads.
 #[derive(Debug)]
 pub(crate) struct Queue {
@@ -32,7 +32,7 @@ impl Default for Queue {
 }
 
 impl Queue {
-    async fn turn(&self) -> Result<OwnedSemaphorePermit, ApiError> {
+    pub(super) async fn turn(&self) -> Result<OwnedSemaphorePermit, ApiError> {
         let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
         Arc::clone(&self.running).acquire_owned().await.map_err(|_| ApiError::Stopping)
     }

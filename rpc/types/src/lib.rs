@@ -87,6 +87,8 @@ pub mod query_language;
 pub mod recovery;
 mod saved;
 pub mod search;
+#[cfg(feature = "v0_5")]
+pub mod service;
 pub mod state;
 pub mod statement;
 pub mod status;

@@ -1,6 +1,7 @@
-//! The operations of protocol version 4 on membership, controlled assets and holds.
+//! The operations of protocol version 4 on membership, controlled assets, holds and the chain's service.
 //!
-//! An [`Operation`] is a typed form of one `call_contract` step, which calls the registry, an asset's token or the escrow.
+//! An [`Operation`] is a typed form of one `call_contract` step, which calls the registry, an asset's token, the escrow
+//! or the service.
 
 pub(crate) mod calls;
 mod errors;
@@ -10,7 +11,9 @@ pub use errors::{explain_system_error, explain_system_failure};
 
 use crate::contract_calls::ESTIMATED_GAS;
 use quorate_types::codec::{Bytes, Text};
-use quorate_types::contracts::{ESCROW, REGISTRY, account_address, asset_address, encode_call};
+use quorate_types::contracts::{
+    ESCROW, INPUT_BYTES_MAX, REGISTRY, SERVICE, account_address, asset_address, encode_call,
+};
 use quorate_types::registry::RegistryCall;
 use quorate_types::state::Powers;
 use quorate_types::{
@@ -20,6 +23,10 @@ use serde::{Deserialize, Serialize};
 
 /// The maximum size of a forced transfer's reason, in bytes.
 pub const REASON_BYTES_MAX: usize = 256;
+/// The default gas limit for a service's empty operation. It covers reading the longest value and replying with it.
+const SERVICE_GAS: u64 = 200_000;
+/// The further gas for each byte of a service's operation, which covers storing that byte.
+const SERVICE_BYTE_GAS: u64 = 16;
 
 /// An operation of protocol version 4.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -181,6 +188,11 @@ pub enum Operation {
         /// The hold's id.
         hold: Word,
     },
+    /// Sends an operation to the chain's service. Its default gas limit is not estimated, but is 200,000 and 16 for each byte.
+    CallService {
+        /// The operation in the service's own format.
+        operation: Bytes<INPUT_BYTES_MAX>,
+    },
 }
 
 fn address(account: AccountId) -> Word {
@@ -195,18 +207,30 @@ impl From<Operation> for Step {
 }
 
 impl Operation {
-    /// Returns the operation's `call_contract` instruction, whose gas is yet to be estimated.
+    /// Returns the operation's `call_contract` instruction. Its gas is yet to be estimated, unless it calls the service.
     #[must_use]
     pub fn instruction(&self) -> Instruction {
+        self.instruction_with_gas(None)
+    }
+
+    /// Returns the instruction with this gas limit, or else with that of [`Self::instruction`].
+    #[must_use]
+    pub fn instruction_with_gas(&self, gas: Option<u64>) -> Instruction {
         let (address, input) = self.call();
         let value = match self {
             Self::CreateHold { asset: AssetId::NATIVE, amount, .. } => *amount,
             _ => Amount(0),
         };
+        // An estimate would cost round trips, and would let one node refuse the operation from an old state.
+        let default = if address == SERVICE {
+            SERVICE_GAS + SERVICE_BYTE_GAS * input.len() as u64
+        } else {
+            ESTIMATED_GAS
+        };
         Instruction::CallContract {
             address,
             value,
-            gas: ESTIMATED_GAS,
+            gas: gas.unwrap_or(default),
             input: Bytes::new(input).unwrap_or_default(),
         }
     }
@@ -278,6 +302,7 @@ impl Operation {
             Self::RefundHold { hold } => escrow("refund(bytes32)", &[hold]),
             Self::PayHold { hold } => escrow("pay(bytes32)", &[hold]),
             Self::ForgetHold { hold } => escrow("forget(bytes32)", &[hold]),
+            Self::CallService { ref operation } => (SERVICE, operation.to_vec()),
         }
     }
 }

@@ -23,7 +23,8 @@ pub const BYTE_FIELDS: [&str; 4] = ["memo", "key", "value", "metadata"];
 pub fn byte_fields(instruction: &str) -> impl Iterator<Item = &'static str> + use<> {
     // The `value` of a contract call is an amount.
     let has_bytes = instruction != "call_contract";
-    BYTE_FIELDS.into_iter().filter(move |_| has_bytes)
+    let operation = (instruction == "call_service").then_some("operation");
+    BYTE_FIELDS.into_iter().filter(move |_| has_bytes).chain(operation)
 }
 
 /// Returns the fields that a request may leave out of an instruction of the given type, with their values.

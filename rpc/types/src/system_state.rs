@@ -2,6 +2,7 @@
 
 use crate::state::{After, state_call};
 use quorate_types::contracts::{REGISTRY, account_address, asset_address};
+use quorate_types::service::ServiceId;
 use quorate_types::state::{
     ContractReader, Controls, Hold, HoldState, Powers, StateError, StateReader, explicit_consent,
     has_consented, is_independent,
@@ -79,6 +80,8 @@ pub struct RegistrySettingsView {
     pub installed: bool,
     /// Whether an account consents to its organisation only explicitly, and not by its first transaction.
     pub explicit_consent: bool,
+    /// The name and version of the service that the chain runs, or `null`.
+    pub service: Option<ServiceId>,
 }
 
 /// An account's relation to its organisation, as returned by `membership`.
@@ -235,7 +238,8 @@ fn settings<S: StateReader>(
     _: After,
 ) -> Result<Option<RegistrySettingsView>, StateError> {
     let installed = state.code_hash(REGISTRY)?.is_some();
-    Ok(Some(RegistrySettingsView { installed, explicit_consent: explicit_consent(state)? }))
+    let service = ServiceId::of_chain(state)?;
+    Ok(Some(RegistrySettingsView { installed, explicit_consent: explicit_consent(state)?, service }))
 }
 
 fn membership<S: StateReader>(

@@ -1,14 +1,15 @@
 //! Finds the calls that need protocol version 4. Earlier versions execute them without effect, so a client must refuse them.
 
-use quorate_types::contracts::{ESCROW, REGISTRY};
+use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::{Instruction, Step};
 
-/// Describes the first call of the registry or the escrow among these steps, or returns `None` if there is none.
+/// Describes the first call of the registry, the escrow or the service among these steps, or returns `None` if there is none.
 #[must_use]
 pub fn needs_version_4(steps: &[Step]) -> Option<&'static str> {
     steps.iter().find_map(|step| match step.instruction {
         Instruction::CallContract { address: REGISTRY, .. } => Some("a call of the registry"),
         Instruction::CallContract { address: ESCROW, .. } => Some("a call of the escrow"),
+        Instruction::CallContract { address: SERVICE, .. } => Some("an operation of a service"),
         _ => None,
     })
 }

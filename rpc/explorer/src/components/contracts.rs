@@ -1,12 +1,13 @@
 //! Describes contract calls, their logs and their revert data, and the Ethereum addresses of accounts and assets.
 
 use crate::components::decoded::{self, address, bytes, folded, linked_asset};
-use crate::components::formatting::{count, full};
+use crate::components::formatting::{count, full, readable};
 use crate::components::labels::Labels;
 use crate::components::system_calls::built_in_abi;
 use maud::{Markup, html};
 use quorate_types::contracts::{
-    BalanceChange, ContractSettings, EthereumTransaction, LinkKind, Log, account_address, asset_address,
+    BalanceChange, ContractSettings, EthereumTransaction, LinkKind, Log, SERVICE, account_address,
+    asset_address,
 };
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::{AccountId, Address, Amount, AssetId, Digest, Transaction, Word};
@@ -88,6 +89,12 @@ pub(crate) fn call(
     gas: u64,
     input: &[u8],
 ) -> Markup {
+    if to == Some(SERVICE) && value == Word::ZERO && labels.has_system_contracts() {
+        return html! {
+            "Send the operation " bdi { (readable(input)) } " to the service from " (labels.account(actor))
+            " with a gas limit of " (gas)
+        };
+    }
     html! {
         @if let Some(to) = to { "Call " (address(labels, to)) } @else { "Create a contract" }
         " from " (labels.account(actor)) " with "
@@ -134,7 +141,13 @@ pub(crate) fn ran(
         @if !created.is_empty() || !logs.is_empty() || !balances.is_empty() {
             ul {
                 (items(created, "more contract", |one| html! { "It created the contract " (address(labels, *one)) }))
-                (items(logs, "more log", |log| html! { "Log of " (address(labels, log.address)) (decoded::log(labels, log)) }))
+                (items(logs, "more log", |log| html! {
+                    @if log.address == SERVICE {
+                        "The service replied " bdi { (readable(&log.data)) }
+                    } @else {
+                        "Log of " (address(labels, log.address)) (decoded::log(labels, log))
+                    }
+                }))
                 (items(balances, "more balance change", |change| html! {
                     "The balance of " (labels.account(change.account)) " changed from "
                     (labels.amount(change.before, change.asset)) " to " (labels.amount(change.after, change.asset))

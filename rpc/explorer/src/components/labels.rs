@@ -12,7 +12,7 @@ use quorate_ledger::Reader;
 use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
 #[cfg(feature = "v0_5")]
-use quorate_types::contracts::{ESCROW, REGISTRY};
+use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
 use quorate_types::text::shown;
@@ -70,6 +70,7 @@ impl<'a> Labels<'a> {
         let name = match address {
             REGISTRY => "system registry",
             ESCROW => "system escrow",
+            SERVICE => "system service",
             _ => return None,
         };
         self.has_system_contracts().then_some(name)

@@ -64,16 +64,19 @@ async fn settings(explorer: &Explorer) -> Result<Markup, PageError> {
     if !labels.has_system_contracts() {
         return Ok(contracts);
     }
-    let is_explicit = explorer.call(&RegistrySettings::new()).await?.value.explicit_consent;
+    let settings = explorer.call(&RegistrySettings::new()).await?.value;
     Ok(html! {
         (contracts)
         p {
             "The " (labels.account(REGISTRY.account())) " handles membership and settings, and the "
             (labels.account(ESCROW.account())) " keeps holds."
         }
+        @if let Some(service) = settings.service {
+            p { "The chain runs the service " strong { (service) } "." }
+        }
         p {
             "The setting " code { "explicit_consent" } " is "
-            @if is_explicit {
+            @if settings.explicit_consent {
                 strong { "on" } ", so an account's first transaction is not consent to its organisation. "
             } @else {
                 strong { "off" } ", so an account's first transaction lets its organisation's admins replace its keys. "

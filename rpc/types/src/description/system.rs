@@ -1,8 +1,8 @@
-//! Explains the calls of the registry, the escrow and a controlled asset's token to the people who sign them.
+//! Explains the calls of the registry, the escrow, the service and a controlled asset's token to the people who sign them.
 
 use super::{Assets, quoted};
 use crate::operations::calls::{SystemCall, hold_id, time_of};
-use quorate_types::contracts::{ESCROW, account_address};
+use quorate_types::contracts::{ESCROW, SERVICE, account_address};
 use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::state::Powers;
 use quorate_types::{AccountId, Address, Amount, AssetId, Instruction, OrganisationId, Step, Word};
@@ -21,6 +21,14 @@ impl Meaning {
         let actor = step.actor.unwrap_or(sender);
         if let Some(call) = RegistryCall::of(&step.instruction) {
             return registry_meaning(&call, actor, assets);
+        }
+        if let Instruction::CallContract { address: SERVICE, input, .. } = &step.instruction {
+            let effect = format!("sends the operation {} to the chain's service", quoted(input));
+            let risk = format!(
+                "runs the service on behalf of {}. Its effects depend on the service's code and state",
+                actor.bech32m()
+            );
+            return Some(Self { effect, risk: Some(risk) });
         }
         let call = SystemCall::of(&step.instruction).filter(|call| has_its_value(call, &step.instruction))?;
         Some(match hold_id(step, sender) {
@@ -58,6 +66,9 @@ fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) 
             "applies the governance proposal that turns the setting explicit_consent {}",
             if *is_on { "on" } else { "off" }
         ),
+        RegistryCall::SetSetting(Setting::Service(id), _) => {
+            format!("applies the governance proposal that makes the chain run the service {id}")
+        }
         RegistryCall::Admit(wallet) => format!(
             "registers the wallet {} as a member, in the caller's organisation if it has one",
             wallet.checksummed()

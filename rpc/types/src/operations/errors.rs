@@ -3,7 +3,7 @@
 use super::calls::SystemCall;
 use crate::block::ReceiptView;
 use crate::contract_calls::revert_data;
-use quorate_types::contracts::{selector, system_abi};
+use quorate_types::contracts::{SERVICE, selector, system_abi};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{Address, Amount, Instruction, Step, Word};
 
@@ -96,6 +96,9 @@ pub fn explain_system_error(data: &[u8]) -> Option<String> {
 pub fn explain_system_failure(steps: &[Step], receipt: &ReceiptView) -> Option<String> {
     let instruction = &steps.get(usize::from(receipt.instruction?))?.instruction;
     let Instruction::CallContract { address, value, .. } = instruction else { return None };
+    if *address == SERVICE {
+        return explain_service_failure(receipt.error?).map(str::to_owned);
+    }
     if let Some(data) = revert_data(receipt) {
         return system_abi(*address).and_then(|_| explain_system_error(data));
     }
@@ -103,4 +106,13 @@ pub fn explain_system_failure(steps: &[Step], receipt: &ReceiptView) -> Option<S
     let needs_controls = address.is_asset() && *value == Amount(0) && SystemCall::of(instruction).is_some();
     (needs_controls && receipt.error == Some(ExecutionError::Reverted))
         .then(|| "this call needs an asset with issuer's controls".to_owned())
+}
+
+const fn explain_service_failure(error: ExecutionError) -> Option<&'static str> {
+    match error {
+        ExecutionError::NotPermitted => Some("this chain runs no service"),
+        ExecutionError::Halted => Some("the service needs a higher gas limit for this operation"),
+        ExecutionError::EngineFault => Some("the service panicked, and the nodes' logs have the message"),
+        _ => None,
+    }
 }

@@ -2,7 +2,7 @@
 
 use crate::json;
 use crate::operations::Operation;
-use quorate_types::{AccountId, Instruction, Step};
+use quorate_types::{AccountId, Step};
 use serde::Deserialize;
 use serde_json::{Error, Value};
 
@@ -26,9 +26,5 @@ pub(super) fn read(kind: &str, fields: &Value, first: &Error) -> Result<Step, St
             Some(operations) => format!("{first}, {operations}"),
             None => error.to_string(),
         })?;
-    let mut instruction = written.operation.instruction();
-    if let (Instruction::CallContract { gas, .. }, Some(limit)) = (&mut instruction, written.gas) {
-        *gas = limit;
-    }
-    Ok(Step { actor: written.actor, instruction })
+    Ok(Step { actor: written.actor, instruction: written.operation.instruction_with_gas(written.gas) })
 }

@@ -1,0 +1,57 @@
+//! Answers the read-only queries of the chain's service, and has this validator sign their results (S8, S9).
+
+use super::Api;
+use crate::errors::ApiError;
+use quorate_ledger::{LedgerError, Reader, StateAt};
+use quorate_rpc_types::At;
+use quorate_rpc_types::service::{AvailableServicesView, ServiceQuery, ServiceQueryView};
+use quorate_types::Epoch;
+use quorate_types::contracts::ContractRejection;
+use quorate_types::rejection::Rejection;
+use quorate_types::service::query;
+
+impl Api {
+    pub(crate) fn available_services(&self) -> AvailableServicesView {
+        let mut view = AvailableServicesView::default();
+        view.services.extend(self.view.reader.executor().services().ids());
+        view
+    }
+
+    pub(crate) async fn service_query(self, call: ServiceQuery) -> Result<ServiceQueryView, ApiError> {
+        if call.challenge.is_some() && call.height == At::Latest {
+            self.settle().await?;
+        }
+        self.reach(call.min_height.max(call.height.height()).unwrap_or_default()).await?;
+        let turn = self.service_queries.turn().await?;
+        let read = move |reader: &Reader| {
+            // The turn lasts until the query ends, even if the client has disconnected.
+            let _turn = turn;
+            Ok((answer(reader, &call)?, call))
+        };
+        let ((mut result, epoch), call) = self.reads.run(read).await?;
+        if call.challenge.is_some() {
+            let signed = self.sign_attestation(call.result_challenge(&result)).await?;
+            // The node has caught up meanwhile, so its state lacked blocks that the new validator set relies on.
+            if call.height == At::Latest && signed.attestation.epoch != epoch {
+                return Err(Rejection::Busy.into());
+            }
+            result.attestation = Some(signed);
+        }
+        Ok(result)
+    }
+}
+
+/// Returns a query's result, and the epoch of the block after the state that it has read.
+fn answer(reader: &Reader, call: &ServiceQuery) -> Result<(ServiceQueryView, Epoch), ApiError> {
+    let read = |state: &StateAt| -> Result<_, LedgerError> {
+        let Some(service) = reader.executor().services().of_chain(state)? else { return Ok(None) };
+        let time_ms = state.tip().timestamp_ms;
+        let result = state.judge(query(service, state, time_ms, &call.query))?;
+        Ok(Some((ServiceQueryView::new(result, state.height(), time_ms), state.tip().epoch)))
+    };
+    let found = match call.height {
+        At::Latest => reader.at_tip(read)?,
+        At::Height(height) => read(&reader.at(height)?)?,
+    };
+    found.ok_or_else(|| Rejection::Contract(ContractRejection::NoService).into())
+}
