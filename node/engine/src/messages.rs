@@ -161,6 +161,8 @@ pub(crate) struct CoreStatus {
     pub(crate) view: View,
     pub(crate) primary: ValidatorIndex,
     pub(crate) voting: bool,
+    /// Whether the peers have confirmed that the vote log is not outdated (R47).
+    pub(crate) is_confirmed: bool,
     pub(crate) halted: Option<String>,
     /// The reason why the consensus key must not vote any more, if its vote log (double-sign protection) is
     /// lost or outdated (R47).

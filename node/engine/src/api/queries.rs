@@ -108,12 +108,15 @@ impl QueryServer {
     }
 
     /// Signs an attestation, which states this validator's current position in response to a client's
-    /// `challenge`. Returns `None` unless this node is a validator with an intact vote log (R47).
+    /// `challenge`. Returns `None` unless this node is a validator whose vote log is intact and confirmed (R47).
     async fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
         let tip = self.reader.tip();
         let validator = {
             let status = self.status.borrow();
-            let may = status.halted.is_none() && status.record_lost.is_none() && status.epoch == tip.epoch;
+            let may = status.is_confirmed
+                && status.halted.is_none()
+                && status.record_lost.is_none()
+                && status.epoch == tip.epoch;
             status.me.filter(|_| may)?
         };
         let block_hash =

@@ -72,6 +72,7 @@ impl CoreStatus {
             view: replica.view(),
             primary: replica.primary(),
             voting: replica.seat().is_some() && replica.phase() == Phase::Normal && halted.is_none(),
+            is_confirmed: !replica.is_checking_vote_log(),
             halted,
             record_lost,
         }

@@ -426,6 +426,7 @@ mod tests {
             view: View(0),
             primary: ValidatorIndex(0),
             voting: false,
+            is_confirmed: true,
             halted: None,
             record_lost: None,
         };

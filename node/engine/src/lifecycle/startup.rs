@@ -126,7 +126,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     }
     let ledger = host.ledger_options(&config.ledger).with_executor(Arc::clone(&options.executor));
     let mut opened = ledger.open_for_repair(&data, &genesis)?;
-    // Refuse a chain whose protocol version needs a newer release.
+    // Refuse a chain whose protocol version or service needs another program.
     opened.ledger.rules().map_err(LedgerError::from)?;
     let tip = opened.ledger.tip();
     check_trust(config.trust, &opened.reader)?;

@@ -6,7 +6,9 @@ use prometheus_client::metrics::counter::{ConstCounter, Counter};
 use prometheus_client::metrics::family::Family;
 use prometheus_client::registry::Registry;
 use quorate_rpc_client::types::movements::{Action, ActionKind};
+use quorate_types::contracts::SERVICE;
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
+use quorate_types::{Instruction, Transaction};
 use std::fmt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
@@ -46,6 +48,7 @@ const ACTIONS: [ActionKind; 9] = [
 pub(crate) struct ContractMetrics {
     gas_used: Counter,
     steps: Family<Steps, Counter>,
+    operations: Family<Steps, Counter>,
     actions: Family<Actions, Counter>,
 }
 
@@ -56,24 +59,34 @@ impl ContractMetrics {
         let steps = "Contract calls and creations in committed blocks, by outcome (Succeeded, Reverted, Halted, Fault for an \
             engine fault, or Failed for another reason such as a quota)";
         registry.register("contract_steps", steps, self.steps.clone());
+        let operations = "Operations of the chain's service in committed blocks, by outcome (Succeeded, Reverted for a \
+            refusal, Halted for too little gas, Fault for a panic, or Failed for another reason)";
+        registry.register("service_operations", operations, self.operations.clone());
         let actions = "Actions of protocol version 4 in committed blocks, by action (such as forced_transfer, \
             hold_created or hold_refunded)";
         registry.register("actions", actions, self.actions.clone());
         // Prometheus sees the first increase of a counter only if it has seen the zero before it.
-        self.steps.get_or_create(&Steps { outcome: Outcome::Fault }).inc_by(0);
+        for family in [&self.steps, &self.operations] {
+            family.get_or_create(&Steps { outcome: Outcome::Fault }).inc_by(0);
+        }
         for kind in ACTIONS {
             self.count_actions(kind, 0);
         }
         registry.register_collector(Box::new(EngineFaults));
     }
 
-    /// Counts the contract calls and deployments of a committed block, and the actions in their logs.
-    pub(crate) fn committed(&self, receipts: &[Receipt]) {
-        for receipt in receipts {
+    /// Counts the contract calls, deployments and operations of a committed block, and the actions in their logs.
+    pub(crate) fn committed(&self, transactions: &[Transaction], receipts: &[Receipt]) {
+        for (transaction, receipt) in transactions.iter().zip(receipts) {
             for event in receipt.events.iter() {
                 if let Event::ContractRan { gas_used, .. } | Event::ContractFailed { gas_used, .. } = event {
                     self.gas_used.inc_by(*gas_used);
-                    self.steps.get_or_create(&Steps { outcome: outcome(&receipt.status) }).inc();
+                    let family = if is_operation(transaction, receipt, event) {
+                        &self.operations
+                    } else {
+                        &self.steps
+                    };
+                    family.get_or_create(&Steps { outcome: outcome(&receipt.status) }).inc();
                     for action in Action::of_logs(event.logs()) {
                         self.count_actions(action.kind, 1);
                     }
@@ -85,6 +98,15 @@ impl ContractMetrics {
     fn count_actions(&self, kind: ActionKind, count: u64) {
         self.actions.get_or_create(&Actions { action: kind.name() }).inc_by(count);
     }
+}
+
+/// Returns whether a call's event belongs to an operation of the service.
+fn is_operation(transaction: &Transaction, receipt: &Receipt, event: &Event) -> bool {
+    let ReceiptStatus::Failed { instruction, .. } = receipt.status else {
+        return event.logs().iter().any(|log| log.address == SERVICE);
+    };
+    let failed = transaction.body().instructions.get(usize::from(instruction));
+    failed.is_some_and(|step| matches!(step.instruction, Instruction::CallContract { address: SERVICE, .. }))
 }
 
 const fn outcome(status: &ReceiptStatus) -> Outcome {

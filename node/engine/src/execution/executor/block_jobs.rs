@@ -157,7 +157,7 @@ impl Executor {
         self.links.known.committed(&committed.block.transactions);
         transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
         self.links.metrics.block(&committed.block.transactions);
-        self.links.metrics.contracts.committed(&committed.receipts);
+        self.links.metrics.contracts.committed(&committed.block.transactions, &committed.receipts);
         self.links.committed.send_replace(height);
         if self.ledger.tip().ends_epoch {
             self.begin_epoch();

@@ -16,7 +16,9 @@ use hashbrown::HashSet;
 use quorate_consensus::{Input, Pending};
 use quorate_mempool::{Chance, Upcoming};
 use quorate_rpc::Rejection;
-use quorate_types::execution::{Admission, InvalidTransaction, check_policy, earliest_block_time};
+use quorate_types::execution::{
+    Admission, InvalidTransaction, check_operations, check_policy, earliest_block_time,
+};
 use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
@@ -60,6 +62,7 @@ impl MempoolService {
                 || unreadable.contains(&transaction.id())
                 || check_policy(transaction, parameters).is_err()
                 || check_work(transaction, rules, parameters).is_err()
+                || check_operations(state.services(), state, transaction).is_err()
             {
                 return Chance::None;
             }

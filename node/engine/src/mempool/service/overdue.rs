@@ -3,7 +3,7 @@
 use super::{MempoolService, OverdueSearch};
 use crate::mempool::limits::check_work;
 use quorate_consensus::OVERDUE_TIMEOUTS;
-use quorate_types::execution::check_policy;
+use quorate_types::execution::{check_operations, check_policy};
 use quorate_types::{TimestampMs, Transaction, TransactionId};
 
 impl MempoolService {
@@ -19,6 +19,7 @@ impl MempoolService {
                 (!transaction.is_decision() || self.is_readable(transaction))
                     && check_policy(transaction, parameters).is_ok()
                     && check_work(transaction, rules, parameters).is_ok()
+                    && check_operations(self.tip.services(), &self.tip, transaction).is_ok()
                     && self.admission().check(transaction).is_ok()
             };
             let found = self.pool.overdue(since, is_valid).map(Transaction::id);

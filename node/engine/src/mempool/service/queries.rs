@@ -5,7 +5,7 @@ use super::{CheckedProposal, MempoolService, quota_time};
 use crate::mempool::limits::{check_for_mempool, check_work, with_true_retry_time};
 use crate::messages::MempoolQuery;
 use quorate_rpc::{AccountQueue, Rejection};
-use quorate_types::execution::{InvalidTransaction, check_form, check_policy};
+use quorate_types::execution::{InvalidTransaction, check_form, check_operations, check_policy};
 use quorate_types::{AccountId, Nonce, Transaction};
 
 /// A pending transaction that must wait longer than this many milliseconds for its sender's usage quota to
@@ -31,6 +31,7 @@ impl MempoolService {
         let next = next.map_err(|error| with_true_retry_time(error, quota_time(&self.tip)))?;
         check_policy(transaction, self.tip.chain_parameters())?;
         check_work(transaction, self.tip.rules()?, self.tip.chain_parameters())?;
+        check_operations(self.tip.services(), &self.tip, transaction)?;
         Ok(next)
     }
 

@@ -31,9 +31,9 @@
 //! the primary has had enough allowance for it for at least a second.
 
 use quorate_mempool::Chance;
-use quorate_types::contracts::{GAS_PER_BYTE, TRANSACTION_GAS_MAX};
+use quorate_types::contracts::{BASE_GAS, GAS_PER_BYTE, SERVICE, TRANSACTION_GAS_MAX};
 use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
-use quorate_types::receipt::Receipt;
+use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::StateReader;
 use quorate_types::{Block, Height, Transaction, TransactionId};
 use std::collections::BTreeMap;
@@ -177,7 +177,8 @@ impl WriteThrottle {
         for (transaction, receipt) in transactions.iter().zip(receipts).filter(|(one, _)| one.gas_limit() > 0)
         {
             let share = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
-            if borsh::object_length(receipt).is_ok_and(|written| written as u64 > share) {
+            let in_receipt = borsh::object_length(receipt).unwrap_or_default() as u64;
+            if in_receipt.max(written_by_service(receipt)) > share {
                 self.heavy_writers.add(transaction);
             }
         }
@@ -192,6 +193,17 @@ impl WriteThrottle {
     pub(super) fn is_time_to_look(&self) -> bool {
         self.short_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
     }
+}
+
+/// Returns the most bytes that a transaction's operations have written. A receipt shows only their gas.
+fn written_by_service(receipt: &Receipt) -> u64 {
+    let written = receipt.events.iter().filter_map(|event| match event {
+        Event::ContractRan { gas_used, logs, .. } if logs.iter().any(|log| log.address == SERVICE) => {
+            Some(gas_used.saturating_sub(BASE_GAS) / GAS_PER_BYTE)
+        }
+        _ => None,
+    });
+    written.sum()
 }
 
 /// A snapshot of how many bytes transactions may make a node write beyond what their size entitles them to.
