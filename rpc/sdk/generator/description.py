@@ -86,7 +86,7 @@ def _arguments(variant: Schema) -> Iterator[Argument]:
         if field.name == "type" or field.name.endswith("_text") or (field.name == "asset" and is_amount_of_asset):
             continue
         if f"{field.name}_text" in names:
-            yield Argument(Field(field.name, field.schema, field.name in ("key", "value")), "bytes")
+            yield Argument(Field(field.name, field.schema, field.name in ("key", "value", "operation")), "bytes")
         elif field.name in ("input", "raw"):
             yield Argument(field, "hex")
         elif target == "Word":

@@ -131,6 +131,14 @@ impl Error {
         error
     }
 
+    /// Creates the error for a query to which the chain's service has not replied.
+    pub(crate) fn query_failed(cause: &str) -> Self {
+        let mut error = Self::new(ErrorKind::Rejected, format_args!("the query failed: {cause}"));
+        let data = serde_json::json!({ "reason": "query_failed", "service_error": cause });
+        error.0.rpc = Some(RpcError { code: 0, message: error.to_string(), data });
+        error
+    }
+
     /// Creates the error for a transaction that the client's [`Consent`](crate::Consent) forbids.
     pub(crate) fn consent_refused(warning: &str) -> Self {
         let message = format!("nothing was sent, because the consent setting forbids it: {warning}");

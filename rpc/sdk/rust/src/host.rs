@@ -91,6 +91,11 @@ pub trait Host: Send + Sync + 'static {
         Ok(())
     }
 
+    /// Checks whether one call may have several requests under way, and drop those that it no longer needs.
+    fn is_concurrent(&self) -> bool {
+        false
+    }
+
     /// Checks whether the request that has just failed may have reached the node. Only a host that runs one request at
     /// a time can rule that out, for example after a refused connection.
     fn was_sent(&self) -> bool {

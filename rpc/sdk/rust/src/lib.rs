@@ -54,6 +54,7 @@ mod reads;
 mod receipt;
 #[cfg(test)]
 mod scripted_node_tests;
+mod service;
 mod statements;
 mod status;
 pub mod steps;

@@ -46,6 +46,11 @@ impl Receipt {
         self.committed.receipt.events.iter().map(gas).fold(0, u64::saturating_add)
     }
 
+    /// Returns the service's replies to the transaction's operations, in order.
+    pub fn replies(&self) -> impl Iterator<Item = &[u8]> {
+        quorate_rpc_types::service::replies(&self.committed.receipt.events)
+    }
+
     /// Returns the logs that contracts emitted, in order.
     pub fn logs(&self) -> impl Iterator<Item = &Log> {
         self.committed.receipt.events.iter().flat_map(Event::logs)

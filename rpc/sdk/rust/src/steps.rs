@@ -49,6 +49,11 @@ pub fn transfer(to: AccountId, amount: &AssetAmount, memo: &str) -> Result<Step,
         .into())
 }
 
+/// Sends an operation to the chain's service. The default gas limit is 200,000, and 16 more for each byte of the operation.
+pub fn call_service(operation: impl AsRef<[u8]>, gas: Option<u64>) -> Result<Step, Error> {
+    Ok(Operation::CallService { operation: bytes("operation", operation)? }.instruction_with_gas(gas).into())
+}
+
 /// Creates an asset. The supply arguments are in its smallest unit.
 pub fn create_asset(
     symbol: &str,

@@ -39,7 +39,7 @@ impl Client {
     }
 
     /// Returns a light client that has followed the validator set changes up to `epoch`, as far as `node` supplies them.
-    async fn learn(
+    pub(crate) async fn learn(
         &self,
         trust: &Mutex<Trust>,
         node: usize,

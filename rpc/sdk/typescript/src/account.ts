@@ -10,7 +10,7 @@ import { NativeProvider } from "./provider.js";
 import { Receipt } from "./records.js";
 import type { Signer } from "./signers.js";
 import type { CompilerOutput, SolidityArgument } from "./solidity.js";
-import { transfer } from "./steps.js";
+import { callService, transfer } from "./steps.js";
 import { TransactionFile } from "./transaction-file.js";
 import type { Address, AddressLike, Amount, Asset } from "./values.js";
 
@@ -122,6 +122,18 @@ export class Account {
     checkNames(options, ["value", "gas", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
     const { value, gas, ...rest } = options;
     return this.#sendCall(contract, contract.step(name, args, { value, gas }), rest);
+  }
+
+  /**
+   * Sends an operation to the chain's service as {@link send} does, and returns the reply. Text is sent as UTF-8.
+   *
+   * Throws the errors of {@link send}. To add a payment, pass `steps.callService` to {@link send}, and read the receipt's `replies`.
+   */
+  async callService(operation: string | Uint8Array, options: SendOptions & { gas?: number } = {}): Promise<Uint8Array> {
+    checkNames(options, ["gas", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
+    const { gas, ...rest } = options;
+    const { replies } = await this.send([callService({ operation, gas })], rest);
+    return replies[0] as Uint8Array;
   }
 
   /**

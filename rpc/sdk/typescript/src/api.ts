@@ -806,6 +806,8 @@ export interface RegistrySettingsViewAnswer {
   installed: boolean;
   /** Whether an account consents to its organisation only explicitly, and not by its first transaction. */
   explicit_consent: boolean;
+  /** The name and version of the service that the chain runs, or `null`. */
+  service: ServiceId | null;
   /** The height of the block whose resulting state was read. */
   height: Height;
   /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
@@ -815,6 +817,9 @@ export interface RegistrySettingsViewAnswer {
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
+
+/** The name and version of a service, such as kv:1. */
+export type ServiceId = string;
 
 /** The response to a state query. */
 export interface MembershipViewAnswer {
@@ -981,6 +986,12 @@ export interface HoldViewAnswer {
   age_ms: number;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
+}
+
+/** The services of a node's program, as returned by `available_services`. */
+export interface AvailableServicesView {
+  /** The names and versions, in ascending order. */
+  services: Array<ServiceId>;
 }
 
 /** The response to a state query. */
@@ -2354,6 +2365,20 @@ export interface ContractReadView {
   gas_used: number;
 }
 
+/** The result of a read-only query, as returned by `service_query`. */
+export interface ServiceQueryView {
+  /** The service's reply in hexadecimal. It is empty if the query has failed. */
+  reply: string;
+  /** The reason why the query has failed, or `null` if it has succeeded. */
+  error: string | null;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of that block, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The validator's signature, or `null` if the request had no challenge. Its challenge is a hash of the request and the result. */
+  attestation: SignedAttestation | null;
+}
+
 /** A transaction as JSON and as bytes, as returned by `prepare_tx` and `decode_tx`. */
 export interface EncodedTxView {
   /** The chain for which `signing_bytes` are made. */
@@ -2699,7 +2724,7 @@ export interface PrivateImportView {
 export type ImportOutcome = "stored" | "already_stored" | "erased" | "expired" | "unknown" | "invalid" | "no_space" | "behind";
 
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */
-export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput | AdmitWalletStepInput | ConsentStepInput | MoveAccountStepInput | DismissAccountStepInput | ControlAssetStepInput | ApproveHolderStepInput | PauseAssetStepInput | ForceTransferStepInput | ForceTransferFromHoldStepInput | SetDelegateStepInput | RenouncePowersStepInput | OfferOfficeStepInput | AcceptOfficeStepInput | ApproveEscrowStepInput | CreateHoldStepInput | ClaimHoldStepInput | ReleaseHoldStepInput | RefundHoldStepInput | PayHoldStepInput | ForgetHoldStepInput;
+export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput | AdmitWalletStepInput | ConsentStepInput | MoveAccountStepInput | DismissAccountStepInput | ControlAssetStepInput | ApproveHolderStepInput | PauseAssetStepInput | ForceTransferStepInput | ForceTransferFromHoldStepInput | SetDelegateStepInput | RenouncePowersStepInput | OfferOfficeStepInput | AcceptOfficeStepInput | ApproveEscrowStepInput | CreateHoldStepInput | ClaimHoldStepInput | ReleaseHoldStepInput | RefundHoldStepInput | PayHoldStepInput | ForgetHoldStepInput | CallServiceStepInput;
 
 /** A signature on a transaction in the form that its signer returned, with the name of the key that made it. */
 export interface KeySignature {
@@ -2949,6 +2974,18 @@ export interface PrivateStatusRequest {
   after?: string | null;
   /** Whether to report only this vault's own state, without asking other vaults. Each `vaults` list is then empty. */
   local?: boolean;
+}
+
+/** Runs a read-only query of the chain's service. No proof covers the result, so compare the attested results of a quorum. */
+export interface ServiceQueryRequest {
+  /** The query in the service's own format, in hexadecimal. */
+  query: string;
+  /** The height of the block whose resulting state is read. The default is the latest block. A node keeps only the most recent states. */
+  height?: number | "latest";
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+  /** 32 random bytes in hexadecimal, which ask a validator to sign its result. Without `height`, it first waits until the blocks that it is voting on are committed. */
+  challenge?: string | null;
 }
 
 /** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */
@@ -4392,6 +4429,19 @@ export interface ForgetHoldStepInput {
   actor?: AccountId | null;
 }
 
+/** Sends an operation to the chain's service. Its default gas limit is not estimated, but is 200,000 and 16 for each byte. It needs protocol version 4. */
+export interface CallServiceStepInput {
+  type: "call_service";
+  /** The operation in the service's own format. */
+  operation?: string;
+  /** The gas limit of the `call_contract` step that this becomes. */
+  gas?: number;
+  /** The field `operation` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  operation_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** The parameters and the result of each method. */
 export interface Methods {
   /** Returns an account's balances, nonce, keys, roles and quota. */
@@ -4406,6 +4456,8 @@ export interface Methods {
   attest: { params: { challenge: string }; result: SignedAttestation };
   /** Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The responses of a quorum cover every block that was committed before the request. */
   attest_settled: { params: { challenge: string }; result: SignedAttestation };
+  /** Returns the services that this node's program can run. `registry_settings` names the one that the chain runs. */
+  available_services: { params: Record<string, never>; result: AvailableServicesView };
   /** Returns an account's balance at regular times in a period. The node must have `history` turned on. */
   balance_history: { params: { address: AddressLike; asset?: string; from?: string; to?: string; points?: number }; result: BalancePointSeries };
   /** Returns the block at a height, with its transactions. */
@@ -4520,6 +4572,8 @@ export interface Methods {
   seat: { params: { identity: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: SeatViewAnswer };
   /** Returns the committed transaction that an account sent with a given nonce. Unlike `tx`, this method still finds a transaction whose id changed because a surplus signature was removed. */
   sent_tx: { params: { address: AddressLike; nonce: number }; result: TransactionAnswerAnswer };
+  /** Runs a read-only query of the chain's service. No proof covers the result, so compare the attested results of a quorum. */
+  service_query: { params: { query: string; height?: number | "latest"; min_height?: number | null; challenge?: string | null }; result: ServiceQueryView };
   /** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */
   signed_tx_status: { params: { tx: string; wait_ms?: number }; result: TxStatusView };
   /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */

@@ -1,7 +1,7 @@
 /** The client, which reads from nodes, verifies their responses and streams events. */
 import { Account } from "./account.js";
 import type * as api from "./api.js";
-import { toHex } from "./bytes.js";
+import { fromHex, toBytes, toHex } from "./bytes.js";
 import { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
 import { Consent } from "./consent.js";
 import { Contract, type DeployOptions, deployment } from "./contract.js";
@@ -250,6 +250,19 @@ export class Client {
    */
   async heightAt(time: string | Date): Promise<number> {
     return (await this.#driver.run("height_at", { time })) as number;
+  }
+
+  /**
+   * Runs a read-only query of the chain's service, and returns the reply. Text is sent as UTF-8.
+   *
+   * A client with a genesis document needs the URLs of a quorum of the validators, which it asks in turn. Their signed result
+   * reflects every operation that was committed before the call. Any other client trusts one node.
+   *
+   * Throws `Rejected` with the `reason` `query_failed` if the service refuses, and `Unavailable` if too few validators agree.
+   */
+  async queryService(query: string | Uint8Array): Promise<Uint8Array> {
+    if (typeof query !== "string" && !(query instanceof Uint8Array)) throw new InvalidInput("the query must be text or a Uint8Array");
+    return fromHex((await this.#driver.run("query_service", { query: toHex(toBytes(query)) })) as string);
   }
 
   /** Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes. */

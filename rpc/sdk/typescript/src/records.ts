@@ -5,6 +5,8 @@ import { shared } from "./core.js";
 import type { Proof } from "./proof.js";
 import { Address } from "./values.js";
 
+const SERVICE = "0x51756f7261746500000000000000000000000003";
+
 /** A transfer that has taken effect. */
 export interface Transfer {
   /** The account that paid the amount. */
@@ -71,6 +73,11 @@ export class Committed {
   /** The logs that contracts emitted, in order. */
   get logs(): api.Log[] {
     return this.events.flatMap((event) => (event.type === "contract_ran" ? event.logs : []));
+  }
+
+  /** The replies of the chain's service to the transaction's operations, in order. */
+  get replies(): Uint8Array[] {
+    return this.logs.filter((log) => log.address === SERVICE).map((log) => fromHex(log.data));
   }
 
   /** Every amount that the transaction moved, as statements list them. The list is empty if the transaction failed. */

@@ -521,3 +521,12 @@ export function forgetHold(step: {
 }): api.StepInput {
   return makeStep(step, ["hold", "gas", "actor"], { type: "forget_hold", hold: wordText(step.hold), gas: step.gas, actor: step.actor });
 }
+
+/** Sends an operation to the chain's service. Its default gas limit is not estimated, but is 200,000 and 16 for each byte. It needs protocol version 4. */
+export function callService(step: {
+  operation: string | Uint8Array;
+  gas?: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["operation", "gas", "actor"], { type: "call_service", ...bytesFields("operation", step.operation), gas: step.gas, actor: step.actor });
+}

@@ -67,6 +67,7 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
             let account = account(client, arguments)?;
             contracts::send(client, &account, steps(arguments)?, options(arguments)?, arguments).await?
         }
+        "query_service" => json!(hex::encode(client.query_service(bytes(arguments, "query")?).await?)),
         "read_contract" => contracts::read(client, arguments).await?,
         "contract_variable" => contract_proofs::variable(client, arguments).await?,
         "prove_variable" => contract_proofs::prove_variable(client, arguments).await?,

@@ -187,6 +187,19 @@ class AsyncClient:
         """
         return int(await self._driver.run("height_at", {"time": time}))
 
+    async def query_service(self, query: str | bytes) -> bytes:
+        """Runs a read-only query of the chain's service, and returns the reply. Text is sent as UTF-8.
+
+        A client with a genesis document needs the URLs of a quorum of the validators, which it asks in turn. Their signed result
+        reflects every operation that was committed before the call. Any other client trusts one node.
+
+        Raises `Rejected` with the `reason` `query_failed` if the service refuses, and `Unavailable` if too few validators agree.
+        """
+        if not isinstance(query, (str, bytes, bytearray)):
+            raise InvalidInput(f"the query must be text or bytes, not {query!r}")
+        digits = (query.encode() if isinstance(query, str) else query).hex()
+        return bytes.fromhex(await self._driver.run("query_service", {"query": digits}))
+
     async def status(self, transaction: str | bytes) -> api.TxStatusView:
         """Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes."""
         if isinstance(transaction, bytes):
@@ -398,6 +411,14 @@ class AsyncAccount:
         """
         step = contract.step(name, *arguments, value=value, gas=gas)
         return await self._send_call(contract, Payment([step], idempotency_key=idempotency_key, valid_until=valid_until))
+
+    async def call_service(self, operation: str | bytes, *, gas: int | None = None, idempotency_key: str | None = None) -> bytes:
+        """Sends an operation to the chain's service as `send` does, and returns the reply. Text is sent as UTF-8.
+
+        Raises the errors of `send`. To add a payment, pass `steps.call_service` to `send`, and read the receipt's `replies`.
+        """
+        receipt = await self.send([builders.call_service(operation, gas=gas)], idempotency_key=idempotency_key)
+        return receipt.replies[0]
 
     async def deploy(
         self,

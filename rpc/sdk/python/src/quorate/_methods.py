@@ -56,6 +56,11 @@ class Methods:
         responses of a quorum cover every block that was committed before the request."""
         return cast("api.SignedAttestation", self._call("attest_settled", {"challenge": challenge}))
 
+    def available_services(self) -> api.AvailableServicesView:
+        """Returns the services that this node's program can run. `registry_settings` names the one that the chain
+        runs."""
+        return cast("api.AvailableServicesView", self._call("available_services", {}))
+
     def balance_history(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, points: int | None = None) -> api.BalancePointSeries:
         """Returns an account's balance at regular times in a period. The node must have `history` turned on."""
         return cast("api.BalancePointSeries", self._call("balance_history", {"address": address, "asset": asset, "from": from_, "to": to, "points": points}))
@@ -332,6 +337,11 @@ class Methods:
         """Returns the committed transaction that an account sent with a given nonce. Unlike `tx`, this method still
         finds a transaction whose id changed because a surplus signature was removed."""
         return cast("api.TransactionAnswerAnswer", self._call("sent_tx", {"address": address, "nonce": nonce}))
+
+    def service_query(self, query: str, height: int | str | None = None, min_height: int | None = None, challenge: str | None = None) -> api.ServiceQueryView:
+        """Runs a read-only query of the chain's service. No proof covers the result, so compare the attested results of
+        a quorum."""
+        return cast("api.ServiceQueryView", self._call("service_query", {"query": query, "height": height, "min_height": min_height, "challenge": challenge}))
 
     def signed_tx_status(self, tx: str, wait_ms: int | None = None) -> api.TxStatusView:
         """Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell

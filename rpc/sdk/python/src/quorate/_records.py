@@ -10,6 +10,8 @@ from . import api
 from ._core import shared
 from ._values import Address, AddressLike
 
+_SERVICE = "0x51756f7261746500000000000000000000000003"
+
 
 @dataclass(frozen=True)
 class Payment:
@@ -124,6 +126,11 @@ class Committed:
     def logs(self) -> list[api.Log]:
         """The logs that contracts emitted, in order."""
         return [log for event in self.events if event["type"] == "contract_ran" for log in event["logs"]]
+
+    @property
+    def replies(self) -> list[bytes]:
+        """The replies of the chain's service to the transaction's operations, in order."""
+        return [bytes.fromhex(log["data"]) for log in self.logs if log["address"] == _SERVICE]
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}(id={self.id!r}, height={self.height}, succeeded={self.succeeded})"

@@ -883,6 +883,9 @@ class RecordViewAnswer(TypedDict):
     """The proof of the data. It is present only if the request set `prove`."""
 
 
+ServiceId: TypeAlias = str
+
+
 class RegistrySettingsViewAnswer(TypedDict):
     """The response to a state query."""
 
@@ -890,6 +893,8 @@ class RegistrySettingsViewAnswer(TypedDict):
     """Whether the chain has the registry and the escrow, which the first block of protocol version 4 installs."""
     explicit_consent: bool
     """Whether an account consents to its organisation only explicitly, and not by its first transaction."""
+    service: ServiceId | None
+    """The name and version of the service that the chain runs, or `null`."""
     height: Height
     """The height of the block whose resulting state was read."""
     timestamp_ms: TimestampMs
@@ -1080,6 +1085,13 @@ class HoldViewAnswer(TypedDict):
     `timestamp_ms` with your own clock if you do not trust the node."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
+
+
+class AvailableServicesView(TypedDict):
+    """The services of a node's program, as returned by `available_services`."""
+
+    services: list[ServiceId]
+    """The names and versions, in ascending order."""
 
 
 class Seat(TypedDict):
@@ -3376,6 +3388,22 @@ class ContractReadView(TypedDict):
     """The gas that the call used."""
 
 
+class ServiceQueryView(TypedDict):
+    """The result of a read-only query, as returned by `service_query`."""
+
+    reply: str
+    """The service's reply in hexadecimal. It is empty if the query has failed."""
+    error: str | None
+    """The reason why the query has failed, or `null` if it has succeeded."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of that block, in Unix milliseconds."""
+    attestation: SignedAttestation | None
+    """The validator's signature, or `null` if the request had no challenge. Its challenge is a hash of the request and
+    the result."""
+
+
 class Description(TypedDict):
     """An explanation of a transaction."""
 
@@ -4601,7 +4629,23 @@ class ForgetHoldStepInput(TypedDict):
     transaction's sender."""
 
 
-StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput | AdmitWalletStepInput | ConsentStepInput | MoveAccountStepInput | DismissAccountStepInput | ControlAssetStepInput | ApproveHolderStepInput | PauseAssetStepInput | ForceTransferStepInput | ForceTransferFromHoldStepInput | SetDelegateStepInput | RenouncePowersStepInput | OfferOfficeStepInput | AcceptOfficeStepInput | ApproveEscrowStepInput | CreateHoldStepInput | ClaimHoldStepInput | ReleaseHoldStepInput | RefundHoldStepInput | PayHoldStepInput | ForgetHoldStepInput
+class CallServiceStepInput(TypedDict):
+    """Sends an operation to the chain's service. Its default gas limit is not estimated, but is 200,000 and 16 for each
+    byte. It needs protocol version 4."""
+
+    type: Literal["call_service"]
+    operation: NotRequired[str]
+    """The operation in the service's own format."""
+    gas: NotRequired[int]
+    """The gas limit of the `call_contract` step that this becomes."""
+    operation_text: NotRequired[str]
+    """The field `operation` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput | AdmitWalletStepInput | ConsentStepInput | MoveAccountStepInput | DismissAccountStepInput | ControlAssetStepInput | ApproveHolderStepInput | PauseAssetStepInput | ForceTransferStepInput | ForceTransferFromHoldStepInput | SetDelegateStepInput | RenouncePowersStepInput | OfferOfficeStepInput | AcceptOfficeStepInput | ApproveEscrowStepInput | CreateHoldStepInput | ClaimHoldStepInput | ReleaseHoldStepInput | RefundHoldStepInput | PayHoldStepInput | ForgetHoldStepInput | CallServiceStepInput
 
 
 class KeySignature(TypedDict):
@@ -4888,6 +4932,22 @@ class PrivateStatusRequest(TypedDict):
     """The collection after which the page starts. Pass `next` of the previous page."""
     local: NotRequired[bool]
     """Whether to report only this vault's own state, without asking other vaults. Each `vaults` list is then empty."""
+
+
+class ServiceQueryRequest(TypedDict):
+    """Runs a read-only query of the chain's service. No proof covers the result, so compare the attested results of a
+    quorum."""
+
+    query: str
+    """The query in the service's own format, in hexadecimal."""
+    height: NotRequired[int | str]
+    """The height of the block whose resulting state is read. The default is the latest block. A node keeps only the
+    most recent states."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+    challenge: NotRequired[str | None]
+    """32 random bytes in hexadecimal, which ask a validator to sign its result. Without `height`, it first waits until
+    the blocks that it is voting on are committed."""
 
 
 class SignedTxStatusRequest(TypedDict):

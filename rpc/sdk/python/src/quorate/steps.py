@@ -303,3 +303,9 @@ def pay_hold(hold: str | bytes, *, gas: int | None = None, actor: AddressLike | 
 def forget_hold(hold: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
     """Frees the storage of an empty hold after its deadline, as its payer. It needs protocol version 4."""
     return make_step({"type": "forget_hold", "hold": word_text("hold", hold), "gas": gas, "actor": actor})
+
+
+def call_service(operation: str | bytes, *, gas: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Sends an operation to the chain's service. Its default gas limit is not estimated, but is 200,000 and 16 for each
+    byte. It needs protocol version 4."""
+    return make_step({"type": "call_service", **bytes_fields("operation", operation), "gas": gas, "actor": actor})

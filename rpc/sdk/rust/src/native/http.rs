@@ -178,6 +178,10 @@ impl TokioHost {
 }
 
 impl Host for TokioHost {
+    fn is_concurrent(&self) -> bool {
+        true
+    }
+
     fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
         Box::pin(async move {
             let response = tokio::time::timeout(request.timeout, self.exchange(request))
