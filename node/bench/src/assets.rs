@@ -87,9 +87,5 @@ fn controls(asset: AssetId) -> [Instruction; 2] {
 }
 
 fn approval(asset: AssetId, holder: AccountId) -> Instruction {
-    let mut step = Operation::ApproveHolder { asset, holder, approved: true }.instruction();
-    if let Instruction::CallContract { gas, .. } = &mut step {
-        *gas = APPROVAL_GAS;
-    }
-    step
+    Operation::ApproveHolder { asset, holder, approved: true }.instruction_with_gas(Some(APPROVAL_GAS))
 }

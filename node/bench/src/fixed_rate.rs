@@ -80,6 +80,8 @@ impl Bench<'_> {
             payload: *payload,
             token: self.token,
             assets: &self.assets,
+            operation: self.options.operation.as_deref().unwrap_or_default(),
+            gas: self.options.gas,
         };
         self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
         let work = sign(recipe, &self.accounts, schedule, self.stop)?;

@@ -52,7 +52,8 @@ const CLIENTS_EACH: usize = 2;
 /// Fails if the payload is too large, no node responds, the sending accounts cannot be funded, or nothing was committed.
 pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     for kind in &options.mix {
-        let most = if *kind == Kind::Data { DATA_VALUE_BYTES_MAX } else { MEMO_BYTES_MAX };
+        let most =
+            if matches!(kind, Kind::Data | Kind::Service) { DATA_VALUE_BYTES_MAX } else { MEMO_BYTES_MAX };
         if options.payload > most {
             let (asked, kind) = (options.payload, kind.name());
             return Err(BenchError::Invalid(format!(

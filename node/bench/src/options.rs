@@ -36,12 +36,20 @@ pub struct Options {
     /// The number of sender accounts.
     #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub accounts: u32,
-    /// The size in bytes of each transfer's memo (at most 256) or each data entry's value (at most 16384).
+    /// The size in bytes of each transfer's memo (at most 256) or each data entry's value (at most 16384). Spaces pad a
+    /// service's operation to this size.
     #[arg(long, value_name = "BYTES", default_value_t = 0)]
     pub payload: usize,
     /// The kinds of transactions to send, separated by commas. Several kinds are sent in turn.
     #[arg(long, value_enum, value_delimiter = ',', default_value = "transfer")]
     pub mix: Vec<Kind>,
+    /// The operation for --mix service, as text. `{account}` stands for the number of the sending account [default: empty].
+    #[arg(long, value_name = "TEXT")]
+    pub operation: Option<String>,
+    /// The gas limit of each operation for --mix service. A lower one lets more of them into a block [default: that of `quorate
+    /// service call`].
+    #[arg(long, value_name = "GAS")]
+    pub gas: Option<u64>,
     /// The number of client connections, spread over the nodes. Each account always uses the same connection
     /// [default: 2 per node].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_024))]
@@ -87,6 +95,8 @@ pub enum Kind {
     /// Transfer one unit of a new controlled asset with all powers between approved holders. The chain needs protocol
     /// version 4, and the funding account needs the role issuer.
     Controlled,
+    /// Send --operation to the chain's service.
+    Service,
 }
 
 impl Kind {
@@ -99,6 +109,7 @@ impl Kind {
             Self::Erc20 => "erc20",
             Self::Asset => "asset",
             Self::Controlled => "controlled",
+            Self::Service => "service",
         }
     }
 }

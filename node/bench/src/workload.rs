@@ -5,6 +5,7 @@ use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::options::Kind;
 use crate::schedule::Schedule;
+use quorate_rpc_client::types::operations::Operation;
 use quorate_types::codec::List;
 use quorate_types::codec::{Bytes, DecodeError};
 use quorate_types::instruction::{Instruction, Step};
@@ -101,6 +102,10 @@ pub(crate) struct Recipe<'a> {
     pub(crate) token: Option<Token>,
     /// The issued asset of each kind of transaction that has one. The other kinds move the native asset.
     pub(crate) assets: &'a [(Kind, AssetId)],
+    /// The text of a service's operation.
+    pub(crate) operation: &'a str,
+    /// The gas limit of a service's operation, or `None` for the default.
+    pub(crate) gas: Option<u64>,
 }
 
 /// Signs all transactions of the schedule, on one thread per core, but at most one per connection.
@@ -215,6 +220,12 @@ fn make(
             let put = Instruction::PutData { namespace: own.address, key, value };
             (vec![put.into()], vec![&own.key])
         }
+        Kind::Service => {
+            let operation = recipe.operation.replace("{account}", &at.to_string());
+            let operation = Bytes::new(format!("{operation:0$}", recipe.payload).into_bytes())?;
+            let call = Operation::CallService { operation }.instruction_with_gas(recipe.gas);
+            (vec![call.into()], vec![&own.key])
+        }
         Kind::Atomic => {
             let there = pay(next.address, Bytes::new(text)?).into();
             // An account that is alone pays itself.
@@ -256,7 +267,8 @@ mod tests {
 
     fn work(rate: u32, lanes: usize, accounts: &Accounts, mix: &[Kind]) -> (Schedule, Work) {
         let schedule = Schedule::new(rate, Duration::from_secs(1), lanes);
-        let recipe = Recipe { chain: CHAIN, mix, payload: 9, token: None, assets: &[] };
+        let recipe =
+            Recipe { chain: CHAIN, mix, payload: 9, token: None, assets: &[], operation: "", gas: None };
         (schedule, sign(recipe, accounts, schedule, &AtomicBool::new(false)).unwrap())
     }
 
@@ -298,7 +310,7 @@ mod tests {
     fn the_mean_size_excludes_the_length_prefixes() {
         let (_, work) = work(2 * LOOK_EVERY as u32, 1, &accounts(2), &[Kind::Transfer]);
         let first = make(
-            Recipe { chain: CHAIN, mix: &[], payload: 9, token: None, assets: &[] },
+            Recipe { chain: CHAIN, mix: &[], payload: 9, token: None, assets: &[], operation: "", gas: None },
             &accounts(2).0,
             1,
             0,
@@ -317,7 +329,15 @@ mod tests {
     fn so_many_are_signed_ahead_and_more_are_refused_with_what_to_do() {
         let schedule = Schedule::new(1, Duration::from_secs(SIGNED_AHEAD_MAX as u64), 1);
         assert_eq!(schedule.count(), SIGNED_AHEAD_MAX);
-        let recipe = Recipe { chain: CHAIN, mix: &[Kind::Data], payload: 0, token: None, assets: &[] };
+        let recipe = Recipe {
+            chain: CHAIN,
+            mix: &[Kind::Data],
+            payload: 0,
+            token: None,
+            assets: &[],
+            operation: "",
+            gas: None,
+        };
         let stop = AtomicBool::new(true);
         let told = |count: u64| {
             let schedule = Schedule::new(1, Duration::from_secs(count), 1);

@@ -11,12 +11,12 @@ use serde_json::Value;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-/// The number of proposals that an upgrade from the earliest version needs.
-const ROUNDS: usize = 3;
+/// The number of proposals that an upgrade from the earliest version needs, including that of a service.
+const ROUNDS: usize = 4;
 /// The name of the file that records a completed vote.
 const MARKER: &str = "upgraded";
 
-/// Lets the validators approve in turn until the chain has the version and its recommended settings.
+/// Lets the validators approve in turn until the chain has the version, its recommended settings and the program's service.
 ///
 /// A devnet completes this vote only once, so that a restart does not undo its user's later votes.
 pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError> {

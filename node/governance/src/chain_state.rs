@@ -6,6 +6,7 @@ use quorate_genesis::Genesis;
 use quorate_rpc_client::Client;
 
 use quorate_rpc_client::types::node::{NetInfo, Status};
+use quorate_rpc_client::types::service::AvailableServices;
 use quorate_rpc_client::types::state::{
     ConsensusParams, QueryState, Rules, RulesView, SeatOf, SeatView, Validators,
 };
@@ -15,6 +16,7 @@ use quorate_types::decision::Decision;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::{Hexed, Pin};
 use quorate_types::registry::{RegistryCall, Setting};
+use quorate_types::service::ServiceId;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
@@ -108,6 +110,22 @@ impl ChainState {
     /// Requests the setting `explicit_consent`, which is off before protocol version 4.
     pub fn explicit_consent(&self) -> Result<bool, GovernanceError> {
         Ok(self.rules.version >= 4 && self.node.ask(&RegistrySettings::new())?.value.explicit_consent)
+    }
+
+    /// Requests the service that the chain runs, if it has one.
+    pub fn service(&self) -> Result<Option<ServiceId>, GovernanceError> {
+        if self.rules.version < 4 {
+            return Ok(None);
+        }
+        Ok(self.node.ask(&RegistrySettings::new())?.value.service)
+    }
+
+    /// Requests the services that the node's program can run, in ascending order.
+    pub fn available_services(&self) -> Result<Vec<ServiceId>, GovernanceError> {
+        match self.node.ask(&AvailableServices::default()) {
+            Err(error) if error.reason() == Some("unknown_method") => Ok(Vec::new()),
+            answer => Ok(answer?.services),
+        }
     }
 
     /// Requests the genesis document from the node.
@@ -208,6 +226,10 @@ impl ChainState {
             None => match RegistryCall::of(instruction) {
                 Some(RegistryCall::SetSetting(Setting::ExplicitConsent(is_on), _)) => {
                     vec![("setting", format!("explicit_consent becomes {is_on}"))]
+                }
+                Some(RegistryCall::SetSetting(Setting::Service(id), _)) => {
+                    let old = self.service()?.map_or_else(|| "none".to_owned(), String::from);
+                    vec![("service", format!("{old} becomes {id}"))]
                 }
                 _ => Vec::new(),
             },

@@ -28,24 +28,24 @@ pub struct AcceptedRisks {
 }
 
 struct Connection<F> {
-    node: Node,
+    nodes: Vec<Node>,
     check_proof: F,
     began: Instant,
 }
 
-/// Creates an SDK client of `node`, which passes every proof to `check_proof` before it verifies the proof itself.
+/// Creates an SDK client of `nodes`, which passes every proof to `check_proof` before it verifies the proof itself.
 pub(crate) fn connect(
-    node: Node,
+    nodes: Vec<Node>,
     trusted: Option<LightClient>,
     risks: AcceptedRisks,
     check_proof: impl Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static,
 ) -> Result<Client, Error> {
-    let mut settings = Settings::new(vec![node.url().to_owned()]);
+    let mut settings = Settings::new(nodes.iter().map(|node| node.url().to_owned()).collect());
     (settings.timeout, settings.request_timeout) = (TRY_FOR, TIMEOUT);
     settings.light_client = trusted;
     settings.allow_short_deadlines = risks.short_deadline;
     settings.allow_seized_holds = risks.seized;
-    Ok(Client::with_host(settings, Connection { node, check_proof, began: Instant::now() })?)
+    Ok(Client::with_host(settings, Connection { nodes, check_proof, began: Instant::now() })?)
 }
 
 /// Completes a call of a session's SDK client. An error of the node or the connection is returned as it occurred.
@@ -79,7 +79,7 @@ fn note<T>(result: Result<T, Error>) -> Result<T, String> {
 
 impl<F: Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static> Host for Connection<F> {
     fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
-        let response = self.node.post(request.path, request.content_type, &request.body);
+        let response = self.nodes[request.node].post(request.path, request.content_type, &request.body);
         Box::pin(ready(note(response.map(|(status, body)| Response::new(status, body)).map_err(Error::from))))
     }
 

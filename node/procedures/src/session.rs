@@ -1,7 +1,7 @@
 //! The node that a procedure works with, and the user to whom it reports.
 
 use crate::error::{Error, reject};
-use crate::sdk::{AcceptedRisks, connect};
+use crate::sdk::{AcceptedRisks, connect, run};
 use crate::trust::Trust;
 use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
@@ -112,12 +112,23 @@ impl Session {
         if let Some(client) = self.sdk.get() {
             return Ok(client);
         }
+        let client = self.connect(Vec::new())?;
+        Ok(self.sdk.get_or_init(|| client))
+    }
+
+    fn connect(&self, mut nodes: Vec<Client>) -> Result<quorate_sdk::Client, Error> {
+        nodes.insert(0, self.node.clone());
         // The client must not own itself, or it would never be dropped.
         let session = Self { sdk: Arc::default(), ..self.clone() };
-        let client = connect(self.node.clone(), self.trusted()?, self.risks, move |proof| {
+        connect(nodes, self.trusted()?, self.risks, move |proof| {
             session.verified(|client| client.check_proof(proof)).map(drop)
-        })?;
-        Ok(self.sdk.get_or_init(|| client))
+        })
+    }
+
+    /// Runs a read-only query of the chain's service. Unless the node is trusted, it and `others` must include a quorum of the
+    /// validators.
+    pub fn query_service(&self, others: Vec<Client>, query: &[u8]) -> Result<Vec<u8>, Error> {
+        run(self.connect(others)?.query_service(query))
     }
 
     /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted.

@@ -80,7 +80,11 @@ fn yes_or_no(is_so: bool) -> String {
 /// Formats the settings of protocol version 4.
 pub fn settings_text(settings: &RegistrySettingsView) -> String {
     let registry = if settings.installed { "installed" } else { "not installed before protocol version 4" };
-    table(&[("registry", registry.to_owned()), ("explicit consent", yes_or_no(settings.explicit_consent))])
+    table(&[
+        ("registry", registry.to_owned()),
+        ("explicit consent", yes_or_no(settings.explicit_consent)),
+        ("service", settings.service.map_or_else(|| "none".to_owned(), String::from)),
+    ])
 }
 
 fn consent_row(membership: &MembershipView) -> Option<(&'static str, String)> {

@@ -1,6 +1,6 @@
 //! `quorate devnet`.
 
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_devnet::{DevnetError, Options};
 use quorate_platform::output::Output;
@@ -27,6 +27,8 @@ const START_OPTIONS: [&str; 10] = [
 ///
 /// A new devnet runs contracts with the EVM chain id 1337, and funds the 20 well-known accounts of Hardhat and anvil.
 ///
+/// If the program has a service, the validators vote for protocol version 4 and for that service.
+///
 /// Ctrl-C stops all validators. Run the command again with the same directory to continue the chain.
 #[derive(Debug, Args)]
 pub(crate) struct DevnetArgs {
@@ -48,7 +50,13 @@ pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     if args.join {
         return quorate_devnet::join(&args.options.dir, output).map_err(failure);
     }
-    quorate_devnet::run(&args.options, output).map_err(failure)
+    let mut options = args.options.clone();
+    if let Some(service) = quorate_evm::registered_services().ids().last()
+        && *options.protocol_version.get_or_insert(4) != 4
+    {
+        return reject(format!("the service {service} needs protocol version 4. Omit --protocol-version"));
+    }
+    quorate_devnet::run(&options, output).map_err(failure)
 }
 
 fn failure(error: DevnetError) -> CliError {

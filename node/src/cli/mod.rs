@@ -24,6 +24,7 @@ mod private;
 mod progress;
 mod proof;
 mod query;
+mod service;
 mod shortage;
 mod signer;
 mod start_node;
@@ -92,6 +93,9 @@ enum Command {
     /// Deploy, call, trace and prove Solidity contracts.
     #[command(subcommand)]
     Contract(contract::ContractCommand),
+    /// Call and query the chain's replicated service.
+    #[command(subcommand)]
+    Service(service::ServiceCommand),
     /// Share private records that only some members can read.
     #[command(subcommand)]
     Private(private::PrivateCommand),
@@ -207,6 +211,7 @@ pub fn run() -> ExitCode {
         Command::SupportBundle(args) => support::run(&args, output),
         Command::Tx(command) => tx::run(command, output),
         Command::Contract(command) => contract::run(&command, output),
+        Command::Service(command) => service::run(command, output),
         Command::Private(command) => private::run(&command, output),
         Command::Query(command) => query::run(&command, output),
         Command::Statement(args) => statement::run(&args, output),

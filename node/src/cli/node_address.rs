@@ -35,6 +35,11 @@ impl NodeAddress {
         Ok(Client::with_access(&self.rpc, self.credentials.access()?)?)
     }
 
+    /// Returns the client of another node, with the same TLS files. It does not get the token, which is a secret of this node.
+    pub(crate) fn other_client(&self, url: &str) -> Result<Client, CliError> {
+        Ok(Client::with_access(url, Credentials { token: None, ..self.credentials.clone() }.access()?)?)
+    }
+
     pub(crate) const fn has_token(&self) -> bool {
         self.credentials.token.is_some()
     }

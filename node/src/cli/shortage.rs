@@ -51,11 +51,12 @@ pub(super) fn start_log(settings: &ConfigFile) -> Result<(Log, impl Sized + use<
 fn install(report: impl Fn(&str) + Send + Sync + 'static) {
     let previous = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| match panic.payload_as_str().and_then(error_of) {
-        Some(error) => {
+        // A service's message could otherwise stop all nodes.
+        Some(error) if !quorate_types::service::is_running() => {
             report(error);
             std::process::exit(1);
         }
-        None => previous(panic),
+        _ => previous(panic),
     }));
 }
 

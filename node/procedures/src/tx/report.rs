@@ -13,9 +13,12 @@ use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{created_address, revert_data, revert_reason};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::movements::display_text;
+use quorate_rpc_client::types::service::replies;
 use quorate_rpc_client::types::status::TxStatusView;
 use quorate_rpc_client::types::traces::TraceTx;
 use quorate_sdk::{Receipt, Sent};
+use quorate_types::contracts::SERVICE;
 use quorate_types::receipt::Event;
 use quorate_types::{Address, Instruction, Step, TransactionBody};
 use serde::Deserialize;
@@ -65,6 +68,9 @@ pub fn describe(
     rows.extend(abi.and_then(|abi| add_decoded(&mut json, node, steps, &committed, abi)));
     if failed.is_none() {
         rows.extend(hold_rows(body));
+    }
+    if replies(&receipt.events).next().is_some() {
+        json["replies"] = replies(&receipt.events).map(hex::encode).collect();
     }
     rows.push((
         "receipt",
@@ -126,7 +132,10 @@ fn contract_rows(receipt: &ReceiptView, abi: Option<&Abi>) -> Vec<(&'static str,
             Event::ContractFailed { gas_used, .. } => rows.push(("gas used", gas_used.to_string())),
             Event::ContractRan { gas_used, logs, .. } => {
                 rows.push(("gas used", gas_used.to_string()));
-                rows.extend(logs.iter().map(|log| ("log", log_text(log, abi))));
+                rows.extend(logs.iter().map(|log| match log.address {
+                    SERVICE => ("reply", display_text(&log.data)),
+                    _ => ("log", log_text(log, abi)),
+                }));
             }
             _ => {}
         }

@@ -196,8 +196,13 @@ pub(super) fn read_those(
 
 /// Returns the governance proposal as JSON, without its signatures.
 pub fn decision_json(instruction: &Instruction) -> Value {
-    if let Some(Subject::Setting(Setting::ExplicitConsent(value))) = Subject::of(instruction) {
-        return json!({ "type": "set_setting", "name": "explicit_consent", "value": value });
+    let setting = |name: &str, value: Value| json!({ "type": "set_setting", "name": name, "value": value });
+    match Subject::of(instruction) {
+        Some(Subject::Setting(Setting::ExplicitConsent(is_on))) => {
+            return setting("explicit_consent", json!(is_on));
+        }
+        Some(Subject::Setting(Setting::Service(id))) => return setting("service", json!(id)),
+        _ => {}
     }
     let mut json = json!(instruction);
     if let Some(fields) = json.as_object_mut() {

@@ -15,6 +15,7 @@ use quorate_types::decision::Decision;
 use quorate_types::execution::{Rules, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
+use quorate_types::service::ServiceId;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::text::shown;
 use quorate_types::validator::{SeatChange, Validator};
@@ -42,7 +43,7 @@ pub(super) fn review(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<Str
 pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
     let is_in_effect = match subject {
         Subject::Decision(Decision::Seat(_)) => return Ok(None),
-        Subject::Setting(setting) => setting == Setting::ExplicitConsent(chain.explicit_consent()?),
+        Subject::Setting(setting) => is_set(setting, chain)?,
         Subject::Decision(Decision::Parameters(parameters, rules)) => {
             (parameters, rules) == (&chain.parameters, chain.rules.version)
         }
@@ -109,12 +110,40 @@ fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Ve
     Ok(warnings)
 }
 
+fn is_set(setting: Setting, chain: &ChainState) -> Result<bool, Error> {
+    Ok(match setting {
+        Setting::Service(id) => chain.service()? == Some(id),
+        _ => setting == Setting::ExplicitConsent(chain.explicit_consent()?),
+    })
+}
+
+/// Refuses a service that would stop the approver's own node.
+fn review_service(id: ServiceId, chain: &ChainState) -> Result<Vec<String>, Error> {
+    if !chain.available_services()?.contains(&id) {
+        return reject(format!(
+            "the node at {} does not have the service {id}, and would stop. Start it with a program that has this version, and \
+             check --rpc",
+            chain.node.url()
+        ));
+    }
+    let mut warnings =
+        vec![format!("every node whose program lacks the service {id} will stop until it has it")];
+    if let Some(old) = chain.service()?.filter(|old| old.name() != id.name() || old.version() > id.version())
+    {
+        warnings.push(format!("{id} will get the data that {old} has stored"));
+    }
+    Ok(warnings)
+}
+
 fn review_setting(setting: Setting, chain: &ChainState) -> Result<Vec<String>, Error> {
     if chain.rules.version < 4 {
         return reject("this setting needs protocol version 4. Run `quorate validator upgrade`");
     }
-    if setting == Setting::ExplicitConsent(chain.explicit_consent()?) {
+    if is_set(setting, chain)? {
         return reject("nothing would change, because the chain already has these settings");
+    }
+    if let Setting::Service(id) = setting {
+        return review_service(id, chain);
     }
     let warning = if setting == Setting::ExplicitConsent(true) {
         "an account's first transaction will no longer be its consent. Organisations that recover keys or freeze accounts must \

@@ -1,4 +1,5 @@
-//! Finds the governance proposals that take a chain to protocol version 4 with the recommended settings.
+//! Finds the governance proposals that take a chain to protocol version 4 with the recommended settings, and to the
+//! latest version of its service.
 //!
 //! Applying one invalidates the approvals of the others (R53), so the members approve them one after another.
 
@@ -11,10 +12,12 @@ use quorate_rpc_client::types::state::ConsensusParams;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::decision::Decision;
 use quorate_types::registry::Setting;
+use quorate_types::service::ServiceId;
 use quorate_types::{Height, Instruction};
 use std::path::Path;
 
-/// Returns the proposals that a chain still lacks, in the order in which they are to be applied. All members get the same ones.
+/// Returns the proposals that a chain still lacks, in the order in which they are to be applied. All members get the same ones
+/// if their nodes have the same services.
 pub fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error> {
     let mut proposals = Vec::new();
     if chain.rules.version < 4 {
@@ -28,6 +31,12 @@ pub fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error>
     }
     if !chain.explicit_consent()? {
         proposals.push(proposal(Setting::ExplicitConsent(true))?);
+    }
+    let current = chain.service()?;
+    let is_newer =
+        |id: &ServiceId| current.is_none_or(|current| id.name() == current.name() && *id > current);
+    if let Some(latest) = chain.available_services()?.into_iter().rfind(is_newer) {
+        proposals.push(proposal(Setting::Service(latest))?);
     }
     Ok(proposals)
 }

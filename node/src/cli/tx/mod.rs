@@ -153,6 +153,12 @@ pub(super) fn send_with_abi(
     make(args, Some(abi), output, |_| Ok(vec![call.into()]))
 }
 
+/// Signs one step, and writes it to a file or else waits for its receipt.
+pub(super) fn send_and_wait(mut args: SigningArgs, step: Step, output: Output) -> Result<(), CliError> {
+    args.sending.wait = true;
+    make(&args, None, output, |_| Ok(vec![step]))
+}
+
 /// Makes and signs a transaction, then sends it or writes it to a file.
 fn make(
     args: &SigningArgs,

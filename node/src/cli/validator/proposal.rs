@@ -17,6 +17,7 @@ use quorate_procedures::validator::{
 use quorate_types::contracts::ContractMode;
 use quorate_types::decision::Decision;
 use quorate_types::registry::Setting;
+use quorate_types::service::ServiceId;
 use quorate_types::validator::SeatChange;
 use quorate_types::{AccountId, Instruction};
 use serde_json::json;
@@ -58,6 +59,10 @@ pub(crate) struct ApproveArgs {
     /// must use protocol version 4.
     #[arg(long, value_name = "BOOL", conflicts_with_all = OTHER_PROPOSALS, conflicts_with_all = ["contracts", "evm_chain_id"])]
     explicit_consent: Option<bool>,
+    /// Approve running this service, such as kv:2. Your node's program must have it.
+    #[arg(long, value_name = "NAME:VERSION", conflicts_with_all = OTHER_PROPOSALS)]
+    #[arg(conflicts_with_all = ["contracts", "evm_chain_id", "explicit_consent"])]
+    service: Option<ServiceId>,
     /// Your validator's node directory.
     #[arg(long, value_name = "DIR", required_unless_present = "identity")]
     home: Option<PathBuf>,
@@ -99,6 +104,8 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
         proposal(Decision::Admin(account))
     } else if let Some(is_on) = args.explicit_consent {
         proposal(Setting::ExplicitConsent(is_on))
+    } else if let Some(id) = args.service {
+        proposal(Setting::Service(id))
     } else if args.remove.is_some() {
         proposal(Decision::Seat(SeatChange { leaves, card: None }))
     } else if args.contracts.is_some() || args.evm_chain_id.is_some() {
@@ -109,7 +116,7 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
         proposal(Decision::Parameters(&chain.parameters, rules))
     } else {
         let what = "no proposal was given. Pass a validator descriptor, another member's approval \
-                    file, --remove, --parameters, --rules, --contracts, --explicit-consent or --admin";
+                    file, --remove, --parameters, --rules, --contracts, --explicit-consent, --service or --admin";
         reject(what)
     }
 }

@@ -112,7 +112,8 @@ fn report_end(chain: &ChainState, output: Output) -> Result<(), CliError> {
              validator approve --contracts deployers --home DIR",
         );
     }
-    let text = format!("The chain uses protocol version {} with explicit consent.", chain.rules.version);
+    let mut text = format!("The chain uses protocol version {} with explicit consent.", chain.rules.version);
+    text.extend(chain.service()?.map(|id| format!(" It runs the service {id}.")));
     Ok(output
         .answer(&text, &json!({ "complete": true, "remaining": [], "approvals": null, "file": null }))?)
 }

@@ -1,0 +1,103 @@
+//! `quorate service`.
+
+use super::node_address::NodeAddress;
+use super::trust::Trust;
+use super::tx::{SigningArgs, send_and_wait};
+use crate::error::CliError;
+use clap::{Args, Subcommand};
+use quorate_governance::ChainState;
+use quorate_platform::output::{Output, table};
+use quorate_rpc_client::types::movements::display_text;
+use quorate_sdk::steps::call_service;
+use serde_json::json;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ServiceCommand {
+    /// Send an operation to the service, and wait for its reply.
+    ///
+    /// The operation is ordered and executed exactly once. With --genesis, the reply is verified against its proof. To combine
+    /// it with a payment, use `quorate tx steps` with a step of the type call_service.
+    Call(Box<CallArgs>),
+    /// Run a read-only query of the service.
+    ///
+    /// By default the command trusts the node, which may be behind. With --genesis, a quorum of the validators must sign the
+    /// result, which then reflects every operation that was committed before.
+    Query(QueryArgs),
+    /// Show the service that the chain runs, and those that a node's program has.
+    Status {
+        #[command(flatten)]
+        node: NodeAddress,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Request {
+    /// The request in the service's own format.
+    #[arg(value_name = "REQUEST")]
+    request: String,
+    /// Read the request as hexadecimal instead of text.
+    #[arg(long)]
+    hex: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CallArgs {
+    #[command(flatten)]
+    request: Request,
+    /// The gas limit [default: 200000, and 16 more for each byte of the request].
+    #[arg(long, value_name = "GAS")]
+    gas: Option<u64>,
+    #[command(flatten)]
+    signing: SigningArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct QueryArgs {
+    #[command(flatten)]
+    request: Request,
+    /// The API address of a further validator to ask, without --token. Repeat the option until they and --rpc form a quorum.
+    #[arg(long = "validator", value_name = "URL", requires = "genesis")]
+    validators: Vec<String>,
+    #[command(flatten)]
+    trust: Trust,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+impl Request {
+    fn bytes(&self) -> Result<Vec<u8>, CliError> {
+        if !self.hex {
+            return Ok(self.request.clone().into_bytes());
+        }
+        hex::decode(&self.request)
+            .map_err(|error| CliError::Usage(format!("the request is not hexadecimal: {error}")))
+    }
+}
+
+pub(crate) fn run(command: ServiceCommand, output: Output) -> Result<(), CliError> {
+    match command {
+        ServiceCommand::Call(args) => {
+            let step = call_service(args.request.bytes()?, args.gas)?;
+            send_and_wait(args.signing, step, output)
+        }
+        ServiceCommand::Query(args) => query(&args, output),
+        ServiceCommand::Status { node } => status(&ChainState::ask(&node.client()?)?, output),
+    }
+}
+
+fn query(args: &QueryArgs, output: Output) -> Result<(), CliError> {
+    let others = args.validators.iter().map(|url| args.node.other_client(url)).collect::<Result<_, _>>()?;
+    let reply = args.trust.session(&args.node)?.query_service(others, &args.request.bytes()?)?;
+    let json = json!({ "reply": hex::encode(&reply), "verified": args.trust.genesis().is_some() });
+    Ok(output.answer(&display_text(&reply), &json)?)
+}
+
+fn status(chain: &ChainState, output: Output) -> Result<(), CliError> {
+    let (service, available) = (chain.service()?, chain.available_services()?);
+    let list = |ids: &[_]| {
+        let names: Vec<_> = ids.iter().copied().map(String::from).collect();
+        if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+    };
+    let text = table(&[("chain runs", list(service.as_slice())), ("node has", list(&available))]);
+    Ok(output.answer(&text, &json!({ "service": service, "available": available }))?)
+}
