@@ -9,6 +9,12 @@
     years       memory and disk use over 20 million transfers with pruning
     files       memory and disk use over 5 GiB of rewritten files with pruning
 
+These take an example of the node as PROGRAM:
+
+    service-peak     the peaks of null_service with requests and replies of 0/0, 4/0 and 0/4 KiB, and that of transfers
+    service-latency  single operations and queries of null_service. The SDK's example service_latency must be beside it
+    service-restart  the restart of key_value after ten million operations over its restart after a hundred thousand
+
 Each run is appended to the results file at once. Runs in that file with the same programs and options count towards
 --runs, so you can interrupt a measurement and continue it later. PROGRAM generates the load for both releases.
 Data goes to $TMPDIR. Use measure.py for the latency of a single transfer and for fixed rates.
@@ -28,6 +34,7 @@ from statistics import median
 import cpu_scenarios
 import long_scenarios
 import method
+import service_scenarios
 from method import Figures
 from processes import MIB, machine, program, run_script
 
@@ -43,6 +50,9 @@ SCENARIOS: dict[str, tuple[Scenario, Mapping[str, int]]] = {
     "storage": (long_scenarios.storage, {"validators": 1, "transfers": 2_000_000}),
     "years": (long_scenarios.years, {**PRUNED, "transfers": 20_000_000, "accounts": 200_000}),
     "files": (long_scenarios.files, PRUNED),
+    "service-peak": (service_scenarios.peak, {"seconds": 5}),
+    "service-latency": (service_scenarios.latency, {}),
+    "service-restart": (service_scenarios.restart, {"validators": 1, "transfers": 10_000_000, "runs": 1}),
 }
 #: The options that do not change what is measured.
 INCIDENTAL = ("program", "old", "runs", "results", "port", "ceiling")
@@ -57,7 +67,7 @@ def positive(text: str) -> int:
 
 def arguments(words: Sequence[str]) -> argparse.Namespace:
     """Parses the command line."""
-    defaults = (f"    {name:12}" + ", ".join(f"{key} {value}" for key, value in own.items()) for name, (_, own) in SCENARIOS.items())
+    defaults = (f"    {name:17}" + ", ".join(f"{key} {value}" for key, value in own.items()) for name, (_, own) in SCENARIOS.items())
     epilog = "\n".join(["defaults that depend on the scenario:", *defaults])
     parser = argparse.ArgumentParser(description=__doc__, epilog=epilog, formatter_class=argparse.RawDescriptionHelpFormatter)
 
@@ -78,7 +88,7 @@ def arguments(words: Sequence[str]) -> argparse.Namespace:
     add("--block", 1000, "the wanted transactions per block in `threads`")
     add("--in-flight", 8000, "transfers that are submitted and not yet committed")
     add("--ceiling", 30000, "transfers signed per second of a peak. `cores` signs twice as many per core")
-    add("--transfers", None, "transfers of `storage` and `years`")
+    add("--transfers", None, "transfers of `storage` and `years`, or operations of `service-restart`")
     add("--accounts", method.KEYS, "accounts of `storage` and `years`")
     add("--workers", None, "the node setting `workers`")
     add("--memory-bytes", None, "the node setting `memory_bytes`")
