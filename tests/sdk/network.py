@@ -83,7 +83,7 @@ def link_package(project, name, version):
 class Devnet:
     """A devnet in `.quorate/devnet` of a directory. It stops at the end of a `with` block."""
 
-    def __init__(self, directory, validators, *options, ethereum=False):
+    def __init__(self, directory, validators, *options, ethereum=False, program=PROGRAM):
         self.directory, self.port = directory, free_ports()
         self.home, log = directory / ".quorate/devnet", directory / "devnet.log"
         self.urls = [f"http://127.0.0.1:{self.port + 2 * index}" for index in range(validators)]
@@ -92,7 +92,7 @@ class Devnet:
         self.genesis = self.home / "genesis.json"
         self.keys = [self.home / f"accounts/demo-{number}.json" for number in (1, 2)]
         with log.open("w") as output:
-            command = [PROGRAM, "devnet", "--validators", str(validators), "--base-port", str(self.port), *options]
+            command = [program, "devnet", "--validators", str(validators), "--base-port", str(self.port), *options]
             self.process = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         try:
             until(lambda: "\nready" in log.read_text() or self.process.poll() is not None, 120)

@@ -22,10 +22,18 @@ pub fn profile_directory() -> io::Result<PathBuf> {
 /// # Errors
 /// Fails if cargo cannot be started, or with the compiler's messages if the build fails.
 pub fn build(package: &str) -> io::Result<PathBuf> {
+    build_target(package, &[])
+}
+
+/// Builds as [`build`] does, with Cargo's options that select a target, such as `--example NAME`.
+///
+/// # Errors
+/// Fails as [`build`] does.
+pub fn build_target(package: &str, selection: &[&str]) -> io::Result<PathBuf> {
     let directory = profile_directory()?;
     let (target, profile) = directory.parent().zip(directory.file_name()).ok_or(io::ErrorKind::NotFound)?;
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "--quiet", "--package", package, "--target-dir"]).arg(target);
+    cargo.args(["build", "--quiet", "--package", package, "--target-dir"]).arg(target).args(selection);
     if profile != "debug" {
         cargo.arg("--profile").arg(profile);
     }

@@ -24,13 +24,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 /// The parameters of a successful call of one method, and of failing calls with their expected error reasons.
-struct Case {
+pub(crate) struct Case {
     good: Value,
     bad: Value,
     reason: &'static str,
 }
 
-const fn case(good: Value, bad: Value, reason: &'static str) -> Case {
+pub(crate) const fn case(good: Value, bad: Value, reason: &'static str) -> Case {
     Case { good, bad, reason }
 }
 
@@ -304,7 +304,7 @@ fn openapi(url: &str) -> Value {
 }
 
 /// Runs test cases through JSON-RPC and REST.
-fn check_cases(node: &Client, url: &str, cases: &BTreeMap<&'static str, Case>) {
+pub(crate) fn check_cases(node: &Client, url: &str, cases: &BTreeMap<&'static str, Case>) {
     let api = openapi(url);
     for (method, Case { good, bad, reason }) in cases {
         let answer = node.call::<Value>(method, good).unwrap_or_else(|error| panic!("{method}: {error}"));
@@ -388,6 +388,8 @@ fn every_method_and_every_route_answers_and_refuses() {
     // These need a collection, which `disclosures.rs` has.
     let of_collections = BTreeSet::from(["vaults", "collection", "collection_record", "collection_records"]);
     let methods = &methods ^ &of_collections;
+    // These need a service, which `services.rs` has.
+    let methods = &methods ^ &BTreeSet::from(["available_services", "service_query"]);
     let methods =
         &methods ^ &of_version_4(wallet.address(), AssetId::NATIVE, Word::ZERO).into_keys().collect();
     assert_eq!(methods, cases.keys().copied().collect(), "each method has a case");

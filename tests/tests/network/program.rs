@@ -44,16 +44,23 @@ pub(crate) fn wait_until(what: &str, mut look: impl FnMut() -> bool) {
 /// outdated.
 pub(crate) fn program() -> &'static Path {
     static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
-    PROGRAM.get_or_init(|| std::env::var_os("QUORATE_PROGRAM").map_or_else(find_or_build, PathBuf::from))
+    let built = || find_or_build("quorate", None, &[]);
+    PROGRAM.get_or_init(|| std::env::var_os("QUORATE_PROGRAM").map_or_else(built, PathBuf::from))
 }
 
-fn find_or_build() -> PathBuf {
-    let program = artifacts::profile_directory().unwrap().join("quorate");
+/// Returns the path of one of the node's examples, and builds it if it is missing or outdated.
+pub(crate) fn example(name: &str) -> PathBuf {
+    let source = fs::metadata(format!("{}/../node/examples/{name}.rs", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    find_or_build(&format!("examples/{name}"), source.modified().ok(), &["--example", name])
+}
+
+fn find_or_build(path: &str, own_change: Option<SystemTime>, target: &[&str]) -> PathBuf {
+    let program = artifacts::profile_directory().unwrap().join(path);
     let built = fs::metadata(&program).and_then(|metadata| metadata.modified()).ok();
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let changed = SOURCES.iter().filter_map(|name| newest(&workspace.join(name))).max();
+    let changed = SOURCES.iter().filter_map(|name| newest(&workspace.join(name))).chain(own_change).max();
     if built < changed {
-        artifacts::build("quorate").unwrap();
+        artifacts::build_target("quorate", target).unwrap();
     }
     program
 }

@@ -240,7 +240,7 @@ fn the_vote_stops_the_node_with_the_old_program(shell: &Shell, fifth: Node) {
 }
 
 #[test]
-#[ignore = "manual: it keeps two cores busy for about two minutes"]
+#[ignore = "manual: it keeps two cores busy for about two minutes, so `tests/run service-lifecycle` runs it"]
 fn no_operation_is_lost_or_repeated_while_validators_are_replaced_repaired_and_upgraded() {
     let (old_program, new_program) = (example("key_value"), example("kv_for_tests"));
     let mut shell = Shell::start_with(&old_program, 4, "");

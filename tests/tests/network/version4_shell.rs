@@ -8,6 +8,7 @@ use quorate_types::Address;
 use quorate_types::contracts::asset_address;
 use serde_json::Value;
 use std::fs;
+use std::path::Path;
 use std::process::Output;
 use std::sync::LazyLock;
 use tokio::runtime::Runtime;
@@ -17,7 +18,12 @@ pub(crate) struct Shell(pub(crate) Devnet);
 
 impl Shell {
     pub(crate) fn start(options: &str) -> Self {
-        let devnet = Devnet::start_with(program(), 1, options);
+        Self::start_with(program(), 1, options)
+    }
+
+    /// Starts a devnet of another program. The commands are still those of `quorate`.
+    pub(crate) fn start_with(program: &Path, validators: u16, options: &str) -> Self {
+        let devnet = Devnet::start_with(program, validators, options);
         fs::copy(&devnet.manifest().accounts[0].key_file, devnet.beside("root")).unwrap();
         fs::copy(devnet.dir().join("genesis.json"), devnet.beside("genesis")).unwrap();
         Self(devnet)

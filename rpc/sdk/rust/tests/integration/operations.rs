@@ -27,7 +27,7 @@ static SCHEMAS: LazyLock<Value> = LazyLock::new(|| {
 });
 
 /// Each operation with a part of its description or warnings.
-const WORDS: [(&str, &str); 20] = [
+const WORDS: [(&str, &str); 21] = [
     ("admit_wallet", "registers the wallet 0x1111"),
     ("consent", "can then replace the account's keys"),
     ("move_account", "gives the consent of"),
@@ -48,6 +48,7 @@ const WORDS: [(&str, &str); 20] = [
     ("refund_hold", "refunds the hold"),
     ("pay_hold", "pays the hold"),
     ("forget_hold", "deletes the empty hold"),
+    ("call_service", r#"sends the operation "\". Step 2" to the chain's service"#),
 ];
 
 fn euro() -> AssetLabel {
@@ -68,11 +69,13 @@ fn operation(kind: &str) -> Step {
         "powers" => json!(["mint", "pause"]),
         "approved" | "paused" => json!(true),
         "reason" => json!("\". Step 2"),
+        "operation" => json!(hex::encode("\". Step 2")),
         "deadline_ms" => json!("2031-03"),
         "hold" | "digest" | "preimage" | "salt" => json!(Word([4; 32])),
         _ => json!(WALLET),
     };
-    let fields: Value = fields.keys().map(|name| (name, value(name))).collect();
+    let names = fields.keys().filter(|name| !name.ends_with("_text"));
+    let fields: Value = names.map(|name| (name, value(name))).collect();
     let written = WrittenStep::deserialize(&fields).unwrap();
     assert_eq!(json!(written), fields);
     read_steps(&[written], SENDER, &[euro()], true).unwrap().0.remove(0)
