@@ -19,10 +19,13 @@ use quorate_types::proof::{Attestation, SignedAttestation};
 use quorate_types::{BlockHash, Digest, Height};
 use std::path::PathBuf;
 use std::sync::Arc;
-use tokio::sync::{mpsc, oneshot, watch};
+use std::time::Duration;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 
 /// The maximum number of queued API queries. Further ones are rejected.
 const WAITING_MAX: usize = 64;
+/// The time for which a request for an attestation waits while the vote log is being checked.
+const CONFIRMATION_WAIT: Duration = Duration::from_secs(2);
 
 /// The task that responds to API queries in order. Each query takes microseconds or is passed to another
 /// task.
@@ -45,19 +48,25 @@ impl QueryServer {
         let (ask, asked) = mpsc::channel(WAITING_MAX);
         let (pages, readers) = mpsc::channel(READERS_MAX);
         tokio::spawn(mempool_pages::run(readers, self.mempool.clone()));
-        tokio::spawn(fatal.task("queries", self.run(asked, pages)));
+        tokio::spawn(fatal.task("queries", Arc::new(self).run(asked, pages)));
         ask
     }
 
     /// Responds to queries until all senders are dropped.
-    async fn run(self, mut queries: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
+    async fn run(self: Arc<Self>, mut queries: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
+        let unconfirmed = Arc::new(Semaphore::new(WAITING_MAX));
         while let Some(question) = queries.recv().await {
             match question {
                 Question::Waiting { skip, take, answer } => {
                     let _ = pages.send(Page { skip, take, answer }).await;
                 }
                 Question::Attest { challenge, answer } => {
-                    let _ = answer.send(self.attest(challenge).await);
+                    let is_confirmed = self.status.borrow().is_confirmed;
+                    if !is_confirmed && let Ok(permit) = Arc::clone(&unconfirmed).try_acquire_owned() {
+                        tokio::spawn(Arc::clone(&self).attest_when_confirmed(challenge, answer, permit));
+                    } else {
+                        let _ = answer.send(self.attest(challenge).await);
+                    }
                 }
                 Question::Evidence { bytes, answer } => {
                     let (reader, folder) = (self.reader.clone(), self.evidence.clone());
@@ -105,6 +114,19 @@ impl QueryServer {
         let committed = signatures.map(|one| one.validator).collect();
         let in_flight = InFlight { height: tip.height, block: tip.block, prepared: Vec::new(), committed };
         (tip.height > self.reader.tip().height).then_some(in_flight)
+    }
+
+    /// Attests once the peers have confirmed the vote log, which they do after every start and in every epoch.
+    async fn attest_when_confirmed(
+        self: Arc<Self>,
+        challenge: Digest,
+        answer: oneshot::Sender<Option<SignedAttestation>>,
+        _permit: OwnedSemaphorePermit,
+    ) {
+        let mut status = self.status.clone();
+        let is_decided = |status: &CoreStatus| status.is_confirmed || status.record_lost.is_some();
+        let _ = tokio::time::timeout(CONFIRMATION_WAIT, status.wait_for(is_decided)).await;
+        let _ = answer.send(self.attest(challenge).await);
     }
 
     /// Signs an attestation, which states this validator's current position in response to a client's

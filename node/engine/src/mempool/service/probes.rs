@@ -11,7 +11,7 @@ use crate::network::link_limits::SMALL_BLOCK_BYTES;
 use crate::network::transaction_broadcast::is_common;
 use crate::network::wire_format::BATCH_BYTES_MAX;
 use quorate_mempool::Chance;
-use quorate_types::execution::Admission;
+use quorate_types::execution::{Admission, check_operations};
 use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
@@ -81,6 +81,7 @@ impl MempoolService {
             let is_plain = is_common(transaction) && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
             if !is_plain
                 || admission.admit(transaction).is_err()
+                || check_operations(state.services(), state, transaction).is_err()
                 // A block that is less than half full must have room for them.
                 || 2 * admission.work() > self.tip.chain_parameters().block_work_max
                 || allowance.chance(state, transaction) != Chance::Due
