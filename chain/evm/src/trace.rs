@@ -2,7 +2,7 @@
 
 use crate::conversions::{self, ours, word};
 use crate::database::Database;
-use quorate_types::contracts::Log;
+use quorate_types::contracts::{Log, SERVICE};
 use quorate_types::execution::{Call, Run, RunResult};
 use quorate_types::{Address, Word};
 use revm::Inspector;
@@ -134,15 +134,17 @@ impl Recorder {
             RunResult::Halted(reason) => Some(reason.clone()),
             RunResult::InsufficientBalance => error(InstructionResult::OutOfFunds),
             RunResult::NotPermitted => Some("the sender does not have the deployer role".into()),
+            RunResult::Fault if call.to == Some(SERVICE) => Some("the service panicked".into()),
             _ => Some("the EVM crashed".into()),
         };
         if self.frames.is_empty() {
             let kind = if call.to.is_some() { FrameKind::Call } else { FrameKind::Create };
             let mut frame = Frame::new(kind, call.sender, call.to, call.value, call.gas);
-            // Only the registry has such results without running the EVM.
+            // Only the registry and the service have such results without running the EVM.
             match &run.result {
                 RunResult::Success(effects) => {
-                    frame.logs = effects.logs.iter().map(|log| (0, log.clone())).collect()
+                    frame.logs = effects.logs.iter().map(|log| (0, log.clone())).collect();
+                    frame.output.clone_from(&effects.output);
                 }
                 RunResult::Reverted(data) => frame.output.clone_from(data),
                 _ => {}

@@ -10,6 +10,7 @@ use crate::version4_shell::{Shell, block_on};
 use quorate_sdk::api::service::{ServiceQuery, ServiceQueryView};
 use quorate_sdk::{Account, Client, ErrorKind, SendOptions, signer_from_file, steps};
 use quorate_types::codec::Bytes;
+use quorate_types::contracts::SERVICE;
 use quorate_types::{Amount, Digest, Height, TimestampMs};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -67,7 +68,7 @@ fn the_counter_works_with_the_commands_the_api_and_the_explorer() {
         &[r#"sends the operation "-2" to the chain's service"#],
     );
     shell.shows("tx submit @file --wait", &["reply     40"]);
-    let namespace = quorate_types::contracts::SERVICE;
+    let namespace = SERVICE;
     shell.proves("data", &format!("namespace={namespace} key={}", hex::encode("sum")), &[&hex::encode("40")]);
 
     let (chain, url) = (shell.0.chain(), urls(&shell.0).remove(0));
@@ -87,6 +88,24 @@ fn the_counter_works_with_the_commands_the_api_and_the_explorer() {
     assert_says(&page("parameters"), &["counter:1"]);
     let transaction = page(&format!("transactions/{}", first["id"].as_str().unwrap()));
     assert_says(&transaction, &["Send the operation <bdi>“2”", "The service replied <bdi>“42”"]);
+}
+
+#[test]
+fn ethereum_tools_simulate_estimate_and_trace_an_operation() {
+    let shell = Shell::start_with(&example("counter"), 1, "--ethereum-port PORT");
+    let manifest = shell.0.manifest();
+    let ask = |method: &str, params: Value| -> Value {
+        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
+        let mut response =
+            ureq::post(manifest.validators[0].ethereum.as_ref().unwrap()).send_json(request).unwrap();
+        response.body_mut().read_json::<Value>().unwrap()["result"].take()
+    };
+    let input = format!("{:01000}", 7);
+    let from = &manifest.ethereum.as_ref().unwrap()["accounts"][0]["address"];
+    let call = json!({ "from": from, "to": SERVICE, "data": hex::encode_prefixed(&input) });
+    assert_eq!(ask("eth_call", json!([call, "latest"])), "0x37");
+    assert_eq!(ask("debug_traceCall", json!([call, "latest", { "tracer": "callTracer" }]))["output"], "0x37");
+    assert_eq!(ask("eth_estimateGas", json!([call])), format!("{:#x}", 21_000 + 40 * input.len()));
 }
 
 #[test]

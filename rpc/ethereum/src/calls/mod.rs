@@ -92,7 +92,8 @@ fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
             matches!(simulation.run(gas)?.result, RunResult::Success(effects) if effects.logs.len() >= log_count),
         )
     };
-    let is_plain = first.gas_spent == intrinsic_gas(call.input, call.to.is_none(), &call.access_list);
+    let intrinsic = intrinsic_gas(call.input, call.to.is_none(), &call.access_list);
+    let is_plain = first.gas_spent == intrinsic;
     let mut guess = if is_plain { first.gas_spent } else { (first.gas_spent + CALL_STIPEND) * 64 / 63 };
     let (mut too_low, mut enough) = (first.gas_spent.saturating_sub(1), call.gas);
     while enough.saturating_sub(too_low) > enough / ESTIMATE_PRECISION {
@@ -104,7 +105,8 @@ fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
         }
         guess = too_low * 2;
     }
-    Ok(enough)
+    // An operation of the service can use less gas than an Ethereum transaction with its input must have.
+    Ok(enough.max(intrinsic))
 }
 
 pub(crate) async fn create_access_list(

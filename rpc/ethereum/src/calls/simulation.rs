@@ -13,8 +13,8 @@ use quorate_evm::{EvmExecutor, Frame};
 use quorate_ledger::Reader;
 use quorate_rpc_types::operations::explain_system_error;
 use quorate_types::contracts::{
-    AccessList, BASE_GAS, CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, TRANSACTION_GAS_MAX,
-    system_abi,
+    AccessList, BASE_GAS, CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, SERVICE,
+    TRANSACTION_GAS_MAX, system_abi,
 };
 use quorate_types::execution::{
     Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects, evm_account,
@@ -150,6 +150,7 @@ impl<'a> Simulation<'a> {
             ),
             RunResult::Refused(error) => Error::reverted(Some(error.to_string()), &[]),
             RunResult::NotPermitted => not_a_deployer(sender),
+            RunResult::Fault if self.call.to == Some(SERVICE) => Error::rejected("the service panicked"),
             _ => Error::internal("the EVM crashed during a call"),
         })
     }
