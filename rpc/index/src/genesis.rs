@@ -12,7 +12,7 @@ use crate::tables::{
 use quorate_genesis::Genesis;
 use quorate_rpc_client::types::state::{After, StateCall};
 use quorate_rpc_client::types::system_state::HoldOf;
-use quorate_types::contracts::ESCROW;
+use quorate_types::contracts::{ESCROW, SERVICE};
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::{
     ContractReader, DataEntry, Holdings, StateError, StateKey, StateReader, StateValue,
@@ -150,6 +150,9 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
             rows.changes.put(&ASSETS, asset_row(*id, asset, height));
             rows.actions.extend(ActionFact::of_asset(*id));
         }
+        // No event reports a change of a service's entries, so their rows would go out of date.
+        (StateKey::Data(namespace, _) | StateKey::DataValue(namespace, _), _)
+            if *namespace == SERVICE.account() => {}
         (StateKey::Data(namespace, key), StateValue::Data(entry)) => {
             rows.changes.put(&DATA_ENTRIES, data_row(*namespace, key, entry));
         }
