@@ -23,7 +23,7 @@ pub(crate) enum ServiceCommand {
     /// By default the command trusts the node, which may be behind. With --genesis, a quorum of the validators must sign the
     /// result, which then reflects every operation that was committed before.
     Query(QueryArgs),
-    /// Show the service that the chain runs, and those that a node's program has.
+    /// Show the chain's service, and those that a node's program has.
     Status {
         #[command(flatten)]
         node: NodeAddress,
