@@ -83,7 +83,8 @@ pub fn registered_services() -> &'static Services {
     SERVICES.get().unwrap_or(Services::none())
 }
 
-/// The executor for native instructions, contracts and the [registered services](register_services). It caches analysed contract code, so keep one instance.
+/// The executor for native instructions, contracts and the [registered services](register_services). It caches analysed
+/// contract code, so keep one instance.
 ///
 /// Every call fails with [`StateError::Store`] if the EVM crashes because this machine lacks a resource.
 #[derive(Debug)]

@@ -410,6 +410,17 @@ impl Instruction {
         }
     }
 
+    /// Returns the address that an instruction calls, or `None` if it creates a contract or does not run the EVM.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn called_address(&self) -> Option<crate::ids::Address> {
+        match self {
+            Self::Ethereum { raw, .. } => crate::contracts::EthereumTransaction::decode(raw).ok()?.to,
+            Self::CallContract { address, .. } => Some(*address),
+            _ => None,
+        }
+    }
+
     /// Returns the number of signatures by organisations and their vaults (private data stores) that an
     /// instruction for private data carries.
     #[cfg(feature = "v0_5")]

@@ -103,9 +103,15 @@ impl ServiceQueryView {
     }
 }
 
+/// Returns the reply in the event of a successful operation, or `None` for any other event.
+#[must_use]
+pub fn reply(event: &Event) -> Option<&[u8]> {
+    event.logs().iter().find(|log| log.address == SERVICE).map(|log| &log.data[..])
+}
+
 /// Returns the replies to a successful transaction's operations, in order.
 pub fn replies(events: &[Event]) -> impl Iterator<Item = &[u8]> {
-    events.iter().flat_map(Event::logs).filter(|log| log.address == SERVICE).map(|log| &log.data[..])
+    events.iter().filter_map(reply)
 }
 
 #[cfg(test)]

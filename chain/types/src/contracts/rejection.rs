@@ -3,7 +3,8 @@
 use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
 
 /// The reason why a transaction that calls or creates a contract is rejected before it runs. Only mempools
-/// and honest primaries check `IntrinsicGas` and `InitCode`, and only mempools check `NoService` and `Operation`. The other reasons also make a block invalid.
+/// and honest primaries check `IntrinsicGas` and `InitCode`, and only mempools check `NoService` and `Operation`.
+/// The other reasons also make a block invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ContractRejection {

@@ -109,8 +109,8 @@ pub(super) fn run<R: StateReader>(
     outcome
 }
 
-/// Runs a contract instruction in the registry, in the service or on the EVM. For the EVM, an acting account without an Ethereum address of its
-/// own is first linked to its reserved one.
+/// Runs a contract instruction in the registry, in the service or on the EVM. For the EVM, an acting account without an
+/// Ethereum address of its own is first linked to its reserved one.
 fn start<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,

@@ -26,6 +26,7 @@ impl StateReader for AnyState<'_> {
 ///
 /// # Errors
 /// Fails if the state cannot be read, or if the engine lacks the chain's service.
+#[doc(hidden)]
 pub fn simulate_native_call(
     engine: &dyn ContractEngine,
     state: &dyn StateReader,

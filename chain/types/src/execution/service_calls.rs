@@ -71,19 +71,22 @@ fn failure(error: &Error) -> RunResult {
 }
 
 /// Rejects a transaction with an operation that the chain's service refuses in every state. Only mempools apply this check.
+/// `rules` are those of the block after `state`.
 ///
 /// # Errors
 /// Returns the service's reason. Also fails if a chain of protocol version 4 has no service, or if the state cannot be read.
+#[doc(hidden)]
 pub fn check_operations<R: StateReader>(
     services: &Services,
     state: &R,
+    rules: &Rules,
     transaction: &Transaction,
 ) -> Result<(), InvalidTransaction> {
     let body = transaction.body();
     for step in body.instructions.iter() {
         let call = call_of(Address::default(), &step.instruction);
         let Some(call) = call.filter(|call| call.to == Some(SERVICE)) else { continue };
-        if !Rules::after(state)?.switches().system_contracts {
+        if !rules.switches().system_contracts {
             // Nodes of earlier releases must accept the same calls, or they would suspect each other as primaries.
             let needed = intrinsic_gas(call.input, false, &call.access_list);
             if call.gas < needed {

@@ -27,7 +27,8 @@ pub trait Service: Send + Sync + 'static {
         Ok(())
     }
 
-    /// Executes an operation that has passed [`Self::check`], and returns the reply.
+    /// Executes an operation that has passed [`Self::check`], and returns the reply. A simulation also runs it, without
+    /// signatures and with any caller, and discards the writes.
     ///
     /// # Errors
     /// An error or a panic undoes the operation's writes, and all other steps of its transaction.

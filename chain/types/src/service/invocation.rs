@@ -24,6 +24,7 @@ pub(crate) struct Invoked {
 thread_local!(static IS_RUNNING: Cell<bool> = const { Cell::new(false) });
 
 /// Returns whether this thread is inside a service's method. A panic hook must then let the panic unwind, whatever its message is.
+#[doc(hidden)]
 #[must_use]
 pub fn is_running() -> bool {
     IS_RUNNING.get()
@@ -60,6 +61,7 @@ pub(crate) fn execute(
 ///
 /// # Errors
 /// The outer error means that the state cannot be read.
+#[doc(hidden)]
 pub fn query(
     service: &dyn Service,
     state: &dyn StateReader,

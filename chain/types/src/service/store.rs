@@ -75,8 +75,8 @@ impl<'a> Store<'a> {
     /// # Errors
     /// Fails if the key or the value is too long, or if the gas is used up.
     pub fn put(&mut self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>) -> Result<(), Error> {
-        let value =
-            Bytes::new(value.as_ref().to_vec()).map_err(|_| "a value can have at most 16384 bytes")?;
+        let value = Bytes::new(value.as_ref().to_vec())
+            .map_err(|_| format!("a value can have at most {DATA_VALUE_BYTES_MAX} bytes"))?;
         self.write(key.as_ref(), Some(value))
     }
 
@@ -127,5 +127,5 @@ impl<'a> Store<'a> {
 }
 
 fn checked_key(key: &[u8]) -> Result<Key, Error> {
-    Bytes::new(key.to_vec()).map_err(|_| "a key can have at most 128 bytes".into())
+    Bytes::new(key.to_vec()).map_err(|_| format!("a key can have at most {DATA_KEY_BYTES_MAX} bytes").into())
 }

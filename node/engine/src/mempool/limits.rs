@@ -3,10 +3,10 @@
 
 use crate::runtime::clock::now;
 use quorate_config::MemoryBudget;
+use quorate_ledger::BlockState;
 use quorate_mempool::Limits;
 use quorate_types::contracts::ContractRejection;
-use quorate_types::execution::{Admission, InvalidTransaction, Rules};
-use quorate_types::parameters::Parameters;
+use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_operations, check_policy};
 use quorate_types::state::StateReader;
 use quorate_types::{Nonce, TimestampMs, Transaction};
 
@@ -51,15 +51,19 @@ pub(crate) fn signature_weight(transaction: &Transaction) -> u64 {
     transaction.signature_work(ED25519_WORK).div_ceil(ED25519_WORK)
 }
 
-/// Rejects a transaction that no block can hold (C31). From protocol version 3, even one without a contract call can exceed
-/// the lowest permitted `block_work_max`.
-pub(crate) fn check_work(
+/// Applies the checks of a mempool that do not depend on the sender's account. `rules` are those of the block after `tip`.
+pub(crate) fn check_contents(
     transaction: &Transaction,
+    tip: &BlockState,
     rules: &Rules,
-    parameters: &Parameters,
 ) -> Result<(), InvalidTransaction> {
-    let (work, max) = (rules.work(transaction), parameters.block_work_max);
-    if work > max { Err(ContractRejection::Work { work, max }.into()) } else { Ok(()) }
+    check_policy(transaction, tip.chain_parameters())?;
+    // From protocol version 3, even a transaction without a contract call can be too large for any block (C31).
+    let (work, max) = (rules.work(transaction), tip.chain_parameters().block_work_max);
+    if work > max {
+        return Err(ContractRejection::Work { work, max }.into());
+    }
+    check_operations(tip.services(), tip, rules, transaction)
 }
 
 /// Checks whether the mempool may take a transaction, and returns the sender's next nonce.

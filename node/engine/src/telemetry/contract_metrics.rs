@@ -6,9 +6,10 @@ use prometheus_client::metrics::counter::{ConstCounter, Counter};
 use prometheus_client::metrics::family::Family;
 use prometheus_client::registry::Registry;
 use quorate_rpc_client::types::movements::{Action, ActionKind};
+use quorate_rpc_client::types::service::reply;
+use quorate_types::Transaction;
 use quorate_types::contracts::SERVICE;
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
-use quorate_types::{Instruction, Transaction};
 use std::fmt;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
@@ -103,10 +104,10 @@ impl ContractMetrics {
 /// Returns whether a call's event belongs to an operation of the service.
 fn is_operation(transaction: &Transaction, receipt: &Receipt, event: &Event) -> bool {
     let ReceiptStatus::Failed { instruction, .. } = receipt.status else {
-        return event.logs().iter().any(|log| log.address == SERVICE);
+        return reply(event).is_some();
     };
     let failed = transaction.body().instructions.get(usize::from(instruction));
-    failed.is_some_and(|step| matches!(step.instruction, Instruction::CallContract { address: SERVICE, .. }))
+    failed.is_some_and(|step| step.instruction.called_address() == Some(SERVICE))
 }
 
 const fn outcome(status: &ReceiptStatus) -> Outcome {

@@ -44,11 +44,7 @@ pub(crate) const fn runs_contract(step: &Step) -> bool {
 
 /// Returns the contract address that a transaction step (instruction) calls.
 pub(crate) fn target(step: &Step) -> Option<Address> {
-    match &step.instruction {
-        Instruction::Ethereum { raw, .. } => EthereumTransaction::decode(raw).ok()?.to,
-        Instruction::CallContract { address, .. } => Some(*address),
-        _ => None,
-    }
+    step.instruction.called_address()
 }
 
 /// Reads the receipts of search results, within [`READ_BYTES_MAX`].

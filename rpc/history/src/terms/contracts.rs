@@ -3,9 +3,8 @@
 use super::Term;
 use crate::keys::short_hash;
 use crate::logs;
-use quorate_types::contracts::EthereumTransaction;
 use quorate_types::receipt::{Event, Receipt};
-use quorate_types::{Address, Instruction, Transaction, Word};
+use quorate_types::{Address, Transaction, Word};
 use std::collections::BTreeSet;
 
 impl Term {
@@ -34,13 +33,8 @@ impl Term {
     pub(super) fn of_contracts(transaction: &Transaction, receipt: &Receipt) -> Vec<Self> {
         let sources = log_sources([receipt]);
         let mut addresses: BTreeSet<_> = sources.iter().map(|(address, _)| *address).collect();
-        addresses
-            .extend(transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.to));
-        for step in transaction.body().instructions.iter() {
-            if let Instruction::CallContract { address, .. } = step.instruction {
-                addresses.insert(address);
-            }
-        }
+        let steps = &transaction.body().instructions;
+        addresses.extend(steps.iter().filter_map(|step| step.instruction.called_address()));
         addresses.extend(receipt.events.iter().flat_map(Event::new_contracts));
         let logs = sources.into_iter().filter_map(|(address, topic)| Some(Self::log(address, topic?)));
         addresses.into_iter().map(Self::contract).chain(logs).collect()

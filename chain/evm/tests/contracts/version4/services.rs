@@ -5,7 +5,7 @@ use quorate_evm::{register_services, registered_services};
 use quorate_ledger::{BlockExecutor, NativeExecutor, ParentState};
 use quorate_types::codec::Bytes;
 use quorate_types::execution::{
-    BlockError, Call, ContractEngine, InvalidTransaction, RunResult, check_operations,
+    BlockError, Call, ContractEngine, InvalidTransaction, Rules, RunResult, check_operations,
 };
 use quorate_types::receipt::Receipt;
 use quorate_types::registry::{RegistryCall, Setting};
@@ -93,6 +93,14 @@ fn key(text: &str) -> Bytes<128> {
     Bytes::new(text.into()).unwrap()
 }
 
+fn mempool_check(
+    services: &Services,
+    world: &World,
+    transaction: &quorate_types::Transaction,
+) -> Result<(), InvalidTransaction> {
+    check_operations(services, world, Rules::after(world).unwrap(), transaction)
+}
+
 #[test]
 fn golden_bytes_of_the_setting_an_entry_and_a_reply() {
     let mut world = with_service();
@@ -152,7 +160,7 @@ fn s2_a_program_without_the_service_refuses_even_an_empty_block() {
 fn s3_without_a_service_an_operation_fails_and_undoes_its_payment() {
     let mut world = World::version_4();
     let (steps, before) = (vec![pay(id(2), 5), call("")], world.balance(id(2)));
-    let rejected = check_operations(Services::none(), &world, &world.native(1, steps.clone()));
+    let rejected = mempool_check(Services::none(), &world, &world.native(1, steps.clone()));
     assert_eq!(rejected, Err(ContractRejection::NoService.into()));
     assert_eq!(verdict(&world.steps(1, steps)), "not_permitted");
     assert_eq!(world.balance(id(2)), before);
@@ -181,7 +189,7 @@ fn s3_a_contract_cannot_call_the_service() {
 fn s7_before_version_4_mempools_treat_the_address_as_earlier_releases_do() {
     let world = World::new();
     let check =
-        |gas| check_operations(Services::none(), &world, &world.native(1, vec![with_gas(call("a"), gas)]));
+        |gas| mempool_check(Services::none(), &world, &world.native(1, vec![with_gas(call("a"), gas)]));
     assert_eq!(check(21_040), Ok(()));
     assert_eq!(check(21_039), Err(ContractRejection::IntrinsicGas { gas: 21_039, needed: 21_040 }.into()));
 }
@@ -301,13 +309,10 @@ fn s7_the_check_rejects_in_the_mempool_and_again_in_a_block() {
     {
         let transaction = world.native(1, vec![call(""), call(script)]);
         let rejection = InvalidTransaction::Contract(ContractRejection::Operation(message));
-        assert_eq!(check_operations(registered_services(), &world, &transaction), Err(rejection));
+        assert_eq!(mempool_check(registered_services(), &world, &transaction), Err(rejection));
         assert_eq!(verdict(&world.commit(vec![transaction])[0]), expected);
     }
-    assert_eq!(
-        check_operations(registered_services(), &world, &world.native(1, vec![call("refuse")])),
-        Ok(())
-    );
+    assert_eq!(mempool_check(registered_services(), &world, &world.native(1, vec![call("refuse")])), Ok(()));
 }
 
 #[test]

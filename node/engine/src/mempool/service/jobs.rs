@@ -5,7 +5,7 @@ use super::governance_queue::{COPIES_MAX, Subject};
 use super::{MempoolService, next_nonce, quota_time};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
-use crate::mempool::limits::{QUOTA_MARGIN_MS, check_work};
+use crate::mempool::limits::{QUOTA_MARGIN_MS, check_contents};
 use crate::mempool::mempool_store;
 use crate::messages::{Insertion, Progress};
 use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX};
@@ -16,9 +16,7 @@ use hashbrown::HashSet;
 use quorate_consensus::{Input, Pending};
 use quorate_mempool::{Chance, Upcoming};
 use quorate_rpc::Rejection;
-use quorate_types::execution::{
-    Admission, InvalidTransaction, check_operations, check_policy, earliest_block_time,
-};
+use quorate_types::execution::{Admission, InvalidTransaction, check_policy, earliest_block_time};
 use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
@@ -60,9 +58,7 @@ impl MempoolService {
             let is_valid_at = |time| check_at(time).is_ok();
             if earliest > clock
                 || unreadable.contains(&transaction.id())
-                || check_policy(transaction, parameters).is_err()
-                || check_work(transaction, rules, parameters).is_err()
-                || check_operations(state.services(), state, transaction).is_err()
+                || check_contents(transaction, state, rules).is_err()
             {
                 return Chance::None;
             }

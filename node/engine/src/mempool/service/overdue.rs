@@ -1,9 +1,8 @@
 //! Finds a transaction that has waited too long, by which the consensus core limits the primary's term (R41).
 
 use super::{MempoolService, OverdueSearch};
-use crate::mempool::limits::check_work;
+use crate::mempool::limits::check_contents;
 use quorate_consensus::OVERDUE_TIMEOUTS;
-use quorate_types::execution::{check_operations, check_policy};
 use quorate_types::{TimestampMs, Transaction, TransactionId};
 
 impl MempoolService {
@@ -17,9 +16,7 @@ impl MempoolService {
             let since = TimestampMs(now.0.checked_sub(OVERDUE_TIMEOUTS * timeout_ms)?);
             let is_valid = |transaction: &Transaction| {
                 (!transaction.is_decision() || self.is_readable(transaction))
-                    && check_policy(transaction, parameters).is_ok()
-                    && check_work(transaction, rules, parameters).is_ok()
-                    && check_operations(self.tip.services(), &self.tip, transaction).is_ok()
+                    && check_contents(transaction, &self.tip, rules).is_ok()
                     && self.admission().check(transaction).is_ok()
             };
             let found = self.pool.overdue(since, is_valid).map(Transaction::id);

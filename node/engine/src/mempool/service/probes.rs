@@ -4,14 +4,14 @@
 
 use super::block_space::BlockSpace;
 use super::{MempoolService, next_nonce, quota_time};
-use crate::mempool::limits::QUOTA_MARGIN_MS;
+use crate::mempool::limits::{QUOTA_MARGIN_MS, check_contents};
 use crate::mempool::probe_offers::PROBES_MAX;
 use crate::messages::Probe;
 use crate::network::link_limits::SMALL_BLOCK_BYTES;
 use crate::network::transaction_broadcast::is_common;
 use crate::network::wire_format::BATCH_BYTES_MAX;
 use quorate_mempool::Chance;
-use quorate_types::execution::{Admission, check_operations};
+use quorate_types::execution::Admission;
 use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
@@ -69,6 +69,7 @@ impl MempoolService {
     /// next block could hold all of them and one request can fetch them.
     fn path_to_probe(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
         let (state, body) = (&self.tip, self.pool.get(id)?.body());
+        let rules = state.rules().ok()?;
         let next = next_nonce(state, body.account)
             .filter(|next| body.nonce.0.checked_sub(next.0).is_some_and(|count| count <= EARLIER_MAX))?;
         // The primary's mempool must accept them too, although its clock or its tip may be behind.
@@ -81,7 +82,7 @@ impl MempoolService {
             let is_plain = is_common(transaction) && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
             if !is_plain
                 || admission.admit(transaction).is_err()
-                || check_operations(state.services(), state, transaction).is_err()
+                || check_contents(transaction, state, rules).is_err()
                 // A block that is less than half full must have room for them.
                 || 2 * admission.work() > self.tip.chain_parameters().block_work_max
                 || allowance.chance(state, transaction) != Chance::Due

@@ -2,10 +2,10 @@
 
 use super::block_space::claim;
 use super::{CheckedProposal, MempoolService, quota_time};
-use crate::mempool::limits::{check_for_mempool, check_work, with_true_retry_time};
+use crate::mempool::limits::{check_contents, check_for_mempool, with_true_retry_time};
 use crate::messages::MempoolQuery;
 use quorate_rpc::{AccountQueue, Rejection};
-use quorate_types::execution::{InvalidTransaction, check_form, check_operations, check_policy};
+use quorate_types::execution::{InvalidTransaction, check_form};
 use quorate_types::{AccountId, Nonce, Transaction};
 
 /// A pending transaction that must wait longer than this many milliseconds for its sender's usage quota to
@@ -29,9 +29,7 @@ impl MempoolService {
         check_form(transaction, self.tip.chain(), self.height().next())?;
         let next = check_for_mempool(self.admission(), &self.tip, transaction);
         let next = next.map_err(|error| with_true_retry_time(error, quota_time(&self.tip)))?;
-        check_policy(transaction, self.tip.chain_parameters())?;
-        check_work(transaction, self.tip.rules()?, self.tip.chain_parameters())?;
-        check_operations(self.tip.services(), &self.tip, transaction)?;
+        check_contents(transaction, &self.tip, self.tip.rules()?)?;
         Ok(next)
     }
 

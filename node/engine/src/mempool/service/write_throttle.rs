@@ -31,7 +31,8 @@
 //! the primary has had enough allowance for it for at least a second.
 
 use quorate_mempool::Chance;
-use quorate_types::contracts::{BASE_GAS, GAS_PER_BYTE, SERVICE, TRANSACTION_GAS_MAX};
+use quorate_rpc_client::types::service::reply;
+use quorate_types::contracts::{BASE_GAS, GAS_PER_BYTE, TRANSACTION_GAS_MAX};
 use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::StateReader;
@@ -198,7 +199,7 @@ impl WriteThrottle {
 /// Returns the most bytes that a transaction's operations have written. A receipt shows only their gas.
 fn written_by_service(receipt: &Receipt) -> u64 {
     let written = receipt.events.iter().filter_map(|event| match event {
-        Event::ContractRan { gas_used, logs, .. } if logs.iter().any(|log| log.address == SERVICE) => {
+        Event::ContractRan { gas_used, .. } if reply(event).is_some() => {
             Some(gas_used.saturating_sub(BASE_GAS) / GAS_PER_BYTE)
         }
         _ => None,
