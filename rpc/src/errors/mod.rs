@@ -113,8 +113,8 @@ pub enum ApiError {
     /// The node cannot sign an attestation (a statement of its latest block), because it is not a voting
     /// validator.
     #[error(
-        "this node cannot sign an attestation, because it is not a voting validator. Send the request to a \
-         validator"
+        "this node cannot sign an attestation, because it is not a voting validator, or because its peers have \
+         not yet confirmed its vote log. Send the request to another validator"
     )]
     NotAValidator,
     /// The request has no API token, or an unknown one.

@@ -14,7 +14,7 @@ use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_rpc_types::submit::{BroadcastEvidence, EvidenceView};
 use quorate_types::proof::SignedAttestation;
 use quorate_types::rejection::Rejection;
-use quorate_types::{Digest, Height};
+use quorate_types::{Digest, Epoch, Height};
 use serde_json::value::RawValue;
 use tokio::sync::oneshot;
 
@@ -35,6 +35,17 @@ pub(crate) struct Ready {
 
 const fn max_behind() -> u64 {
     10
+}
+
+/// The epoch whose blocks in progress a request has waited for.
+pub(super) struct Settled(Epoch);
+
+impl Settled {
+    /// Refuses an attestation for a later epoch. A node that has caught up meanwhile may have voted in that epoch before it lost
+    /// its ledger, and has not waited for those blocks.
+    pub(super) fn check(self, signed: SignedAttestation) -> Result<SignedAttestation, ApiError> {
+        if signed.attestation.epoch == self.0 { Ok(signed) } else { Err(Rejection::Busy.into()) }
+    }
 }
 
 impl Api {
@@ -174,15 +185,18 @@ impl Api {
     }
 
     pub(crate) async fn attest_settled(self, call: AttestSettled) -> Result<SignedAttestation, ApiError> {
-        self.settle().await?;
-        self.attest(Attest { challenge: call.challenge }).await
+        let settled = self.settle().await?;
+        settled.check(self.attest(Attest { challenge: call.challenge }).await?)
     }
 
     /// Waits until all heights that are now in progress have been committed. A quorum voted for every block that any node has
     /// committed, and each of those voters has the block in progress or committed.
-    pub(super) async fn settle(&self) -> Result<(), ApiError> {
+    pub(super) async fn settle(&self) -> Result<Settled, ApiError> {
+        // This is the consensus core's epoch, or an earlier one.
+        let epoch = self.view.status.borrow().epoch;
         let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
-        self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await
+        self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
+        Ok(Settled(epoch))
     }
 
     pub(crate) async fn evidence(self, call: BroadcastEvidence) -> Result<EvidenceView, ApiError> {

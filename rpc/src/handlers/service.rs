@@ -5,7 +5,6 @@ use crate::errors::ApiError;
 use quorate_ledger::{LedgerError, Reader, StateAt};
 use quorate_rpc_types::At;
 use quorate_rpc_types::service::{AvailableServicesView, ServiceQuery, ServiceQueryView};
-use quorate_types::Epoch;
 use quorate_types::contracts::ContractRejection;
 use quorate_types::rejection::Rejection;
 use quorate_types::service::query;
@@ -18,9 +17,8 @@ impl Api {
     }
 
     pub(crate) async fn service_query(self, call: ServiceQuery) -> Result<ServiceQueryView, ApiError> {
-        if call.challenge.is_some() && call.height == At::Latest {
-            self.settle().await?;
-        }
+        let must_be_current = call.challenge.is_some() && call.height == At::Latest;
+        let settled = if must_be_current { Some(self.settle().await?) } else { None };
         self.reach(call.min_height.max(call.height.height()).unwrap_or_default()).await?;
         let turn = self.service_queries.turn().await?;
         let read = move |reader: &Reader| {
@@ -28,26 +26,21 @@ impl Api {
             let _turn = turn;
             Ok((answer(reader, &call)?, call))
         };
-        let ((mut result, epoch), call) = self.reads.run(read).await?;
+        let (mut result, call) = self.reads.run(read).await?;
         if call.challenge.is_some() {
             let signed = self.sign_attestation(call.result_challenge(&result)).await?;
-            // The node has caught up meanwhile, so its state lacked blocks that the new validator set relies on.
-            if call.height == At::Latest && signed.attestation.epoch != epoch {
-                return Err(Rejection::Busy.into());
-            }
-            result.attestation = Some(signed);
+            result.attestation = Some(settled.map_or(Ok(signed), |settled| settled.check(signed))?);
         }
         Ok(result)
     }
 }
 
-/// Returns a query's result, and the epoch of the block after the state that it has read.
-fn answer(reader: &Reader, call: &ServiceQuery) -> Result<(ServiceQueryView, Epoch), ApiError> {
+fn answer(reader: &Reader, call: &ServiceQuery) -> Result<ServiceQueryView, ApiError> {
     let read = |state: &StateAt| -> Result<_, LedgerError> {
         let Some(service) = reader.executor().services().of_chain(state)? else { return Ok(None) };
         let time_ms = state.tip().timestamp_ms;
         let result = state.judge(query(service, state, time_ms, &call.query))?;
-        Ok(Some((ServiceQueryView::new(result, state.height(), time_ms), state.tip().epoch)))
+        Ok(Some(ServiceQueryView::new(result, state.height(), time_ms)))
     };
     let found = match call.height {
         At::Latest => reader.at_tip(read)?,
