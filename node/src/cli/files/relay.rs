@@ -74,6 +74,10 @@ pub(crate) struct ServeArgs {
     /// access it.
     #[arg(long, value_name = "ADDRESS:PORT")]
     nfs: Option<SocketAddrV4>,
+    /// Acknowledge new files and directories over NFS before they are committed. They are committed with the next
+    /// written file, or after 50 ms.
+    #[arg(long, requires = "nfs")]
+    write_behind: bool,
     #[command(flatten)]
     relay: RelayArgs,
 }
@@ -158,7 +162,7 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
             let (address, webdav) = dav::bind(relay.clone(), args.listen, password.as_deref(), stop).await.map_err(refused(args.listen))?;
             let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
             if let Some(at) = args.nfs {
-                let nfs = nfs::bind(relay.clone(), at).await.map_err(refused(at.into()))?;
+                let nfs = nfs::bind(relay.clone().with_write_behind(args.write_behind), at).await.map_err(refused(at.into()))?;
                 nfs_server.spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "the NFS server has stopped")) });
                 rows.push(("NFS", nfs::mount_command(at)));
             }

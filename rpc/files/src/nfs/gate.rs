@@ -3,7 +3,7 @@
 
 use std::io;
 use std::net::SocketAddr;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 
@@ -33,7 +33,7 @@ async fn connect(mut client: TcpStream, library: SocketAddr) -> io::Result<()> {
     client.set_nodelay(true).and_then(|()| server.set_nodelay(true))?;
     let ((requests, mut replies), (mut answers, mut questions)) = (client.split(), server.split());
     tokio::select! {
-        ended = forward(requests, &mut questions) => ended,
+        ended = forward(BufReader::new(requests), &mut questions) => ended,
         ended = tokio::io::copy(&mut answers, &mut replies) => ended.map(drop),
     }
 }

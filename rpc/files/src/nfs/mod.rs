@@ -1,11 +1,15 @@
 //! Serves a shared folder over NFS version 3, following Castro and Liskov's BFS, which also used NFS.
 //!
-//! Every request is committed before its reply, except unstable writes, which are buffered until `COMMIT`.
+//! Every request is committed before its reply, except unstable writes, which are buffered until `COMMIT`. If the relay uses
+//! write-behind, `MKDIR` and a `CREATE` that is not exclusive do not wait either.
+//!
 //! There is no authentication, so the server listens only on a loopback address.
 
 mod convert;
 mod files;
 mod gate;
+#[cfg(test)]
+mod tests;
 
 use crate::error::{FileError, Result, name};
 use crate::folder::{Attributes, Marks, Place};
@@ -20,8 +24,11 @@ use nfs3_server::vfs::{
 use quorate_rpc_types::folder::{Child, InodeNumber, Kind};
 use std::io;
 use std::net::SocketAddrV4;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::runtime::{Handle, RuntimeFlavor};
+use tokio::task::{block_in_place, spawn_blocking};
 
 /// How often the server looks for files whose client has not sent `COMMIT`.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -40,14 +47,14 @@ pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future
         ));
     }
     let outside = tokio::net::TcpListener::bind(address).await?;
-    let server = Server { files: Arc::new(Files::new(relay.clone())), relay };
+    let server = Server::new(relay);
     let library = NFSTcpListener::bind("127.0.0.1:0", server.clone()).await?;
     let inside = (library.get_listen_ip(), library.get_listen_port()).into();
     let commit_idle = async move {
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
             let files = Arc::clone(&server.files);
-            let _ = tokio::task::spawn_blocking(move || files.commit_idle()).await;
+            let _ = spawn_blocking(move || files.commit_idle()).await;
         }
     };
     Ok(async move {
@@ -74,20 +81,33 @@ pub fn mount_command(address: SocketAddrV4) -> String {
 #[derive(Clone, Debug)]
 struct Server {
     relay: Relay,
+    /// The same relay for new files and directories. Only they use write-behind, because an NFS client cannot sync a directory.
+    creator: Relay,
     files: Arc<Files>,
 }
 
 impl Server {
+    fn new(creator: Relay) -> Self {
+        let relay = creator.clone().with_write_behind(false);
+        Self { files: Arc::new(Files::new(relay.clone())), relay, creator }
+    }
+
+    /// Runs `work`, which may block. Most requests take a few calls that the cache answers, and waiting for another thread would
+    /// take far longer than they do.
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self) -> Result<T> + Send + 'static,
     ) -> Answer<T> {
-        let server = self.clone();
-        let done = tokio::task::spawn_blocking(move || work(&server)).await;
-        done.map_err(|_| nfsstat3::NFS3ERR_SERVERFAULT)?.map_err(|error| status(&error.logged()))
+        let done = if Handle::current().runtime_flavor() == RuntimeFlavor::MultiThread {
+            block_in_place(|| catch_unwind(AssertUnwindSafe(|| work(self)))).ok()
+        } else {
+            let server = self.clone();
+            spawn_blocking(move || work(&server)).await.ok()
+        };
+        done.ok_or(nfsstat3::NFS3ERR_SERVERFAULT)?.map_err(|error| status(&error.logged()))
     }
 
-    /// Runs `work` for a file handle on a blocking thread. A missing file is reported as a stale handle.
+    /// Runs `work` for a file handle. A missing file is reported as a stale handle.
     async fn on<T: Send + 'static>(
         &self,
         id: &FileHandleU64,
@@ -100,7 +120,7 @@ impl Server {
         )
     }
 
-    /// Runs `work` for a name in a directory on a blocking thread.
+    /// Runs `work` for a name in a directory.
     async fn at<T: Send + 'static>(
         &self,
         id: &FileHandleU64,
@@ -123,9 +143,12 @@ impl Server {
 
     fn create(&self, place: &Place, set: Amendment) -> Result<(FileHandleU64, fattr3)> {
         let marks = Marks { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
-        let id = self.files.id(self.relay.create_committed(place, marks)?, Kind::File)?;
-        let size = set.size.filter(|size| *size > 0);
-        Ok((id.into(), fattr(self.files.amend(id, Amendment { size, ..Amendment::default() })?)))
+        let id = self.files.id(self.creator.make_file(place, marks)?, Kind::File)?;
+        let attributes = match set.size {
+            None | Some(0) => self.files.attributes(id)?,
+            size => self.files.amend(id, Amendment { size, ..Amendment::default() })?,
+        };
+        Ok((id.into(), fattr(attributes)))
     }
 }
 
@@ -254,13 +277,16 @@ impl NfsFileSystem for Server {
         text: &filename3<'_>,
         _: createverf3,
     ) -> Answer<FileHandleU64> {
-        Ok(self.at(id, text, |server, place| server.create(place, Amendment::default())).await?.0)
+        let create = |server: &Self, place: &Place| {
+            server.files.id(server.relay.create_committed(place, Marks::default())?, Kind::File)
+        };
+        Ok(self.at(id, text, create).await?.into())
     }
 
     async fn mkdir(&self, id: &FileHandleU64, text: &filename3<'_>) -> Answer<(FileHandleU64, fattr3)> {
         let make = |server: &Self, place: &Place| {
             server.found(
-                server.relay.make_directory(place.directory, &place.name, 0o755)?.number,
+                server.creator.make_directory(place.directory, &place.name, 0o755)?.number,
                 Kind::Directory,
             )
         };

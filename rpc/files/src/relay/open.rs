@@ -132,13 +132,27 @@ impl Relay {
 
     /// Creates an empty file and returns once it is committed. Later reads see all that was committed before it.
     pub(crate) fn create_committed(&self, place: &Place, marks: Marks) -> Result<InodeNumber> {
+        let number = self.create_empty(place, marks, &Durability::Committed)?;
+        self.folder.store().await_earlier_changes();
+        Ok(number)
+    }
+
+    /// Creates an empty file. Returns once it is committed, unless the file relay uses write-behind.
+    pub(crate) fn make_file(&self, place: &Place, marks: Marks) -> Result<InodeNumber> {
+        if self.is_write_behind {
+            self.create_empty(place, marks, &self.durability(Some(place.clone())))
+        } else {
+            self.create_committed(place, marks)
+        }
+    }
+
+    fn create_empty(&self, place: &Place, marks: Marks, durability: &Durability) -> Result<InodeNumber> {
         self.folder.may_write()?;
         self.check_free(place)?;
         let target = Target { marks, ..Target::new_file(place) };
-        let version = self.folder.write(&target, &Content::default(), None, &Durability::Committed);
+        let version = self.folder.write(&target, &Content::default(), None, durability);
         let version =
             version.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })?;
-        self.folder.store().await_earlier_changes();
         self.found(target.number, place);
         lock(&self.shared.known).wrote(place, None, version.contents.generation);
         Ok(target.number)

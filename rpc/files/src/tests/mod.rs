@@ -18,7 +18,8 @@ use quorate_types::{Digest, Height, TimestampMs};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
 const ROOT: InodeNumber = InodeNumber::ROOT;
@@ -106,6 +107,19 @@ fn hooked(store: &Arc<Plain>, hook: impl FnMut(usize) -> Result<()> + Send + 'st
     ))
 }
 
+/// Returns a file relay whose first transaction waits until the sender is dropped, and the number of its
+/// transactions.
+pub(crate) fn held_back(store: &Arc<Plain>) -> (Relay, mpsc::Sender<()>, Arc<AtomicUsize>) {
+    let ((release, released), sent) = (mpsc::channel(), Arc::new(AtomicUsize::new(0)));
+    let counted = Arc::clone(&sent);
+    let relay = hooked(store, move |_| {
+        counted.fetch_add(1, Ordering::SeqCst);
+        let _ = released.recv();
+        Ok(())
+    });
+    (relay, release, sent)
+}
+
 pub(crate) fn relay(store: &Arc<Plain>) -> Relay {
     hooked(store, |_| Ok(()))
 }
@@ -136,7 +150,7 @@ pub(crate) fn put(relay: &Relay, directory: InodeNumber, text: &str, bytes: &[u8
     upload.finish().map(drop)
 }
 
-fn get(relay: &Relay, directory: InodeNumber, text: &str) -> Result<Vec<u8>> {
+pub(crate) fn get(relay: &Relay, directory: InodeNumber, text: &str) -> Result<Vec<u8>> {
     relay.open(relay.lookup(directory, &name(text))?.number, Access::Read)?.read(0, usize::MAX)
 }
 

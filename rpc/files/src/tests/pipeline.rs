@@ -2,21 +2,6 @@
 
 use super::*;
 use quorate_rpc_types::folder::digest;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc;
-
-/// Returns a file relay whose first transaction waits until the sender is dropped, and the number of its
-/// transactions.
-fn held_back(store: &Arc<Plain>) -> (Relay, mpsc::Sender<()>, Arc<AtomicUsize>) {
-    let ((release, released), sent) = (mpsc::channel(), Arc::new(AtomicUsize::new(0)));
-    let counted = Arc::clone(&sent);
-    let relay = hooked(store, move |_| {
-        counted.fetch_add(1, Ordering::SeqCst);
-        let _ = released.recv();
-        Ok(())
-    });
-    (relay, release, sent)
-}
 
 fn write_and_close(relay: &Relay, directory: InodeNumber, text: &str, bytes: &[u8]) {
     let handle = relay.create(directory, &name(text), 0o644).unwrap();
