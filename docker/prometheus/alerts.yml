@@ -146,6 +146,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The contract engine of {{ $labels.instance }} has failed a call because of a bug. Report it with the output of `quorate support-bundle`."
+      - alert: ServicePanicked
+        expr: sum by (instance) (increase(quorate_service_operations_total{outcome="Fault"}[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The chain's service has panicked in an operation. The log of {{ $labels.instance }} has the message."
       - alert: IndexBehind
         expr: quorate_index_lag_blocks > 100 and delta(quorate_index_lag_blocks[10m]) >= 0
         for: 10m

@@ -341,6 +341,20 @@ tests:
       - eval_time: 80m
         alertname: ContractEngineFault
 
+  - name: one service panics, and another only refuses operations
+    interval: 1m
+    input_series:
+      - { series: 'quorate_service_operations_total{instance="a", outcome="Fault"}', values: "0x5 1x80" }
+      - { series: 'quorate_service_operations_total{instance="b", outcome="Reverted"}', values: "0+5x85" }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ServicePanicked
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The chain's service has panicked in an operation. The log of a has the message." }
+      - eval_time: 80m
+        alertname: ServicePanicked
+
   - name: one index is stuck, and another is catching up
     interval: 1m
     input_series:
