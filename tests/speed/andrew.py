@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Runs the Andrew benchmark through libnfs against a shared folder on four validators, and against one NFS-Ganesha.
 
-The baseline, "Ganesha", syncs for CREATE, MKDIR and COMMIT, as the relay does. "stock Ganesha" syncs only for COMMIT.
-A first run on each server is traced and not timed. It counts the calls and syncs, and fails if the relay or the baseline
-acknowledges a change without a sync. The timed runs then alternate between the servers.
+Both servers have the same durability. By default they sync for CREATE, MKDIR and COMMIT, which Ganesha does only with a
+preloaded library. With --write-behind they sync only for COMMIT, as Ganesha does on its own.
+
+A first run on each server is traced and not timed. It counts the calls and syncs, and fails if a server acknowledges one of
+those calls without a sync. The timed runs then alternate between the servers.
 
 It needs root, which Ganesha needs to open files by handle, and the Debian packages gcc, libc6-dev, libnfs13, nfs-ganesha,
 nfs-ganesha-vfs and strace. Data goes to $TMPDIR, which must be on ext4, XFS or Btrfs.
@@ -17,7 +19,7 @@ import shutil
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence, Set
 from contextlib import closing
 from statistics import median
 
@@ -53,8 +55,9 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", type=program, metavar="PROGRAM", help="the quorate program")
     parser.add_argument("--runs", type=positive, default=5, help="timed runs on each server (default: %(default)s)")
-    parser.add_argument("--port", type=positive, default=FIRST_PORT, help="the first of 19 loopback ports (default: %(default)s)")
+    parser.add_argument("--port", type=positive, default=FIRST_PORT, help="the first of 16 loopback ports (default: %(default)s)")
     parser.add_argument("--strict", action="store_true", help="start the relay with --strict, so that lookups ask a quorum")
+    parser.add_argument("--write-behind", action="store_true", help="start the relay with --write-behind, and Ganesha as it comes")
     return parser.parse_args()
 
 
@@ -70,15 +73,15 @@ def require_tools() -> None:
         raise Failed(f"{tempfile.gettempdir()} is on {kind}, so a sync may not reach a disk. Set TMPDIR to ext4, XFS or Btrfs")
 
 
-def require_syncs(name: str, syncers_min: int, calls: Sequence[Event], syncs: Sequence[Event]) -> None:
-    """Fails if a server has acknowledged a change before `syncers_min` processes had synced, or has received no COMMIT."""
+def require_syncs(name: str, durable: Set[str], syncers_min: int, calls: Sequence[Event], syncs: Sequence[Event]) -> None:
+    """Fails if a server has acknowledged a `durable` call before `syncers_min` processes had synced, or has received no COMMIT."""
     if not any(call.name == "COMMIT" for call in calls):
         raise Failed(f"the client has sent no COMMIT to {name}, so its writes may not be durable. Use libnfs 4 or 5")
-    if early := Counter(call.name for call in calls if call.name in DURABLE and nfs_trace.syncers(call, syncs) < syncers_min):
+    if early := Counter(call.name for call in calls if call.name in durable and nfs_trace.syncers(call, syncs) < syncers_min):
         raise Failed(f"{name} has replied to {dict(early)} before {syncers_min} of its processes had synced, so durability is not equal")
 
 
-def traced_run(sandbox: Sandbox, server: Server, port: int) -> Run:
+def traced_run(sandbox: Sandbox, server: Server, port: int, durable: Set[str]) -> Run:
     """Runs the benchmark once through a recording proxy on `port`, checks the server's durability and prints the counts."""
     require_free_ports([port])
     phases = []
@@ -94,7 +97,7 @@ def traced_run(sandbox: Sandbox, server: Server, port: int) -> Run:
             # A validator syncs a block's certificate up to 10 ms after the reply.
             time.sleep(0.1)
             phases.append((Event(name, began, time.time()), [count - before[key] for key, count in server.counters().items()]))
-    require_syncs(server.name, server.syncers_min, calls, syncs)
+    require_syncs(server.name, durable, server.syncers_min, calls, syncs)
     rows = [[server.name, "NFS calls", *server.counters(), "syncs in all processes", "calls by procedure"]]
     for span, counts in phases:
         procedures = Counter(call.name for call in calls if span.began <= call.began < span.ended)
@@ -129,20 +132,14 @@ def verify_runs(server: Server, runs: Sequence[Run], reference: Run) -> None:
                 raise Failed(f"the objects, the program or its output in {run.top} on {server.name} differ from those of the first run")
 
 
-def report(times: Mapping[str, Sequence[Figures]]) -> str:
-    """Formats the medians of each server's runs, and the ratios of the first server's times to those of the others."""
-    medians = {name: method.medians(runs) for name, runs in times.items()}
-    ours, *others = times
-    rows = [["median", *(f"{name}, ms" for name in times), *(f"over {name}" for name in others)]]
-    for phase, value in medians[ours].items():
-        ratios = (f"{value / medians[name][phase]:.2f}" for name in others)
-        rows.append([phase, *(method.number(figures[phase]) for figures in medians.values()), *ratios])
-    lines = [method.table(rows), ""]
-    for name in others:
-        pairs = [our["total"] / their["total"] for our, their in zip(times[ours], times[name])]
-        spread = f"round by round {min(pairs):.2f} to {max(pairs):.2f}, median {median(pairs):.2f}"
-        lines.append(f"Ratio of the totals over {name}: {medians[ours]['total'] / medians[name]['total']:.2f} ({spread})")
-    return "\n".join(lines)
+def report(ours: Sequence[Figures], theirs: Sequence[Figures]) -> str:
+    """Formats the medians of the relay's and Ganesha's runs, and their ratios."""
+    baseline = method.medians(theirs)
+    rows = [["median", "Quorate, ms", "Ganesha, ms", "ratio"]]
+    for phase, value in method.medians(ours).items():
+        rows.append([phase, method.number(value), method.number(baseline[phase]), f"{value / baseline[phase]:.2f}"])
+    pairs = [our["total"] / their["total"] for our, their in zip(ours, theirs)]
+    return f"{method.table(rows)}\n\nRatio of the totals, round by round: {min(pairs):.2f} to {max(pairs):.2f}, median {median(pairs):.2f}"
 
 
 def main() -> None:
@@ -152,12 +149,13 @@ def main() -> None:
     print(f"{output_of(options.program, '--version')}, {output_of('ganesha.nfsd', '-v').splitlines()[0]}")
     print(f"{machine()}, load {os.getloadavg()[0]:.1f} at the start, timed runs: {options.runs}\n", flush=True)
     with Sandbox() as sandbox:
+        flags = [flag for flag, is_on in (("--strict", options.strict), ("--write-behind", options.write_behind)) if is_on]
         servers: list[Server] = [
-            Relay(sandbox, options.program, options.port, options.strict),
-            Ganesha(sandbox, options.port + 12, syncs_names=True),
-            Ganesha(sandbox, options.port + 14, syncs_names=False),
+            Relay(sandbox, options.program, options.port, flags),
+            Ganesha(sandbox, options.port + 12, syncs_names=not options.write_behind),
         ]
-        runs = {server.name: [traced_run(sandbox, server, options.port + 16 + index)] for index, server in enumerate(servers)}
+        durable = DURABLE - {"CREATE", "MKDIR"} if options.write_behind else DURABLE
+        runs = {server.name: [traced_run(sandbox, server, options.port + 14 + index, durable)] for index, server in enumerate(servers)}
         times: dict[str, list[Figures]] = {server.name: [] for server in servers}
         for index in range(options.runs):
             first = index % len(servers)
@@ -167,7 +165,7 @@ def main() -> None:
                 times[server.name].append(figures)
         for server in servers:
             verify_runs(server, runs[server.name], runs[servers[0].name][0])
-    print(report(times))
+    print(report(*times.values()))
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Protocol
 from urllib.parse import urlsplit
@@ -47,22 +48,22 @@ class Server(Protocol):
 
 
 class Relay:
-    """`quorate files serve` on a new devnet with the default settings. It uses twelve ports from `port`."""
+    """`quorate files serve` on a new devnet, without the history that a node has off by default. It uses twelve ports from `port`."""
 
     name = "Quorate"
     syncers_min = QUORUM
 
-    def __init__(self, sandbox: Sandbox, program: Path, port: int, is_strict: bool) -> None:
+    def __init__(self, sandbox: Sandbox, program: Path, port: int, flags: Sequence[str]) -> None:
         self.sandbox, self.program = sandbox, program
         self.port = port + 2 * VALIDATORS
         require_free_ports(range(self.port, self.port + 4))
-        self.devnet = Devnet(sandbox, program, program, port, VALIDATORS, {})
+        self.devnet = Devnet(sandbox, program, program, port, VALIDATORS, {"history": False})
         self.pids = self.devnet.pids
         self.genesis = ["--genesis", self.devnet.directory / "genesis.json"]
         options = ["--key", self.devnet.key, "--rpc", ",".join(self.devnet.urls)]
         self.folder = json.loads(output_of(program, "files", "init", "--json", *self.genesis, *options))["folder"]
         self.wait_for_all_validators()
-        self.export = self.serve("relay", self.port, *options, *(["--strict"] if is_strict else []))
+        self.export = self.serve("relay", self.port, *options, *flags)
 
     def serve(self, name: str, port: int, *options: object) -> Export:
         """Starts a relay that serves NFS on a port, and WebDAV on the next one."""
@@ -90,10 +91,11 @@ class Relay:
 class Ganesha:
     """NFS-Ganesha on a new local directory. It uses two ports from `port`. `syncs_names` adds a sync to CREATE and MKDIR."""
 
+    name = "Ganesha"
+    syncers_min = 1
+
     def __init__(self, sandbox: Sandbox, port: int, syncs_names: bool) -> None:
-        self.name = "Ganesha" if syncs_names else "stock Ganesha"
-        self.syncers_min = 1 if syncs_names else 0
-        home = sandbox.directory / self.name.lower().replace(" ", "-")
+        home = sandbox.directory / "ganesha"
         self.export = Export(str(home.resolve() / "export"), port, port + 1)
         require_free_ports([port, port + 1])
         Path(self.export.path).mkdir(parents=True)

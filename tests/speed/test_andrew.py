@@ -7,21 +7,21 @@ from unittest.mock import patch
 
 import andrew
 from andrew_phases import require_same, source_tree
-from nfs_trace import Event, parse_syncs
+from nfs_trace import DURABLE, Event, parse_syncs
 from processes import Failed
 
 
 class Durability(unittest.TestCase):
     def test_a_change_needs_syncs_in_different_processes_between_its_request_and_its_reply(self) -> None:
         calls, two = [Event("WRITE", 0, 1), Event("COMMIT", 10, 20)], [Event("a", 11, 12), Event("b", 11, 12)]
-        andrew.require_syncs("server", 3, calls, [*two, Event("c", 13, 14)])
+        andrew.require_syncs("server", DURABLE, 3, calls, [*two, Event("c", 13, 14)])
         for third in (Event("a", 13, 14), Event("c", 9, 14), Event("c", 19, 21)):
             with self.assertRaisesRegex(Failed, "COMMIT"):
-                andrew.require_syncs("server", 3, calls, [*two, third])
+                andrew.require_syncs("server", DURABLE, 3, calls, [*two, third])
 
     def test_a_trace_without_a_commit_fails(self) -> None:
         with self.assertRaisesRegex(Failed, "no COMMIT"):
-            andrew.require_syncs("server", 1, [], [])
+            andrew.require_syncs("server", DURABLE, 1, [], [])
 
     def test_only_successful_syncs_count(self) -> None:
         trace = "1.5 fdatasync(7)  = 0 <0.25>\n2.0 fsync(7) = -1 EIO (Input/output error) <0.5>\n3.0 fsync(7 <detached ...>\n"
