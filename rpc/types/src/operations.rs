@@ -7,7 +7,7 @@ pub(crate) mod calls;
 mod errors;
 
 pub use calls::{HashLock, hold_id};
-pub use errors::{explain_system_error, explain_system_failure};
+pub use errors::{explain_service_failure, explain_system_error, explain_system_failure};
 
 use crate::contract_calls::ESTIMATED_GAS;
 use quorate_types::codec::{Bytes, Text};

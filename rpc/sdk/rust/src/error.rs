@@ -5,7 +5,7 @@ use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::contract_calls::{revert_data, revert_details};
 use quorate_rpc_types::contracts::ContractReadView;
-use quorate_rpc_types::operations::explain_system_failure;
+use quorate_rpc_types::operations::{explain_service_failure, explain_system_failure};
 use quorate_rpc_types::status::TxStatusView;
 use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, may_be_done};
 use quorate_types::codec::DecodeError;
@@ -114,10 +114,7 @@ impl Error {
             "the transaction was not sent, because it fails in a simulation: {}",
             cause_of(steps, receipt)
         );
-        let mut error = Self::new(ErrorKind::Rejected, &message);
-        let data = serde_json::json!({ "reason": receipt.error, "receipt": receipt });
-        error.0.rpc = Some(RpcError { code: 0, message, data });
-        error
+        Self::rejected(message, serde_json::json!({ "reason": receipt.error, "receipt": receipt }))
     }
 
     /// Creates the error for a read that has failed in the EVM.
@@ -125,17 +122,19 @@ impl Error {
         let cause = result.error.as_deref().unwrap_or_default();
         let message = format!("the call failed: {cause}");
         let reason = if cause.contains("reverted") { "reverted" } else { "halted" };
-        let mut error = Self::new(ErrorKind::Rejected, &message);
-        let data = serde_json::json!({ "reason": reason, "revert_data": result.output });
-        error.0.rpc = Some(RpcError { code: 0, message, data });
-        error
+        Self::rejected(message, serde_json::json!({ "reason": reason, "revert_data": result.output }))
     }
 
     /// Creates the error for a query to which the chain's service has not replied.
     pub(crate) fn query_failed(cause: &str) -> Self {
-        let mut error = Self::new(ErrorKind::Rejected, format_args!("the query failed: {cause}"));
         let data = serde_json::json!({ "reason": "query_failed", "service_error": cause });
-        error.0.rpc = Some(RpcError { code: 0, message: error.to_string(), data });
+        Self::rejected(format!("the query failed: {cause}"), data)
+    }
+
+    /// Creates a rejection that has a reason and details, as if a node had sent it.
+    fn rejected(message: String, data: serde_json::Value) -> Self {
+        let mut error = Self::new(ErrorKind::Rejected, &message);
+        error.0.rpc = Some(RpcError { code: 0, message, data });
         error
     }
 
@@ -322,6 +321,9 @@ impl Failure for Error {
 }
 
 fn cause_of(steps: &[Step], receipt: &ReceiptView) -> String {
+    if let Some(cause) = explain_service_failure(steps, receipt) {
+        return cause;
+    }
     let details = match explain_system_failure(steps, receipt) {
         Some(cause) => format!(": {cause}"),
         None => revert_details(receipt),

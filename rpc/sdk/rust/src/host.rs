@@ -75,7 +75,8 @@ pub trait Host: Send + Sync + 'static {
     /// Returns the wall-clock time in Unix milliseconds.
     fn unix_ms(&self) -> u64;
 
-    /// Returns a number that differs between calls and between processes.
+    /// Returns a number that differs between calls and between processes. A verified query of a service is current only if no
+    /// node can predict it.
     fn random(&self) -> u64;
 
     /// Stops sending `http` requests through a proxy, because the client is about to carry private records.

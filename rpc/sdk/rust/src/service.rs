@@ -6,7 +6,6 @@ use crate::account::{Account, SendOptions};
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::host::BoxFuture;
-use crate::lock::lock;
 use crate::steps;
 use crate::trust::Trust;
 use quorate_rpc_types::service::{ServiceQuery, ServiceQueryView};
@@ -112,15 +111,17 @@ impl Client {
                 Err(error) => failure = Some(error),
             }
         }
-        match (tally.shortfall(), failure) {
-            (None, Some(error)) => Err(error),
-            (shortfall, failure) => {
-                let error = Error::new(ErrorKind::Unavailable, shortfall.unwrap_or_default());
-                Err(failure
-                    .into_iter()
-                    .fold(error, |error, last| error.with_note(format_args!("One node failed: {last}"))))
+        let unavailable = |shortfall| Error::new(ErrorKind::Unavailable, shortfall);
+        Err(match (tally.shortfall(), failure) {
+            (None, Some(error)) if error.reason() == Some("behind") => {
+                error.with_note("The validators wait for a block that they have voted on. Check that a quorum of them is running")
             }
-        }
+            (None, Some(error)) => error,
+            (Some(shortfall), Some(last)) => {
+                unavailable(shortfall).with_note(format_args!("One node failed: {last}"))
+            }
+            (shortfall, None) => unavailable(shortfall.unwrap_or_default()),
+        })
     }
 
     /// Removes the first request that completes, and returns its result. Unless the host is concurrent, they run in order.
@@ -147,8 +148,7 @@ impl Client {
         })?;
         let signed = result.attestation.ok_or_else(|| Error::unverified("the result is not signed"))?;
         let epoch = signed.attestation.epoch;
-        self.learn(trust, node, epoch).await?;
-        let light = lock(trust).light.clone();
+        let light = self.learn(trust, node, epoch).await?;
         if epoch != light.epoch() || light.pin_ahead().is_some() {
             return Err(self.unavailable(node, "it did not sign for the latest known validator set"));
         }

@@ -2,7 +2,7 @@
 
 use super::calls::SystemCall;
 use crate::block::ReceiptView;
-use crate::contract_calls::revert_data;
+use crate::contract_calls::{revert_data, revert_details};
 use quorate_types::contracts::{SERVICE, selector, system_abi};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{Address, Amount, Instruction, Step, Word};
@@ -97,7 +97,7 @@ pub fn explain_system_failure(steps: &[Step], receipt: &ReceiptView) -> Option<S
     let instruction = &steps.get(usize::from(receipt.instruction?))?.instruction;
     let Instruction::CallContract { address, value, .. } = instruction else { return None };
     if *address == SERVICE {
-        return explain_service_failure(receipt.error?).map(str::to_owned);
+        return explain_service_failure(steps, receipt);
     }
     if let Some(data) = revert_data(receipt) {
         return system_abi(*address).and_then(|_| explain_system_error(data));
@@ -108,11 +108,18 @@ pub fn explain_system_failure(steps: &[Step], receipt: &ReceiptView) -> Option<S
         .then(|| "this call needs an asset with issuer's controls".to_owned())
 }
 
-const fn explain_service_failure(error: ExecutionError) -> Option<&'static str> {
-    match error {
-        ExecutionError::NotPermitted => Some("this chain runs no service"),
-        ExecutionError::Halted => Some("the service needs a higher gas limit for this operation"),
-        ExecutionError::EngineFault => Some("the service panicked, and the nodes' logs have the message"),
-        _ => None,
-    }
+/// Explains why an operation of the service has failed, in place of the receipt's error, which speaks of a contract. Returns `None`
+/// for other steps and for errors that need no other words.
+#[must_use]
+pub fn explain_service_failure(steps: &[Step], receipt: &ReceiptView) -> Option<String> {
+    steps.get(usize::from(receipt.instruction?))?.instruction.called_address().filter(|to| *to == SERVICE)?;
+    Some(match receipt.error? {
+        ExecutionError::Reverted => format!("the service refused the operation{}", revert_details(receipt)),
+        ExecutionError::NotPermitted => "this chain runs no service".to_owned(),
+        ExecutionError::Halted => "the service needs a higher gas limit for this operation".to_owned(),
+        ExecutionError::EngineFault => {
+            "the service panicked, and the nodes' logs have the message".to_owned()
+        }
+        _ => return None,
+    })
 }

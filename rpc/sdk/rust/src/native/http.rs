@@ -21,6 +21,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use tokio::net::TcpStream;
+use tokio::sync::oneshot;
+
+/// How long a request goes on after its caller has stopped waiting. Ending it closes its connection, and a query leaves the
+/// slowest validators behind every time.
+const LINGER: Duration = Duration::from_millis(250);
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 type Post = hyper::Request<Full<Bytes>>;
@@ -70,10 +75,14 @@ struct Node {
     route: Route,
 }
 
-pub(super) struct TokioHost {
+struct Connections {
     direct: Pool<HttpConnector>,
     nodes: Vec<Node>,
     bypasses_plain_proxy: AtomicBool,
+}
+
+pub(super) struct TokioHost {
+    connections: Arc<Connections>,
     started: Instant,
 }
 
@@ -151,9 +160,12 @@ impl TokioHost {
             nodes.push(Node { url: url.trim_end_matches('/').to_owned(), authorization, route });
         }
         let direct = pool(&config, tcp());
-        Ok(Self { direct, nodes, bypasses_plain_proxy: AtomicBool::new(false), started: Instant::now() })
+        let connections = Connections { direct, nodes, bypasses_plain_proxy: AtomicBool::new(false) };
+        Ok(Self { connections: Arc::new(connections), started: Instant::now() })
     }
+}
 
+impl Connections {
     async fn exchange(&self, request: Request) -> Result<Response, Failure> {
         let Node { url, authorization, route } = &self.nodes[request.node];
         let mut post =
@@ -184,9 +196,21 @@ impl Host for TokioHost {
 
     fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
         Box::pin(async move {
-            let response = tokio::time::timeout(request.timeout, self.exchange(request))
-                .await
-                .map_err(|_| "the request timed out")?;
+            let (connections, timeout) = (Arc::clone(&self.connections), request.timeout);
+            let (mut respond, responded) = oneshot::channel();
+            tokio::spawn(async move {
+                let abandoned = async {
+                    respond.closed().await;
+                    tokio::time::sleep(LINGER).await;
+                };
+                tokio::select! {
+                    response = connections.exchange(request) => drop(respond.send(response)),
+                    () = abandoned => {}
+                }
+            });
+            let response =
+                tokio::time::timeout(timeout, responded).await.map_err(|_| "the request timed out")?;
+            let response = response.map_err(|_| "the request was interrupted")?;
             response.map_err(|error| {
                 let causes =
                     std::iter::successors(Some(&*error as &dyn std::error::Error), |error| error.source());
@@ -213,7 +237,7 @@ impl Host for TokioHost {
     }
 
     fn bypass_plain_proxy(&self) {
-        self.bypasses_plain_proxy.store(true, Ordering::SeqCst);
+        self.connections.bypasses_plain_proxy.store(true, Ordering::SeqCst);
     }
 }
 
@@ -221,7 +245,7 @@ impl Host for TokioHost {
 mod tests {
     use super::*;
     use crate::Settings;
-    use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+    use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
     use tokio::net::TcpListener;
 
     /// Returns a listener, and a client of the URL whose variable `ALL_PROXY` names that listener.
@@ -263,6 +287,24 @@ mod tests {
             assert!(head.contains("proxy-authorization: basic yw5uonbhc3m="), "{head}");
             assert_eq!(head.contains("bearer token"), has_token, "{head}");
         }
+    }
+
+    #[tokio::test]
+    async fn an_abandoned_request_keeps_its_connection_for_a_limited_time() {
+        let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let client =
+            crate::Client::builder([format!("http://{}", node.local_addr().unwrap())]).build().unwrap();
+        let received = async {
+            let mut stream = node.accept().await.unwrap().0;
+            stream.read_u8().await.unwrap();
+            (stream, Instant::now())
+        };
+        let (mut stream, abandoned) = tokio::select! {
+            received = received => received,
+            _ = client.chain_id() => panic!("the call ended without a response"),
+        };
+        stream.read_to_end(&mut Vec::new()).await.unwrap();
+        assert!(abandoned.elapsed() >= LINGER);
     }
 
     #[tokio::test]
