@@ -14,6 +14,7 @@ use quorate_types::proof::LightClient;
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::Duration;
 
 /// The person or program for whom a procedure runs. By default, messages are dropped and questions are refused.
 pub trait User: Send + Sync {
@@ -112,12 +113,11 @@ impl Session {
         if let Some(client) = self.sdk.get() {
             return Ok(client);
         }
-        let client = self.connect(Vec::new())?;
+        let client = self.connect(vec![self.node.clone()])?;
         Ok(self.sdk.get_or_init(|| client))
     }
 
-    fn connect(&self, mut nodes: Vec<Client>) -> Result<quorate_sdk::Client, Error> {
-        nodes.insert(0, self.node.clone());
+    fn connect(&self, nodes: Vec<Client>) -> Result<quorate_sdk::Client, Error> {
         // The client must not own itself, or it would never be dropped.
         let session = Self { sdk: Arc::default(), ..self.clone() };
         connect(nodes, self.trusted()?, self.risks, move |proof| {
@@ -127,8 +127,10 @@ impl Session {
 
     /// Runs a read-only query of the chain's service. Unless the node is trusted, it and `others` must include a quorum of the
     /// validators.
-    pub fn query_service(&self, others: Vec<Client>, query: &[u8]) -> Result<Vec<u8>, Error> {
-        run(self.connect(others)?.query_service(query))
+    pub fn query_service(&self, others: &[Client], query: &[u8]) -> Result<Vec<u8>, Error> {
+        // The nodes are asked in turn, so one that hangs must not take the usual minute.
+        let nodes = [&self.node].into_iter().chain(others).map(|node| node.within(Duration::from_secs(10)));
+        run(self.connect(nodes.collect::<Result<_, _>>()?)?.query_service(query))
     }
 
     /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted.

@@ -86,8 +86,9 @@ pub(crate) fn run(command: ServiceCommand, output: Output) -> Result<(), CliErro
 }
 
 fn query(args: &QueryArgs, output: Output) -> Result<(), CliError> {
-    let others = args.validators.iter().map(|url| args.node.other_client(url)).collect::<Result<_, _>>()?;
-    let reply = args.trust.session(&args.node)?.query_service(others, &args.request.bytes()?)?;
+    let others: Vec<_> =
+        args.validators.iter().map(|url| args.node.other_client(url)).collect::<Result<_, _>>()?;
+    let reply = args.trust.session(&args.node)?.query_service(&others, &args.request.bytes()?)?;
     let json = json!({ "reply": hex::encode(&reply), "verified": args.trust.genesis().is_some() });
     Ok(output.answer(&display_text(&reply), &json)?)
 }

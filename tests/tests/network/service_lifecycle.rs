@@ -2,17 +2,15 @@
 //! and after disaster recovery.
 
 use crate::chain::Chain;
-use crate::command_checks::command_line;
 use crate::devnet::Devnet;
 use crate::nodes::Node;
-use crate::program::{
-    DEADLINE, assert_says, command_of, example, fail, is_alive, succeed, text, wait_for_within, wait_until,
-};
+use crate::program::{DEADLINE, assert_says, example, fail, is_alive, succeed, wait_for_within, wait_until};
 use crate::recovery::Supervisor;
 use crate::seats::{path, secret};
-use crate::version4_shell::{Shell, block_on};
+use crate::services;
+use crate::version4_shell::Shell;
 use quorate_ledger::{SledStore, Store, Table};
-use quorate_sdk::{Account, Client, SendOptions, signer_from_file};
+use quorate_sdk::{Account, Client, signer_from_file};
 use quorate_types::Nonce;
 use quorate_types::codec::{Bytes, decode, encode};
 use quorate_types::contracts::SERVICE;
@@ -98,11 +96,11 @@ fn wait_for_operations(writers: &[Writer]) {
 }
 
 fn call(account: &Account, operation: &str) -> String {
-    String::from_utf8(block_on(account.call_service(operation, SendOptions::default())).unwrap()).unwrap()
+    services::call(account, operation).unwrap()
 }
 
 fn get(client: &Client, key: &str) -> String {
-    String::from_utf8(block_on(client.query_service(format!("get {key}"))).unwrap()).unwrap()
+    services::query(client, &format!("get {key}")).unwrap()
 }
 
 /// Returns a key's value according to one node alone.
@@ -112,9 +110,9 @@ fn get_from(devnet: &Devnet, index: u16, key: &str) -> String {
 
 /// Runs a command of a program with a service, which must succeed, and returns its output.
 fn run_with(program: &Path, devnet: &Devnet, line: &str) -> String {
-    let output = command_of(program).args(command_line(devnet, line)).output().unwrap();
-    assert!(output.status.success(), "{line}: {}", text(&output));
-    text(&output)
+    let (succeeded, output) = services::tool(program, devnet, line);
+    assert!(succeeded, "{line}: {output}");
+    output
 }
 
 /// Waits until a validator votes in the epoch of validator 0, and has caught up with it.

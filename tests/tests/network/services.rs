@@ -3,7 +3,7 @@
 use crate::api::{case, check_cases};
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-use crate::evm::metric;
+use crate::evm::{EthereumWallet, metric};
 use crate::files::proxy;
 use crate::program::{assert_says, command_of, example, program, text, wait_until};
 use crate::version4_shell::{Shell, block_on};
@@ -29,23 +29,19 @@ fn root(shell: &Shell, client: &Client) -> Account {
     client.account(signer_from_file(shell.0.beside("root")).unwrap())
 }
 
-fn call(account: &Account, operation: &str) -> Result<String, quorate_sdk::Error> {
+pub(crate) fn call(account: &Account, operation: &str) -> Result<String, quorate_sdk::Error> {
     block_on(account.call_service(operation, SendOptions::default()))
         .map(|reply| String::from_utf8(reply).unwrap())
 }
 
-fn query(client: &Client, query: &str) -> Result<String, quorate_sdk::Error> {
+pub(crate) fn query(client: &Client, query: &str) -> Result<String, quorate_sdk::Error> {
     block_on(client.query_service(query)).map(|reply| String::from_utf8(reply).unwrap())
 }
 
 /// Runs a command of this program, and returns whether it has succeeded, and its output.
-fn tool(program: &Path, devnet: &Devnet, line: &str) -> (bool, String) {
+pub(crate) fn tool(program: &Path, devnet: &Devnet, line: &str) -> (bool, String) {
     let output = command_of(program).args(command_line(devnet, line)).output().unwrap();
     (output.status.success(), text(&output))
-}
-
-fn log(devnet: &Devnet, index: usize) -> String {
-    fs::read_to_string(devnet.home(index).join("node.log")).unwrap()
 }
 
 #[test]
@@ -60,7 +56,10 @@ fn the_counter_works_with_the_commands_the_api_and_the_explorer() {
     for options in ["", "--genesis @genesis"] {
         assert_eq!(shell.succeed(&format!("service query sum {options}")).stdout, b"42\n");
     }
-    assert_says(&text(&shell.run("service call many --key @root")), &["failed", "expected a whole number"]);
+    assert_says(
+        &text(&shell.run("service call many --key @root")),
+        &["failed: the service refused the operation", "expected a whole number"],
+    );
     assert_says(&text(&shell.run("service call 1 --gas 21000 --key @root")), &["needs a higher gas limit"]);
     fs::write(shell.0.beside("steps"), r#"[{"type": "call_service", "operation_text": "-2"}]"#).unwrap();
     shell.shows(
@@ -68,6 +67,7 @@ fn the_counter_works_with_the_commands_the_api_and_the_explorer() {
         &[r#"sends the operation "-2" to the chain's service"#],
     );
     shell.shows("tx submit @file --wait", &["reply     40"]);
+    shell.fails("root", &format!("transfer --to {SERVICE} --amount 1"), "a service holds no money");
     let namespace = SERVICE;
     shell.proves("data", &format!("namespace={namespace} key={}", hex::encode("sum")), &[&hex::encode("40")]);
 
@@ -106,6 +106,12 @@ fn ethereum_tools_simulate_estimate_and_trace_an_operation() {
     assert_eq!(ask("eth_call", json!([call, "latest"])), "0x37");
     assert_eq!(ask("debug_traceCall", json!([call, "latest", { "tracer": "callTracer" }]))["output"], "0x37");
     assert_eq!(ask("eth_estimateGas", json!([call])), format!("{:#x}", 21_000 + 40 * input.len()));
+
+    let chain = shell.0.chain();
+    chain.commit(0, &EthereumWallet::funded(&shell.0, 0).sign(Some(SERVICE), 100_000, b"many"));
+    wait_until("the failure counts as an operation", || {
+        metric(&chain, 0, "quorate_service_operations_total{outcome=\"Reverted\"}") == 1.0
+    });
 }
 
 #[test]
@@ -226,15 +232,16 @@ fn a_panic_fails_an_operation_everywhere_or_stops_only_its_own_node() {
     let me = root(&shell, &verifying(&shell, &urls(&shell.0)));
     let error = call(&me, "panic").unwrap_err();
     assert_says(&error.to_string(), &["the service panicked"]);
+    let read = json!({ "address": SERVICE, "input": hex::encode("panic") });
+    let read: Value = shell.0.node(0).call("contract_read", &read).unwrap();
+    assert_eq!(read["error"], "the service panicked");
     shell.0.chain().wait_for_agreement();
-    assert_says(&log(&shell.0, 2), &["failed to spawn a unit in process"]);
+    assert_says(&shell.0.log(2), &["failed to spawn a unit in process"]);
 
     fs::write(shell.0.home(3).join("marker"), "").unwrap();
     assert_eq!(call(&me, "panic-if-exists marker").unwrap(), "");
     assert_eq!(call(&me, "append a x").unwrap(), "");
-    wait_until("the node with the other result has halted", || {
-        log(&shell.0, 3).contains("has stopped voting")
-    });
+    wait_until("the node with the other result has halted", || shell.0.log(3).contains("has stopped voting"));
     assert_eq!(shell.0.chain().status(3).height, error.receipt().unwrap().committed.height);
 
     shell.0.kill(3);
@@ -243,6 +250,13 @@ fn a_panic_fails_an_operation_everywhere_or_stops_only_its_own_node() {
     assert!(succeeded, "{output}");
     shell.0.chain().wait_for_agreement();
     shell.0.chain().check_all_blocks();
+
+    shell.0.kill(3);
+    fs::write(shell.0.home(3).join("marker"), "").unwrap();
+    let (succeeded, output) =
+        tool(&example("kv_for_tests"), &shell.0, "ledger verify --execute --home @net/validator-3");
+    assert!(!succeeded, "{output}");
+    assert_says(&output, &["kv:2 behaves differently"]);
 }
 
 #[test]

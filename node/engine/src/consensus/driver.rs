@@ -53,7 +53,8 @@ use tokio::sync::{mpsc, oneshot, watch};
 const VOTE_LOG_INCOMPLETE: &str = "this validator's vote log is incomplete, so it follows the chain without \
     voting. Rotate its keys with `quorate validator renew`";
 const RESULTS_DIFFER: &str = "validators computed different execution results for the same block. Check \
-    that all of them run an unmodified release on healthy hardware";
+    that all of them run an unmodified release on healthy hardware, and that the chain's service is \
+    deterministic if it has one";
 const HALTED: &str = "this node has stopped voting because its own chain or execution result contradicts a \
     certificate. Keep its directory for analysis, and see docs/operating/troubleshooting.md";
 

@@ -7,7 +7,7 @@ use crate::system_state::party_name;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::ContractSettingsOf;
 use quorate_rpc_client::types::system_state::{AssetControls, HoldsOf, RegistrySettings};
-use quorate_types::contracts::{ContractMode, ESCROW, REGISTRY};
+use quorate_types::contracts::{ContractMode, ESCROW, REGISTRY, SERVICE};
 use quorate_types::receipt::ExecutionError::{self, AgainstRules, HoldsAssets, NotPermitted, Reverted};
 use quorate_types::registry::RegistryCall;
 use quorate_types::state::{Power, Powers};
@@ -22,7 +22,7 @@ pub(super) fn explain(
 ) -> Option<String> {
     match (error, instruction) {
         (NotPermitted, Instruction::Transfer { to, .. } | Instruction::Mint { to, .. })
-            if matches!(to.wallet_address(), Some(ESCROW | REGISTRY)) =>
+            if matches!(to.wallet_address(), Some(ESCROW | REGISTRY | SERVICE)) =>
         {
             Some("A system address cannot be paid. To fund a hold, use `quorate tx create-hold`".to_owned())
         }

@@ -10,7 +10,7 @@ use crate::workers::Deadline;
 use quorate_rpc::ApiError;
 use quorate_rpc_types::contracts::{ContractRead, ContractReadView};
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{ContractMode, ContractRejection, TRANSACTION_GAS_MAX};
+use quorate_types::contracts::{ContractMode, ContractRejection, SERVICE, TRANSACTION_GAS_MAX};
 use quorate_types::execution::{Call, ContractEngine, Environment, RunResult};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::ContractReader;
@@ -67,6 +67,9 @@ fn run(
         RunResult::Refused(error) => (Some(error.to_string()), Vec::new()),
         RunResult::InsufficientBalance => {
             (Some("the caller's balance is less than the value".to_owned()), Vec::new())
+        }
+        RunResult::Fault if request.address == Some(SERVICE) => {
+            (Some("the service panicked".to_owned()), Vec::new())
         }
         _ => return Err(Error::internal("the EVM crashed during a call")),
     };

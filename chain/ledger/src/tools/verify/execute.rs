@@ -12,6 +12,8 @@ use crate::writer::Opened;
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
+#[cfg(feature = "v0_5")]
+use quorate_types::service::ServiceId;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -94,9 +96,18 @@ impl Execution {
             }
             Err(error) => {
                 self.stopped = true;
-                return Ok(Some(format!(
-                    "executing the block again failed: {error}. No later block was executed"
-                )));
+                let problem =
+                    format!("executing the block again failed: {error}. No later block was executed");
+                #[cfg(feature = "v0_5")]
+                if let (LedgerError::Diverged { .. }, Ok(Some(id))) =
+                    (error, ServiceId::of_chain(&opened.reader))
+                {
+                    return Ok(Some(format!(
+                        "{problem}. If nothing else is damaged, the ledger needs no repair, because this program's {id} \
+                         behaves differently from the service that executed the block. Use the program of that time"
+                    )));
+                }
+                return Ok(Some(problem));
             }
         }
         Ok(None)
