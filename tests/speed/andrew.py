@@ -19,7 +19,7 @@ import shutil
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Sequence, Set
+from collections.abc import Collection, Sequence
 from contextlib import closing
 from statistics import median
 
@@ -73,7 +73,7 @@ def require_tools() -> None:
         raise Failed(f"{tempfile.gettempdir()} is on {kind}, so a sync may not reach a disk. Set TMPDIR to ext4, XFS or Btrfs")
 
 
-def require_syncs(name: str, durable: Set[str], syncers_min: int, calls: Sequence[Event], syncs: Sequence[Event]) -> None:
+def require_syncs(name: str, durable: Collection[str], syncers_min: int, calls: Sequence[Event], syncs: Sequence[Event]) -> None:
     """Fails if a server has acknowledged a `durable` call before `syncers_min` processes had synced, or has received no COMMIT."""
     if not any(call.name == "COMMIT" for call in calls):
         raise Failed(f"the client has sent no COMMIT to {name}, so its writes may not be durable. Use libnfs 4 or 5")
@@ -81,7 +81,7 @@ def require_syncs(name: str, durable: Set[str], syncers_min: int, calls: Sequenc
         raise Failed(f"{name} has replied to {dict(early)} before {syncers_min} of its processes had synced, so durability is not equal")
 
 
-def traced_run(sandbox: Sandbox, server: Server, port: int, durable: Set[str]) -> Run:
+def traced_run(sandbox: Sandbox, server: Server, port: int, durable: Collection[str]) -> Run:
     """Runs the benchmark once through a recording proxy on `port`, checks the server's durability and prints the counts."""
     require_free_ports([port])
     phases = []
