@@ -4,30 +4,30 @@ from __future__ import annotations
 
 import binascii
 import json
-import os
-import random
 import re
-import threading
-import time
-from collections.abc import Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 import method
+from closed_loop import ClosedLoop, Lane
+from cometbft_apps import Application
 from method import Figures
 from processes import Failed, Http, Sandbox, output_of, require_free_ports, until
 
 VALIDATORS = 4
 #: The number of transactions in one JSON-RPC batch.
 BATCH = 250
-#: The time between two requests for new blocks during the peak.
-POLL_SECONDS = 0.01
 #: The number of blocks that `/blockchain` returns at most.
 BLOCKS_PER_PAGE = 20
+#: The time that the validators may take to read their state into memory and connect.
+START_SECONDS = 600
+#: The consensus step in which a validator waits for transactions.
+NEW_ROUND = "2"
 
 #: The settings of every run, by `section.key` of config.toml. None of them changes what is synced to disk.
 SETTINGS: dict[str, object] = {
-    "proxy_app": "noop",
     "log_level": "error",
     "rpc.max_request_batch_size": BATCH,
     "p2p.pex": False,
@@ -39,6 +39,8 @@ SETTINGS: dict[str, object] = {
     "mempool.size": 200_000,
     "mempool.cache_size": 200_000,
     "mempool.recheck": False,
+    # No validator fails, so a proposer that is slow with a large block must not cost a round.
+    "consensus.timeout_propose": "30s",
     "consensus.timeout_commit": "0s",
     "consensus.skip_timeout_commit": True,
     "storage.discard_abci_responses": True,
@@ -73,21 +75,17 @@ def with_settings(config: str, settings: Mapping[str, object]) -> str:
     return "\n".join([*lines, ""])
 
 
-def requests(procedure: bytes, count: int) -> list[bytes]:
-    """Encodes calls with distinct transactions. They have the form `key=value`, so that the `kvstore` application accepts them too."""
-    size = method.TRANSACTION_BYTES - len("0000=")
-    values = binascii.hexlify(os.urandom(size * count // 2 + 1))
-    first = random.randrange(method.KEYS)
-    transactions = (b"%04d=%b" % ((first + index) % method.KEYS, values[index * size : (index + 1) * size]) for index in range(count))
-    call = b'{"jsonrpc":"2.0","id":1,"method":"%b","params":{"tx":"%%b"}}' % procedure
-    return [call % binascii.b2a_base64(transaction, newline=False) for transaction in transactions]
+def request(procedure: bytes, transaction: bytes) -> bytes:
+    """Encodes a JSON-RPC call that submits a transaction."""
+    return b'{"jsonrpc":"2.0","id":1,"method":"%b","params":{"tx":"%b"}}' % (procedure, binascii.b2a_base64(transaction, newline=False))
 
 
 class Cluster:
     """A running network on a new chain. Validator I serves RPC on the port plus 2*I, and accepts peers on the next port."""
 
-    def __init__(self, sandbox: Sandbox, program: Path, port: int, settings: Mapping[str, object]) -> None:
+    def __init__(self, sandbox: Sandbox, program: Path, port: int, app: Application, settings: Mapping[str, object]) -> None:
         require_free_ports(range(port, port + 2 * VALIDATORS))
+        self.app = app
         self.ports = range(port, port + 2 * VALIDATORS, 2)
         root = sandbox.directory
         output_of(program, "testnet", "--home", root / "home", "--o", root, "--v", VALIDATORS, "--populate-persistent-peers=false")
@@ -106,10 +104,11 @@ class Cluster:
             config = home / "config/config.toml"
             # The template of 0.40 lacks a line break between a comment and this key.
             generated = config.read_text().replace("}bootstrap_peers", "}\nbootstrap_peers")
-            config.write_text(with_settings(generated, {**settings, **own}))
+            config.write_text(with_settings(generated, {**SETTINGS, **settings, **own, "proxy_app": app.name}))
+            app.install(home)
             self.processes.append(sandbox.spawn(home.name, [program, "start", "--home", home]))
         self.pids = [process.pid for process in self.processes]
-        until("all CometBFT validators are connected and have a block", lambda: all(map(self.is_ready, self.ports)))
+        until("all CometBFT validators are connected and have a block", lambda: all(map(self.is_ready, self.ports)), START_SECONDS)
 
     def is_ready(self, port: int) -> bool:
         """Checks whether a validator is connected to all others and takes part in consensus."""
@@ -120,94 +119,65 @@ class Cluster:
         has_peers = int(node.json("/net_info")["result"]["n_peers"]) == VALIDATORS - 1
         return has_peers and not progress["catching_up"] and int(progress["latest_block_height"]) > 0
 
+    def require_executed(self, count: int) -> None:
+        """Fails unless every validator has executed this number of transactions."""
+        for port in self.ports:
+            self.app.require_executed(Http(port), count)
 
-class Broadcasts:
-    """A closed loop of `broadcast_tx_async` in batches, with one connection to each validator."""
 
-    def __init__(self, cluster: Cluster, in_flight: int) -> None:
-        self.in_flight = in_flight
-        self.node = Http(cluster.ports[0])
-        self.height, self.sent, self.in_blocks, self.is_over = 0, 0, 0, False
-        self.changed = threading.Condition()
-        self.threads = ThreadPoolExecutor(VALIDATORS)
-        self.senders = [self.threads.submit(self.send, Http(port)) for port in cluster.ports]
+class Blocks:
+    """Follows a validator's chain by the blocks' metadata, so that the validator need not encode the transactions again."""
 
-    def send(self, node: Http) -> None:
-        """Sends batches to one validator whenever there is room."""
-        while True:
-            with self.changed:
-                self.changed.wait_for(lambda: self.is_over or self.sent - self.in_blocks + BATCH <= self.in_flight)
-                if self.is_over:
-                    return
-                self.sent += BATCH
-            _, response = node.send("POST", "/", b"[%b]" % b",".join(requests(b"broadcast_tx_async", BATCH)))
-            if response.count(b'"hash"') != BATCH:
-                raise Failed(f"CometBFT has rejected a transaction: {response[response.find(b'error') :][:200]!r}")
+    def __init__(self, node: Http) -> None:
+        self.node, self.height = node, 0
 
-    def poll(self) -> None:
-        """Counts the transactions of new blocks from their metadata, so that no node has to encode them again."""
+    def newly_committed(self) -> int:
+        """Returns the number of transactions in the blocks since the last call."""
         response = self.node.json(f"/blockchain?minHeight={self.height + 1}&maxHeight={self.height + BLOCKS_PER_PAGE}")
         # A range above the latest block is an error.
         blocks = response.get("result", {}).get("block_metas", [])
-        with self.changed:
-            self.height += len(blocks)
-            self.in_blocks += sum(int(block["num_txs"]) for block in blocks)
-            if blocks:
-                self.changed.notify_all()
+        self.height += len(blocks)
+        return sum(int(block["num_txs"]) for block in blocks)
 
-    def run(self, seconds: float) -> None:
-        """Follows the chain while the senders work."""
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            time.sleep(POLL_SECONDS)
-            self.poll()
-            for sender in self.senders:
-                if sender.done():
-                    sender.result()
 
-    def committed(self) -> int:
-        """Returns the number of transactions in blocks."""
-        return self.in_blocks
-
-    def close(self) -> None:
-        """Ends the senders."""
-        with self.changed:
-            self.is_over = True
-            self.changed.notify_all()
-        self.threads.shutdown()
-
-    def finish(self) -> None:
-        """Waits for the pending transactions, and checks that none was committed twice."""
-        self.close()
-        while self.in_blocks < self.sent:
-            method.next_commit(self)
-        if self.in_blocks != self.sent:
-            raise Failed(f"CometBFT has committed {self.in_blocks} transactions, but {self.sent} were sent")
+def broadcast(node: Http, transactions: Sequence[bytes]) -> None:
+    """Sends a batch of `broadcast_tx_async`."""
+    _, response = node.send("POST", "/", b"[%b]" % b",".join(request(b"broadcast_tx_async", one) for one in transactions))
+    if response.count(b'"hash"') != len(transactions):
+        raise Failed(f"CometBFT has rejected a transaction: {response[response.find(b'error') :][:200]!r}")
 
 
 def peak(cluster: Cluster, seconds: float, in_flight: int) -> Figures:
-    """Measures the peak rate of transactions."""
-    load = Broadcasts(cluster, in_flight)
-    try:
-        return method.peak(load, seconds, cluster.pids)
-    finally:
-        load.close()
+    """Measures the peak rate of transactions, with one connection to each validator."""
+    lanes: list[Lane] = [(cluster.app.batches(index, BATCH), partial(broadcast, Http(port))) for index, port in enumerate(cluster.ports)]
+    with closing(ClosedLoop(lanes, Blocks(Http(cluster.ports[0])).newly_committed, in_flight)) as load:
+        figures = method.peak(load, seconds, cluster.pids)
+    cluster.require_executed(load.sent)
+    return figures
 
 
 def latency(cluster: Cluster, count: int) -> Figures:
     """Measures `broadcast_tx_commit` at the proposer of the next block, which saves the gossip of the transaction."""
     nodes = {node.json("/status")["result"]["validator_info"]["address"]: node for node in map(Http, cluster.ports)}
+    singles = cluster.app.batches(0, 1)
+
+    def idle_proposer() -> Http | None:
+        # A block that changes the state is followed by an empty one with the new root hash, which must not delay the transaction.
+        states = [node.json("/consensus_state")["result"]["round_state"] for node in nodes.values()]
+        steps = {state["height/round/step"] for state in states}
+        return nodes[states[0]["proposer"]["address"]] if len(steps) == 1 and steps.pop().endswith(f"/{NEW_ROUND}") else None
 
     def prepare() -> Callable[[], None]:
-        states = [node.json("/consensus_state")["result"]["round_state"] for node in nodes.values()]
-        newest = max(states, key=lambda state: [int(part) for part in state["height/round/step"].split("/")])
-        proposer, request = nodes[newest["proposer"]["address"]], requests(b"broadcast_tx_commit", 1)[0]
+        proposer = until("all CometBFT validators wait for a transaction", idle_proposer)
+        call = request(b"broadcast_tx_commit", next(singles)[0])
 
         def commit() -> None:
-            response = proposer.json("/", request)
+            response = proposer.json("/", call)
             if not int(response.get("result", {}).get("height", 0)):
                 raise Failed(f"CometBFT has not committed a transaction: {response}")
 
         return commit
 
-    return method.latency(prepare, count)
+    figures = method.latency(prepare, count)
+    cluster.require_executed(method.WARM_UP_SINGLES + count)
+    return figures

@@ -12,10 +12,11 @@ import tempfile
 import unittest
 from contextlib import redirect_stderr
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 from xml.etree import ElementTree
 
 import chart
+import cometbft_apps
 import cometbft_cluster
 import compare
 import cpu_scenarios
@@ -70,9 +71,21 @@ class Peers(unittest.TestCase):
             cometbft_cluster.with_settings(config, {"rpc.pex": False})
 
     def test_cometbft_gets_distinct_transactions_of_the_size_of_a_transfer(self) -> None:
-        calls = cometbft_cluster.requests(b"broadcast_tx_async", 50)
+        calls = [cometbft_cluster.request(b"broadcast_tx_async", one) for one in next(cometbft_apps.Noop().batches(0, 50))]
         transactions = {base64.b64decode(json.loads(call)["params"]["tx"]) for call in calls}
         self.assertEqual([len(one) for one in transactions], [method.TRANSACTION_BYTES] * 50)
+
+    def test_a_bank_validator_must_apply_all_transfers_and_verify_each_once(self) -> None:
+        def require_ten(applied: int, failed: int, verified: int) -> None:
+            totals = json.dumps({"applied": applied, "failed": failed, "verified": verified})
+            with patch("cometbft_apps.output_of"):
+                bank = cometbft_apps.Bank(Path(), Path(), 4, 4, 10)
+            bank.require_executed(Mock(json=lambda _: {"result": {"response": {"data": totals}}}), 10)
+
+        require_ten(10, 0, 10)
+        for totals in [(9, 1, 10), (10, 0, 9), (10, 0, 11)]:
+            with self.assertRaisesRegex(Failed, "10 transfers were sent"):
+                require_ten(*totals)
 
     def test_a_rejected_put_is_not_counted_however_the_frames_are_split(self) -> None:
         trailers = etcd_cluster.END_STREAM | etcd_cluster.END_HEADERS
@@ -99,6 +112,27 @@ class Comparison(unittest.TestCase):
             measurement.tune(1, lambda figures: figures["score"])
         self.assertEqual(measurement.settings, {"a": 3, "b": 2})
         self.assertIn({"change": {"b": 9}, "outcome": "unsupported"}, measurement.trials)
+
+    def test_trials_use_the_cheaper_measurement_and_one_run_can_give_both_figures(self) -> None:
+        def trial(settings: compare.Settings, _: int) -> Figures:
+            return {"peak_per_s": settings["a"]}
+
+        peak = compare.Measurement(lambda settings, _: {"peak_per_s": 10 * settings["a"], "p50_ms": 3}, {"a": 1}, {"a": [2]}, trial)
+        system = compare.System("A", "", "", peak, None)
+        with redirect_stderr(io.StringIO()):
+            system.tune()
+            system.run(1, 1)
+        self.assertEqual([one["outcome"] for one in peak.trials], [{"peak_per_s": 1}, {"peak_per_s": 2}])
+        self.assertEqual(system.results()["medians"], {"peak_per_s": 20, "p50_ms": 3})
+
+    def test_systems_are_selected_by_their_programs_or_by_name(self) -> None:
+        programs = ["--quorate", sys.executable, "--cometbft", sys.executable]
+        self.assertEqual(compare.arguments(programs).systems, ["quorate", "equal", "noop", "noop-no-gossip"])
+        self.assertEqual(compare.arguments([*programs, "--systems", "equal", "quorate"]).systems, ["quorate", "equal"])
+        for expected, words in {"needs --etcd": ["--systems", "etcd"], "a multiple of": ["--accounts", "1001"]}.items():
+            with redirect_stderr(io.StringIO()) as errors, self.assertRaises(SystemExit):
+                compare.arguments([*programs, *words])
+            self.assertIn(expected, errors.getvalue())
 
     def test_the_table_and_the_chart_show_the_medians_also_if_a_peer_is_better(self) -> None:
         def system(name: str, peaks: list[float], p50_ms: float) -> dict[str, object]:
