@@ -18,6 +18,8 @@ class Application(Protocol):
 
     #: The value of the setting `proxy_app`.
     name: str
+    #: The time under load, in addition to the common warm-up, until blocks have their full size.
+    ramp_seconds: float
 
     def install(self, home: Path) -> None:
         """Gives a new validator the initial state."""
@@ -38,6 +40,7 @@ class Noop:
     """CometBFT's built-in application that accepts any bytes and stores nothing."""
 
     name = "noop"
+    ramp_seconds = 0.0
 
     def install(self, home: Path) -> None:
         """Does nothing, because there is no state."""
@@ -55,6 +58,7 @@ class Bank:
     """The application that does equal work. Its state and its signed transfers are created once, and serve every run."""
 
     name = "bank"
+    ramp_seconds = 8.0
 
     def __init__(self, program: Path, directory: Path, accounts: int, connections: int, transfers: int) -> None:
         self.directory = directory

@@ -151,6 +151,7 @@ def peak(cluster: Cluster, seconds: float, in_flight: int) -> Figures:
     """Measures the peak rate of transactions, with one connection to each validator."""
     lanes: list[Lane] = [(cluster.app.batches(index, BATCH), partial(broadcast, Http(port))) for index, port in enumerate(cluster.ports)]
     with closing(ClosedLoop(lanes, Blocks(Http(cluster.ports[0])).newly_committed, in_flight)) as load:
+        load.run(cluster.app.ramp_seconds)
         figures = method.peak(load, seconds, cluster.pids)
     cluster.require_executed(load.sent)
     return figures

@@ -37,13 +37,16 @@ Candidates = Mapping[str, Sequence[object]]
 
 IN_FLIGHT: Candidates = {"in_flight": [1000, 16000]}
 FIRST_IN_FLIGHT = {"in_flight": 4000}
+IN_FLIGHT_MAX = 64000
 SLEEP, FLUSH = "consensus.peer_gossip_sleep_duration", "p2p.flush_throttle_timeout"
 COMETBFT_BOTH: Candidates = {"p2p.libp2p.enabled": [True], "db_backend": ["pebbledb"]}
-COMETBFT_PEAK: Candidates = {"in_flight": [1000, 16000, 64000], SLEEP: ["2ms"], FLUSH: ["1ms"], **COMETBFT_BOTH}
+COMETBFT_PEAK: Candidates = {"in_flight": [1000, 16000, IN_FLIGHT_MAX], SLEEP: ["2ms"], FLUSH: ["1ms"], **COMETBFT_BOTH}
 COMETBFT_LATENCY: Candidates = {SLEEP: ["100us", "300us", "2ms"], FLUSH: ["100us"], **COMETBFT_BOTH}
 #: A large block shares more of the tree's inner nodes between its transfers, and lets signatures be verified in batches.
 EQUAL_PEAK_SETTINGS = {"in_flight": 16000, "mempool.broadcast": False}
-EQUAL_PEAK: Candidates = {"in_flight": [4000, 64000], "mempool.broadcast": [True]}
+EQUAL_PEAK: Candidates = {"in_flight": [IN_FLIGHT_MAX], "mempool.broadcast": [True]}
+#: Such blocks take seconds each, so a shorter trial would count too few of them.
+EQUAL_TRIAL_SECONDS = 20
 TRIAL_SECONDS, TRIAL_SINGLES = 4, 40
 #: The upper bounds keep little or no state, so their runs last at most this long.
 BOUND_SECONDS = 10
@@ -185,16 +188,19 @@ def equal(options: argparse.Namespace, directory: Path) -> System:
     progress("creating CometBFT's accounts and transfers", options.accounts)
     connections = cometbft_cluster.VALIDATORS
     singles = connections * (method.WARM_UP_SINGLES + max(options.count, TRIAL_SINGLES))
+    seconds = options.seconds if options.no_tuning else max(options.seconds, EQUAL_TRIAL_SECONDS)
     # A run starts and ends at a block, and one block can hold all transfers in flight.
-    load = options.ceiling * (method.WARM_UP_SECONDS + max(options.seconds, TRIAL_SECONDS)) + 4 * 64000
+    load = options.ceiling * math.ceil(Bank.ramp_seconds + method.WARM_UP_SECONDS + seconds) + 4 * IN_FLIGHT_MAX
     bank = Bank(options.cometbft, directory / "bank", options.accounts, connections, max(load, singles))
     small = Bank(options.cometbft, directory / "small", method.KEYS, connections, singles)
+    peak = cometbft_peak(options, bank)
+    peak_settings = {**cometbft_cluster.PEAK_SETTINGS, **EQUAL_PEAK_SETTINGS}
     return System(
         "CometBFT, equal work",
         f"BFT, transfers, {options.accounts:,} accounts",
         output_of(options.cometbft, "version"),
         # The best block size depends on the size of the tree, so only the trials of the latency use a small one.
-        Measurement(cometbft_peak(options, bank), {**cometbft_cluster.PEAK_SETTINGS, **EQUAL_PEAK_SETTINGS}, EQUAL_PEAK),
+        Measurement(peak, peak_settings, EQUAL_PEAK, lambda settings, _: peak(settings, EQUAL_TRIAL_SECONDS)),
         Measurement(cometbft_latency(options, bank), cometbft_cluster.LATENCY_SETTINGS, COMETBFT_LATENCY, cometbft_latency(options, small)),
     )
 

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -52,9 +53,14 @@ type store struct {
 	hash     []byte
 }
 
-func openDatabase(directory string) (dbm.DB, error) {
+func openDatabase(directory string) (*dbm.GoLevelDB, error) {
 	// Hashes and keys cannot be compressed. The tree's keys ascend, so the tables rarely overlap and need no Bloom filter.
-	options := &opt.Options{WriteBuffer: 64 * opt.MiB, CompactionTableSize: 64 * opt.MiB, Compression: opt.NoCompression}
+	options := &opt.Options{
+		WriteBuffer:         16 * opt.MiB,
+		CompactionTableSize: 16 * opt.MiB,
+		BlockCacheCapacity:  32 * opt.MiB,
+		Compression:         opt.NoCompression,
+	}
 	return dbm.NewGoLevelDBWithOpts("bank", directory, options)
 }
 
@@ -73,8 +79,19 @@ func createStore(directory string, accounts map[address]account) error {
 	if err := setAll(tree, accounts); err != nil {
 		return err
 	}
-	_, _, err = tree.SaveVersion()
-	return err
+	if _, _, err := tree.SaveVersion(); err != nil {
+		return err
+	}
+	// Otherwise each validator would compact its copy during a run.
+	if err := errors.Join(database.ForceCompact(nil, nil), database.Close()); err != nil {
+		return err
+	}
+	// Opening the database again deletes the tables that the compaction has replaced.
+	reopened, err := openDatabase(directory)
+	if err != nil {
+		return err
+	}
+	return reopened.Close()
 }
 
 // openStore reads the whole state into memory, so that a run starts with warm caches.
