@@ -162,6 +162,7 @@ FULL_STEPS = {
         packages="python3-venv shellcheck",
         nice=5,
     ),
+    "gofmt": Step("full", "formatting of the speed comparison's Go code", "tests/speed/check.sh --format", lanes=("tests",)),
     # The deadline allows for compiling mdBook and lychee where they cannot be installed from conda-forge.
     "manual": Step(
         "full",

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Tests the programs of the speed comparison. It judges no speed.
+#
+#   tests/speed/check.sh --format   checks the formatting of the Go code, and compiles nothing
+#   tests/speed/check.sh PROGRAM    runs go vet, the Go tests, and short runs of compare.py and erc20.py
+#
+# PROGRAM is the binary `quorate`. The runs use 12 ports from $QUORATE_TEST_PORT (default 21000). Exits with 77 if a tool
+# is not available.
+set -euo pipefail
+skip() { echo "skipped: $1"; exit 77; }
+[ $# = 1 ] || { echo "usage: $0 --format | PROGRAM" >&2; exit 2; }
+command -v go >/dev/null 2>&1 || skip "Go 1.26 or later is needed"
+here=$(realpath "$(dirname "$0")")
+
+if [ "$1" = --format ]; then
+    differences=$(gofmt -d "$here/cometbft") || { echo "$differences"; exit 1; }
+    [ -z "$differences" ] || { echo "$differences"; exit 1; }
+    exit 0
+fi
+
+export QUORATE_PROGRAM COMETBFT_PROGRAM
+QUORATE_PROGRAM=$(realpath "$1")
+cd "$here/../.."
+tools=$(realpath --canonicalize-missing "${CARGO_TARGET_DIR:-target}/speed-check")
+COMETBFT_PROGRAM=$tools/cometbft
+go vet -C "$here/cometbft" -tags pebbledb .
+go test -C "$here/cometbft" -tags pebbledb .
+go build -C "$here/cometbft" -tags pebbledb -o "$COMETBFT_PROGRAM" .
+
+[ -x "$tools/bin/pip" ] || python3 -m venv "$tools" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+"$tools/bin/pip" install --quiet --disable-pip-version-check --requirement tests/ethereum-api/requirements.txt ||
+    skip "the Python packages cannot be installed"
+npm install --silent --ignore-scripts --prefix "$tools/foundry" @foundry-rs/anvil@1.7.1 || skip "anvil cannot be installed with npm"
+for directory in "$tools"/foundry/node_modules/@foundry-rs/anvil-*/bin; do PATH=$directory:$PATH; done
+exec "$tools/bin/python" -B -m unittest discover --start-directory tests/speed --pattern short_runs.py
