@@ -81,6 +81,10 @@ impl<T, const MAX: usize> Default for List<T, 0, MAX> {
 }
 
 impl<const MAX: usize> Bytes<MAX> {
+    pub(crate) fn into_vec(self) -> Vec<u8> {
+        self.0
+    }
+
     /// Creates a byte string from a vector.
     ///
     /// # Errors
@@ -189,11 +193,10 @@ impl<T: BorshDeserialize, const MIN: usize, const MAX: usize> BorshDeserialize f
 fn read_bytes<R: Read>(reader: &mut R, length: usize) -> IoResult<Vec<u8>> {
     const STEP: usize = 4096;
     let mut bytes = Vec::with_capacity(length.min(STEP));
-    let mut buffer = [0; STEP];
     while bytes.len() < length {
-        let step = (length - bytes.len()).min(STEP);
-        reader.read_exact(&mut buffer[..step])?;
-        bytes.extend_from_slice(&buffer[..step]);
+        let read = bytes.len();
+        bytes.resize(length.min(read + STEP), 0);
+        reader.read_exact(&mut bytes[read..])?;
     }
     Ok(bytes)
 }

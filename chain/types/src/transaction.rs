@@ -168,8 +168,7 @@ impl Transaction {
                 "a signature includes the sender's own key, which the encoding must omit".into(),
             ));
         }
-        let keys: Vec<_> = parts.witnesses.iter().map(|w| w.name(account)).collect();
-        if !keys.is_sorted_by(|a, b| a < b) {
+        if !parts.witnesses.iter().map(|w| w.name(account)).is_sorted_by(|a, b| a < b) {
             return Err(DecodeError(
                 "the signatures are not sorted by key, or a key has signed twice".into(),
             ));
@@ -342,8 +341,10 @@ impl BorshSerialize for Transaction {
 
 impl BorshDeserialize for Transaction {
     fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
-        let bytes = Bytes::<TRANSACTION_BYTES_MAX>::deserialize_reader(reader)?;
-        Self::from_bytes(&bytes).map_err(|error| crate::codec::invalid(&error.0))
+        let mut bytes = Bytes::<TRANSACTION_BYTES_MAX>::deserialize_reader(reader)?.into_vec();
+        bytes.shrink_to_fit();
+        let transaction = decode(&bytes).and_then(|parts| Self::from_parts(parts, bytes));
+        transaction.map_err(|error| crate::codec::invalid(&error.0))
     }
 }
 

@@ -39,12 +39,12 @@ pub fn verify_batch(signed: &[SignedMessage<'_>]) -> Vec<bool> {
     verdicts
 }
 
-/// Maximum number of signatures that are verified individually, because a batch would not be faster.
+/// Maximum number of signatures, of which one is invalid, that are verified individually instead of being bisected.
 const SINGLY_MAX: usize = 3;
 
 /// Returns whether all the signatures are valid.
 fn holds(signed: &[SignedMessage<'_>]) -> bool {
-    if signed.len() <= SINGLY_MAX {
+    if signed.len() <= 1 {
         return signed.iter().all(|one| verify_zip215(*one));
     }
     weighted_sum(signed).is_some_and(|sum| sum.mul_by_cofactor().is_identity())
@@ -97,7 +97,6 @@ mod tests {
             .collect();
         let singly: Vec<_> = signed.iter().map(|one| verify_zip215(*one)).collect();
         assert_eq!(verify_batch(&signed), singly);
-        // Small batches are verified individually.
         for count in 0..6 {
             assert_eq!(verify_batch(&signed[..count]), singly[..count]);
         }

@@ -94,10 +94,14 @@ impl std::fmt::Debug for SecretKey {
 /// Fails if the key is not canonically encoded or has small order.
 pub fn check_registrable(key: PublicKey) -> Result<(), KeyError> {
     let parsed = VerifyingKey::from_bytes(&key.0).map_err(|_| KeyError::NotCanonical)?;
-    if parsed.to_edwards().compress().to_bytes() != key.0 {
+    // Encoding a point costs as much as decoding it. A second encoding exists only if x is 0, which makes the key
+    // weak, or if y is at least 2^255 − 19.
+    let is_weak = parsed.is_weak();
+    let may_be_unreduced = key.0[1..31] == [0xff; 30];
+    if (is_weak || may_be_unreduced) && parsed.to_edwards().compress().to_bytes() != key.0 {
         return Err(KeyError::NotCanonical);
     }
-    if parsed.is_weak() { Err(KeyError::Weak) } else { Ok(()) }
+    if is_weak { Err(KeyError::Weak) } else { Ok(()) }
 }
 
 /// A secret as text in a key file. It is erased from memory when it is dropped.
@@ -114,6 +118,22 @@ impl Drop for SecretText {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// The keys have every y below 256 or above 2^255 − 257, with both signs.
+    #[test]
+    fn exactly_the_keys_that_encode_differently_are_not_canonical() {
+        for (filler, first, sign) in
+            (0..1_024_u16).map(|case| ([0, 0xff][usize::from(case >> 9)], case as u8, case >> 8 & 1))
+        {
+            let mut key = [filler; 32];
+            (key[0], key[31]) = (first, filler >> 1 | (sign as u8) << 7);
+            let encoded = VerifyingKey::from_bytes(&key).ok().map(|parsed| parsed.to_edwards().compress().0);
+            assert_eq!(
+                check_registrable(PublicKey(key)) == Err(KeyError::NotCanonical),
+                encoded != Some(key)
+            );
+        }
+    }
 
     #[cfg(feature = "random")]
     #[test]

@@ -30,7 +30,7 @@ pub(super) fn point_of(key: &PublicKey) -> Option<EdwardsPoint> {
         return Some(*point);
     }
     let point = CompressedEdwardsY(key.0).decompress()?;
-    *slot = Some(Box::new((*key, point)));
+    **slot.get_or_insert_default() = (*key, point);
     Some(point)
 }
 

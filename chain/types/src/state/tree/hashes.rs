@@ -7,8 +7,10 @@ use std::fmt;
 pub type Digest = [u8; 32];
 
 /// The BLAKE3 hash of a state key, which determines the key's position in the tree.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct KeyHash(pub Digest);
+
+crate::ids::map_key!(KeyHash);
 
 /// The BLAKE3 hash that commits to a state entry's value. For a ledger entry, it also covers the key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
