@@ -163,6 +163,11 @@ impl Queue {
         self.remove(last)
     }
 
+    /// Returns whether [`Self::advance`] would change the queue.
+    pub(super) const fn is_behind(&self, next: Nonce) -> bool {
+        self.next.0 < next.0
+    }
+
     /// Advances the account's next nonce to `next`. Removes and returns the transactions with lower nonces.
     pub(super) fn advance(&mut self, next: Nonce) -> Vec<Waiting> {
         let mut used = Vec::new();

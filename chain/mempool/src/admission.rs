@@ -132,8 +132,10 @@ impl Mempool {
         }
         let (account, nonce, valid_until) = (body.account, body.nonce, body.valid_until);
         self.limits.check_nonce(next, nonce)?;
-        let used = self.change(account, |queue| queue.advance(next));
-        self.forget(used.unwrap_or_default());
+        if self.accounts.get(&account).is_some_and(|queue| queue.is_behind(next)) {
+            let used = self.change(account, |queue| queue.advance(next));
+            self.forget(used.unwrap_or_default());
+        }
         let (gapped, victims) = self.find_place(&transaction, claim.as_ref(), next)?;
         let displaced = self.make_room(account, transaction.bytes().len(), gapped, victims);
         self.bytes += transaction.bytes().len();

@@ -3,9 +3,8 @@
 //! account that holds the most loses its last transaction.
 
 use super::claim::Group;
-use hashbrown::HashMap;
 use quorate_types::ids::AccountId;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Add, Sub};
 
 /// The bytes that each transaction counts for in addition to its size, when groups are compared. The limits
@@ -107,9 +106,8 @@ pub(super) struct Shares {
     /// The accounts, ordered by eviction rank (distance from inclusion in a block), group, and their bytes in
     /// that rank.
     accounts: BTreeSet<(Rank, Group, usize, AccountId)>,
-    /// The weight of each group's includable transactions.
-    weights: HashMap<Group, usize>,
-    by_weight: BTreeSet<(usize, Group)>,
+    /// The includable transactions of each group that has any.
+    pub(super) groups: BTreeMap<Group, Amount>,
 }
 
 impl Shares {
@@ -132,26 +130,24 @@ impl Shares {
                 }
             }
         }
-        let [old, new] = [before, after].map(|share| (share.next + share.behind).weight());
+        let [old, new] = [before, after].map(|share| share.next + share.behind);
         if before.group == after.group {
-            self.reweigh(after.group, old, new);
+            self.replace_in(after.group, old, new);
         } else {
-            self.reweigh(before.group, old, 0);
-            self.reweigh(after.group, 0, new);
+            self.replace_in(before.group, old, Amount::default());
+            self.replace_in(after.group, Amount::default(), new);
         }
     }
 
-    /// Replaces the part `old` of a group's weight with `new`.
-    fn reweigh(&mut self, group: Group, old: usize, new: usize) {
+    /// Replaces the part `old` of a group's includable transactions with `new`.
+    fn replace_in(&mut self, group: Group, old: Amount, new: Amount) {
         if old == new {
             return;
         }
-        let before = self.weights.remove(&group).unwrap_or(0);
-        self.by_weight.remove(&(before, group));
-        let after = before + new - old;
-        if after > 0 {
-            self.weights.insert(group, after);
-            self.by_weight.insert((after, group));
+        let held = self.groups.entry(group).or_default();
+        *held = *held + new - old;
+        if held.transactions == 0 {
+            self.groups.remove(&group);
         }
     }
 
@@ -174,9 +170,9 @@ impl Shares {
     /// Returns the group that holds the most, if it would still hold more than `group` after making room for
     /// one of that group's transactions of size `bytes`.
     pub(super) fn fuller_than(&self, group: Group, bytes: usize) -> Option<Group> {
-        let own = self.weights.get(&group).copied().unwrap_or(0);
-        let (most, fullest) = self.by_weight.last()?;
-        (*most > own + 2 * Amount { transactions: 1, bytes }.weight()).then_some(*fullest)
+        let own = self.groups.get(&group).map_or(0, |held| held.weight());
+        let (most, fullest) = self.groups.iter().map(|(group, held)| (held.weight(), *group)).max()?;
+        (most > own + 2 * Amount { transactions: 1, bytes }.weight()).then_some(fullest)
     }
 
     /// Checks whether other transactions may be evicted for a new one of size `bytes` in the eviction class

@@ -40,12 +40,14 @@
 //! | `eviction_order.rs` | how much each group and each account holds |
 //! | `eviction.rs` | eviction from a full mempool |
 //! | `block_selection.rs` `shared_selection.rs` | the selection of transactions for a block |
+//! | `backlog.rs` | how many transactions a new one would wait for |
 //! | `dropped.rs` | the transactions that recently left without being committed |
 //! | `arrival_order.rs` | all transactions in order of arrival |
 
 mod account_queue;
 mod admission;
 mod arrival_order;
+mod backlog;
 mod block_selection;
 mod claim;
 mod dropped;
@@ -60,6 +62,7 @@ mod tests;
 mod usage;
 
 pub use admission::Refused;
+pub use backlog::Backlog;
 pub use block_selection::{Chance, Upcoming};
 pub use claim::Claim;
 pub use limits::Limits;
@@ -218,7 +221,9 @@ impl Mempool {
     fn forget(&mut self, left: impl IntoIterator<Item = Waiting>) {
         for Waiting { transaction, arrival, .. } in left {
             self.ids.remove(&transaction.id());
-            self.excused.remove(&transaction.id());
+            if !self.excused.is_empty() {
+                self.excused.remove(&transaction.id());
+            }
             self.arrivals.remove(arrival);
             self.expiries.remove(&(transaction.body().valid_until, arrival));
             self.bytes -= transaction.bytes().len();
