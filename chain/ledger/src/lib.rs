@@ -17,6 +17,7 @@
 //! | `options.rs` | [`LedgerOptions`], the operator's settings |
 //! | `error.rs` | [`LedgerError`], [`StoreError`] |
 //! | `workers.rs` | [`Workers`], the threads that hash large blocks |
+//! | `background.rs` | the pace of compression and merges, and the staggering of their starts |
 //! | `thread_limit.rs` | [`check_threads`], which detects a shortage of threads |
 //! | `data_directory.rs` | the chain id and format version of a data directory |
 //! | `consumers/` | the durable positions of the block stream's consumers |
@@ -49,6 +50,7 @@
 //! later commits in order gives the tip's state whichever of those writes survived. The resulting state root
 //! is then compared with the certified one.
 
+mod background;
 mod consumers;
 mod data_directory;
 mod error;

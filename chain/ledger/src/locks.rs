@@ -23,8 +23,8 @@ pub(super) enum Rank {
     /// The right to write state entries into sled, and to fold recently written ones into pages, which pack
     /// many entries into one sled row.
     StateWriter,
-    /// The lock on the state's pages, which are sled rows that each pack many entries. It is held while
-    /// entries are read, or while one page is written.
+    /// The lock on the state's pages and on the changes that wait for them. It is held while entries are
+    /// read, or while one page or change is written.
     Pages,
     /// A store's internal lock. It comes before `Commits`, so that the holder of that lock, which all readers
     /// need, never waits for the store.

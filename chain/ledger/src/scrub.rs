@@ -10,6 +10,7 @@
 mod indexes;
 mod position;
 
+use crate::background::stagger;
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::locks::{Mutex, Rank};
@@ -287,7 +288,8 @@ impl Scrub {
     pub(super) fn run(&self, interval: Duration, closes: &Receiver<()>) {
         // A whole pass follows a resumed one at once, because files may have changed while the node was stopped.
         if !self.resume() || self.round(closes) {
-            while self.round(closes) && pause(closes, interval) {}
+            // The passes of validators that were started together drift apart.
+            while self.round(closes) && pause(closes, interval - stagger(interval / 4)) {}
         }
         self.save();
     }

@@ -3,6 +3,7 @@
 
 mod index_repair;
 
+use crate::background::{Urgency, rest};
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
 use crate::locks::{Mutex, Rank};
@@ -266,6 +267,7 @@ impl WriteBehind {
         let mut repair_at = Instant::now();
         let mut files_at = Instant::now();
         while let Some(work) = self.wait_for_work(is_repairing) {
+            let step_began = Instant::now();
             let done = match work {
                 Work::Write => self.write(SLICE),
                 Work::Merge => self.merge(&mut self.write_state.lock(), SLICE.run_entries),
@@ -287,8 +289,12 @@ impl WriteBehind {
                 };
                 repair_at = Instant::now() + pause;
             }
+            // Each write advances the merges faster than it adds to them, so a further step is never urgent.
+            let is_optional = matches!(work, Work::Merge) && !is_repairing;
+            let rest = is_optional
+                .then(|| rest(step_began.elapsed().min(PAUSE), Urgency::OnTime, self.shared.is_idle()));
             if !self.shared.inner().is_full(&self.shared.options) {
-                std::thread::sleep(PAUSE);
+                std::thread::sleep(rest.unwrap_or_default().max(PAUSE));
             }
         }
         self.write_state.lock().runs.abandon_merges();

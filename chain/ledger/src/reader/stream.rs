@@ -37,6 +37,12 @@ impl Reader {
         self.shared.durable_height()
     }
 
+    /// Returns whether no block has been committed for a quarter of a second, so that background work would delay nothing.
+    #[must_use]
+    pub fn is_idle(&self) -> bool {
+        self.shared.is_idle()
+    }
+
     /// Reads a committed block with its state changes from the journal.
     ///
     /// Returns `None` above [`Self::durable_height`], so a power loss never takes back a block that was returned. Ask

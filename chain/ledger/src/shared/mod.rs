@@ -41,6 +41,7 @@ pub use repair_status::JournalDamage;
 use repair_status::RepairStatus;
 pub use version_reader::VersionReader;
 
+use crate::background::IDLE_AFTER;
 use crate::consumers::Registry;
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::RunSet;
@@ -60,6 +61,7 @@ use quorate_types::ids::{ChainId, Height};
 use quorate_types::state::tree::{Digest, KeyHash, Pair, Tree};
 use quorate_types::state::{Entry, StateError, StateKey, StateValue, Version};
 use std::sync::{Arc, Condvar, MutexGuard, OnceLock};
+use std::time::Instant;
 
 /// The ledger's data that the readers and the single writer share.
 pub(super) struct Shared {
@@ -104,6 +106,8 @@ pub(super) struct Inner {
     pub(super) sealed: Option<Arc<Batch>>,
     /// The cache of state entries at the tip.
     values: Cache<Entry>,
+    /// When the last block was committed, unless that was before the ledger was opened.
+    committed_at: Option<Instant>,
 }
 
 /// The data needed to make a commit visible to readers.
@@ -141,6 +145,7 @@ impl Shared {
             unsynced: 0,
             sealed: None,
             values: Cache::new(value_bytes),
+            committed_at: None,
         };
         Self {
             chain: shelf.chain(),
@@ -174,6 +179,11 @@ impl Shared {
     pub(super) fn durable_height(&self) -> Height {
         let inner = self.inner();
         Height(inner.history.last().0 - inner.unsynced)
+    }
+
+    /// Returns whether no block has been committed lately.
+    pub(super) fn is_idle(&self) -> bool {
+        self.inner().committed_at.is_none_or(|at| at.elapsed() >= IDLE_AFTER)
     }
 
     /// Fails if the ledger has stopped because of damage.
@@ -323,6 +333,7 @@ impl Shared {
         let mut inner = self.inner();
         let inner = &mut *inner;
         inner.unsynced += 1;
+        inner.committed_at = Some(Instant::now());
         inner.changed.push(tip.height, changed);
         let batch = inner.active.get_or_insert_with(|| Batch::new(applied, tree.clone(), journal_bytes));
         (batch.applied, batch.tree, batch.journal_bytes) = (applied, tree.clone(), journal_bytes);

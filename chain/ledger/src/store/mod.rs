@@ -208,8 +208,13 @@ fn seal(table: Table, key: &[u8], value: &[u8]) -> Vec<u8> {
 }
 
 fn open(table: Table, key: &[u8], sealed: &[u8]) -> Result<Vec<u8>, StoreError> {
+    checked(table, key, sealed).map(<[u8]>::to_vec)
+}
+
+/// Verifies the checksum of a value in its stored form, and returns the value.
+fn checked<'a>(table: Table, key: &[u8], sealed: &'a [u8]) -> Result<&'a [u8], StoreError> {
     let damaged = || StoreError::Damaged { table: table.name(), key: hex::encode(key) };
     let at = sealed.len().checked_sub(CHECKSUM_BYTES).ok_or_else(damaged)?;
     let (value, sum) = sealed.split_at(at);
-    if checksum(table, key, value) == sum { Ok(value.to_vec()) } else { Err(damaged()) }
+    if checksum(table, key, value) == sum { Ok(value) } else { Err(damaged()) }
 }

@@ -3,7 +3,7 @@
 //! The store works around the following measured behaviour of sled:
 //!
 //! - Large batches leak, so values are small and are inserted one by one.
-//! - An insertion costs the same whatever its size, so a large state is grouped into pages (`state.rs`).
+//! - An insertion costs the same whatever its size, so a large state is written in pages (`state.rs`).
 //! - `flush` never syncs, so the store syncs the files through its own handles before it records the applied
 //!   height.
 //! - sled does not sync the name of the snapshot that it writes at opening, and a power loss can leave holes
@@ -37,13 +37,13 @@ mod waker;
 use super::{Applied, Manifest, Pair, RunDirectory, Store, StoreError, Table, TreeFile, guarded, open, seal};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, RwLock};
-use files::{APPLIED, Note, found, replace};
+use files::{APPLIED, Layout, Note, found, replace};
 use floor::Floor;
 #[cfg(feature = "mistakes")]
 pub(crate) use log_format::decode_sled_files;
 use quorate_journal::Lack;
 use sled::IVec;
-use state::{Layer, Layers, StateWriter};
+use state::{Buffer, Layer, Layers, StateWriter};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
@@ -62,6 +62,8 @@ const DAMAGED: &str = "damaged";
 const TREE: &str = "tree";
 /// The name of the sled table with the state's pages, which are rows that each pack many state entries.
 const PAGES: &str = "pages";
+/// The name of the sled table with the changes that are not in the pages yet.
+const LOG: &str = "changes";
 /// Maximum size of the description in the `damaged` file, in bytes.
 const DAMAGED_BYTES_MAX: usize = 1_000;
 
@@ -76,9 +78,7 @@ pub struct SledStore {
     /// The sled trees, by table name.
     tables: Tables,
     state_writer: Mutex<StateWriter>,
-    /// Held for reading while the state is read, so that no page (a row that packs many state entries)
-    /// changes during the read.
-    pages: RwLock<()>,
+    buffer: RwLock<Buffer>,
     floor: Floor,
     /// The content of the checkpoint file.
     noted: Mutex<Note>,
@@ -217,8 +217,9 @@ impl SledStore {
 
 const fn name(layer: Layer) -> &'static str {
     match layer {
-        Layer::Recent => Table::State.name(),
+        Layer::Rows => Table::State.name(),
         Layer::Pages => PAGES,
+        Layer::Log => LOG,
     }
 }
 
@@ -228,24 +229,32 @@ impl Layers for SledStore {
         rows.into_iter().flatten().map(|row| row.map_err(|error| self.failed(error)))
     }
 
-    fn page_before(&self, key: &[u8]) -> Result<Option<IVec>, StoreError> {
-        let before = self.table(PAGES)?.get_lt(key).map_err(|error| self.failed(error))?;
-        Ok(before.map(|(key, _)| key))
+    fn before(&self, layer: Layer, key: &[u8]) -> Result<Option<(IVec, IVec)>, StoreError> {
+        self.table(name(layer))?.get_lt(key).map_err(|error| self.failed(error))
+    }
+
+    fn watched<T>(&self, part: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+        self.call(part)
     }
 
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
-        if layer == Layer::Pages && !self.noted.lock().is_paged {
-            let note = Note { is_paged: true, ..self.noted.lock().clone() };
+        let layout = Layout::with(layer);
+        if self.noted.lock().layout < layout {
+            let note = Note { layout, ..self.noted.lock().clone() };
             // The floor is invalid while the checkpoint file is replaced, so nothing may lie above it.
             self.sync()?;
             self.note(note)?;
         }
-        let unread = (layer == Layer::Pages).then(|| self.pages.write());
+        let unread = (layer == Layer::Pages).then(|| self.buffer.write());
         let bytes = value.as_ref().map_or(0, Vec::len);
         let was_there = self.write(name(layer), key, value)?;
         drop(unread);
         touch::written(self.table(name(layer))?, key, bytes);
         self.keep_floor().map(|()| was_there)
+    }
+
+    fn buffer(&self) -> &RwLock<Buffer> {
+        &self.buffer
     }
 }
 
@@ -275,8 +284,7 @@ impl Store for SledStore {
 
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
         if table == Table::State {
-            let _steady = self.pages.read();
-            return self.call(|| state::entries(self, first, last).take(max).collect());
+            return self.call(|| state::entries(self, first, last, max));
         }
         let tree = self.table(table.name())?;
         let pairs = || tree.range(first.to_vec()..=last.to_vec()).take(max);
@@ -294,10 +302,12 @@ impl Store for SledStore {
     }
 
     fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
-        let _no_first_page = self.state_writer.lock();
-        let is_paged = self.noted.lock().is_paged;
+        // The lock keeps the layout as it is.
+        let mut state_writer = self.state_writer.lock();
+        self.call(|| state_writer.flush(self))?;
+        let layout = self.noted.lock().layout;
         self.sync()?;
-        self.note(Note { checkpoint: Some((applied, manifest.clone())), is_paged, has_run_files: true })
+        self.note(Note { checkpoint: Some((applied, manifest.clone())), layout, has_run_files: true })
     }
 
     fn applied(&self) -> Option<Applied> {
@@ -350,6 +360,7 @@ impl Store for SledStore {
                 self.keep_floor()?;
             }
         }
+        self.state_writer.lock().load(self)?;
         self.remove(DAMAGED)
     }
 
@@ -368,6 +379,8 @@ impl Store for SledStore {
 
 impl Drop for SledStore {
     fn drop(&mut self) {
+        // Without these changes, the store is still complete up to its checkpoint.
+        let _ = self.call(|| self.state_writer.lock().flush(self));
         // Once the flush returns, sled has either written everything or failed, so nothing below can block
         // forever.
         let flushed = self.database().map(|database| guarded(|| database.flush().map_err(failed)));

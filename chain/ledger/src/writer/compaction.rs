@@ -2,6 +2,7 @@
 //! compressed in the background.
 
 use super::Ledger;
+use crate::background::{IDLE_AFTER, Urgency, rest, stagger};
 use crate::data_directory::FORMAT_COMPACT;
 use crate::error::LedgerError;
 use crate::journal_records::{self, BODY, COMPACT_COMMIT, CommitRef, find_references};
@@ -21,9 +22,10 @@ const IDLE_PAUSE: Duration = Duration::from_secs(1);
 /// Time to wait after a failure, for example on a full disk.
 const RETRY_PAUSE: Duration = Duration::from_mins(1);
 /// Sleep time per unit of working time for segments that were already closed when compression started. It
-/// limits the conversion of an existing journal to a tenth of one core. New segments get half a core, so that
-/// compression keeps up.
+/// limits the conversion of an existing journal to a tenth of one core.
 const BACKLOG_REST_FACTOR: u32 = 9;
+/// The longest time for which a busy node leaves a segment alone after closing it.
+const STAGGER: Duration = Duration::from_secs(10);
 
 /// The state of journal compaction. Dropping it stops the thread after the part of a segment that it is
 /// compressing.
@@ -70,6 +72,37 @@ impl Worker {
         Ok(())
     }
 
+    /// Compresses a segment with pauses. It is behind if it has waited for another, or once the next one is closed too.
+    fn compress_gently(
+        &self,
+        segment: u64,
+        is_old: bool,
+        has_waited: bool,
+        stop: &Receiver<()>,
+    ) -> Result<(), LedgerError> {
+        let newest_closed = || self.shared.journal.end().segment.saturating_sub(1);
+        let urgency =
+            || if has_waited || segment < newest_closed() { Urgency::Behind } else { Urgency::OnTime };
+        let start = Instant::now() + stagger(STAGGER);
+        while Instant::now() < start && urgency() == Urgency::OnTime && !self.shared.is_idle() {
+            if !pause(stop, IDLE_AFTER) {
+                return Ok(());
+            }
+        }
+        let mut since = Instant::now();
+        self.compress(segment, &mut || {
+            let worked = since.elapsed();
+            let rest = if is_old {
+                worked * BACKLOG_REST_FACTOR
+            } else {
+                rest(worked, urgency(), self.shared.is_idle())
+            };
+            let goes_on = pause(stop, rest.min(IDLE_PAUSE));
+            since = Instant::now();
+            if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })
+    }
+
     /// Compresses journal segments until the sender of `stop` is dropped. The newest go first, because they
     /// are still in the page cache, and pruning may soon delete the oldest.
     fn run(&self, first_new_segment: u64, stop: &Receiver<()>) {
@@ -79,13 +112,7 @@ impl Worker {
                 wait = IDLE_PAUSE;
                 continue;
             };
-            let factor = if segment < first_new_segment { BACKLOG_REST_FACTOR } else { 1 };
-            let mut since = Instant::now();
-            let result = self.compress(segment, &mut || {
-                let goes_on = pause(stop, (since.elapsed() * factor).min(IDLE_PAUSE));
-                since = Instant::now();
-                if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-            });
+            let result = self.compress_gently(segment, segment < first_new_segment, wait.is_zero(), stop);
             wait = result
                 .inspect_err(|error| log_failure(segment, error))
                 .map_or(RETRY_PAUSE, |()| Duration::ZERO);

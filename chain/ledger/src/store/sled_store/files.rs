@@ -1,5 +1,6 @@
 //! The state store's own files, such as the checkpoint file, and helpers for sled's directory.
 
+use super::state::Layer;
 use super::{DAMAGED, DAMAGED_BYTES_MAX};
 pub(super) use crate::file_errors::found;
 use crate::store::{Applied, Manifest};
@@ -14,9 +15,35 @@ use std::time::Duration;
 /// The name of the checkpoint file.
 pub(super) const APPLIED: &str = "applied";
 
-/// A marker in the checkpoint file of a store whose state is packed into pages (rows of many entries).
-/// Releases without page support cannot parse such a file, so they rebuild the store.
-const PAGED: &[u8] = b"paged";
+/// The tables that hold the state (`state.rs`). Each layout includes the ones before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Layout {
+    #[default]
+    Rows,
+    Paged,
+    Logged,
+}
+
+impl Layout {
+    /// Returns the first layout that has a layer.
+    pub(super) const fn with(layer: Layer) -> Self {
+        match layer {
+            Layer::Rows => Self::Rows,
+            Layer::Pages => Self::Paged,
+            Layer::Log => Self::Logged,
+        }
+    }
+
+    /// Returns the layout's marker in the checkpoint file. A release that lacks the layout cannot parse the file, so it
+    /// rebuilds the store.
+    const fn marker(self) -> &'static [u8] {
+        match self {
+            Self::Rows => b"",
+            Self::Paged => b"paged",
+            Self::Logged => b"logged",
+        }
+    }
+}
 
 /// The marker that ends the checkpoint file of a store whose index runs are files. Releases before 0.5 cannot
 /// parse such a file, so they rebuild the store instead of searching it for runs that it no longer has.
@@ -26,8 +53,7 @@ const RUN_FILES: &[u8] = b"files";
 #[derive(Clone, Debug, Default)]
 pub(super) struct Note {
     pub(super) checkpoint: Option<(Applied, Manifest)>,
-    /// Whether state entries are packed into pages, which are sled rows of many entries each.
-    pub(super) is_paged: bool,
+    pub(super) layout: Layout,
     /// Whether the checkpoint's index runs (sorted sets of index entries) are files, and not rows of a sled
     /// table as before release 0.5.
     pub(super) has_run_files: bool,
@@ -101,9 +127,8 @@ pub(super) fn write_damaged(directory: &Path, what: &str) -> io::Result<()> {
 /// Durably writes the checkpoint file. Does nothing if there is no checkpoint yet.
 pub(super) fn write_note(directory: &Path, note: &Note) -> io::Result<()> {
     let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
-    let paged = if note.is_paged { PAGED } else { &[] };
     let run_files = if note.has_run_files { RUN_FILES } else { &[] };
-    let body = [&encode(checkpoint)[..], paged, run_files].concat();
+    let body = [&encode(checkpoint)[..], note.layout.marker(), run_files].concat();
     let bytes = [&body[..], blake3::hash(&body).as_bytes()].concat();
     replace(directory, APPLIED, |mut file| file.write_all(&bytes))
 }
@@ -121,11 +146,9 @@ pub(super) fn read_note(directory: &Path) -> io::Result<Note> {
         let checkpoint = Some(BorshDeserialize::deserialize(&mut body).ok()?);
         let has_run_files = body.ends_with(RUN_FILES);
         let body = body.strip_suffix(RUN_FILES).unwrap_or(body);
-        (body.is_empty() || body == PAGED).then_some(Note {
-            checkpoint,
-            is_paged: body == PAGED,
-            has_run_files,
-        })
+        let layout =
+            [Layout::Rows, Layout::Paged, Layout::Logged].into_iter().find(|one| one.marker() == body)?;
+        Some(Note { checkpoint, layout, has_run_files })
     };
     Ok(found(fs::read(directory.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }

@@ -1,11 +1,11 @@
 //! Opens the store, and tells damage from a refusal by the operating system.
 
-use super::files::{self, Note, found};
+use super::files::{self, Layout, Note, found};
 use super::floor::{self, Floor};
-use super::state::{Layer, Layers, StateWriter};
+use super::state::{self, Buffer, Layer, StateWriter};
 use super::stuck_calls::{WHEN_STUCK, Watch, lookout};
 use super::waker::Waker;
-use super::{DAMAGED, OPEN, PAGES, SLED, SledStore, Tables, Unopened, failed, rewrite};
+use super::{DAMAGED, LOG, OPEN, PAGES, SLED, SledStore, Tables, Unopened, failed, name, rewrite};
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
 use crate::store::{Applied, RunDirectory, StoreError, Table, guarded};
@@ -90,23 +90,19 @@ impl SledStore {
         let waker = Waker::start(&database, lookout(Arc::clone(&watch), directory.to_path_buf()))
             .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));
-        // The other half of the cache is for pages, indexes, and the older versions that sled keeps of its
-        // nodes.
-        let (state_writer, pages) =
-            (Mutex::new(Rank::StateWriter, StateWriter::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
         let store = Self {
             directory: directory.to_path_buf(),
             database: Some(database),
             tables,
-            state_writer,
-            pages,
+            state_writer: Mutex::new(Rank::StateWriter, StateWriter::new(cache_bytes)),
+            buffer: RwLock::new(Rank::Pages, Buffer::default()),
             floor,
             noted,
             runs,
             watch,
             waker,
         };
-        guarded(|| store.settle_pages()).map_err(|error| store.unopened(error))?;
+        guarded(|| store.load_state()).map_err(|error| store.unopened(error))?;
         Ok(store)
     }
 
@@ -134,17 +130,22 @@ impl SledStore {
         self.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)
     }
 
-    /// Removes state pages (rows that pack many entries) that the checkpoint does not declare. They remain
-    /// when an older release without page support has rebuilt the store.
-    fn settle_pages(&self) -> Result<(), StoreError> {
-        let has_pages = self.call(|| self.scan(Layer::Pages, &[]).next().transpose())?.is_some();
-        let mut noted = self.noted.lock();
-        if has_pages && noted.checkpoint.is_some() && !noted.is_paged {
-            self.table(PAGES)?.clear().map_err(|error| self.failed(error))?;
-            return self.sync();
+    /// Prepares the state table for use. It first empties the tables that the checkpoint does not declare, which remain when an
+    /// older release has rebuilt the store.
+    fn load_state(&self) -> Result<(), StoreError> {
+        let declared = self.noted.lock().clone();
+        for layer in [Layer::Pages, Layer::Log] {
+            if declared.layout >= Layout::with(layer) || state::is_empty(self, layer)? {
+                continue;
+            }
+            if declared.checkpoint.is_some() {
+                self.table(name(layer))?.clear().map_err(|error| self.failed(error))?;
+                self.sync()?;
+            } else {
+                self.noted.lock().layout = Layout::with(layer);
+            }
         }
-        noted.is_paged = has_pages;
-        Ok(())
+        self.state_writer.lock().load(self)
     }
 
     /// Whether the store in `directory` was left open: by a crash, or by a process that still runs.
@@ -195,7 +196,7 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopen
     let open = || -> Result<_, sled::Error> {
         let database = config.open()?;
         let mut tables = BTreeMap::new();
-        for name in Table::ALL.map(Table::name).into_iter().chain([PAGES]) {
+        for name in Table::ALL.map(Table::name).into_iter().chain([PAGES, LOG]) {
             tables.insert(name, database.open_tree(name)?);
         }
         Ok((database, tables))

@@ -6,7 +6,7 @@
 //! An opening removes the copy if it finds the old `applied`, and puts the copy in place if it finds the new one.
 
 use super::files::{self, Note, found};
-use super::{PAGES, SLED, SledStore, Unopened, touch};
+use super::{LOG, PAGES, SLED, SledStore, Unopened, touch};
 use crate::error::{NoRoomToMigrate, StoreError};
 use crate::store::{Store, Table, guarded};
 use quorate_journal::{Disk, FsDisk};
@@ -34,7 +34,7 @@ const MARGIN_BYTES: u64 = 64 * 1024 * 1024;
 /// Returns the names of the tables that are copied to the new database when the indexes move from sled to
 /// files.
 fn copied_tables() -> impl Iterator<Item = &'static str> {
-    Table::ALL.into_iter().filter(|table| *table != Table::Runs).map(Table::name).chain([PAGES])
+    Table::ALL.into_iter().filter(|table| *table != Table::Runs).map(Table::name).chain([PAGES, LOG])
 }
 
 /// Finishes a migration of the indexes from sled to files that was committed, or removes the remains of one

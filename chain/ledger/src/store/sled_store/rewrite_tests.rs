@@ -17,7 +17,9 @@ fn store_with(directory: &TempDir, run: Run, has_run_files: bool) -> SledStore {
     let applied = Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None };
     let mut manifest = Manifest::default();
     manifest.add(run);
-    store.note(Note { checkpoint: Some((applied, manifest)), is_paged: false, has_run_files }).unwrap();
+    store
+        .note(Note { checkpoint: Some((applied, manifest)), layout: Default::default(), has_run_files })
+        .unwrap();
     store
 }
 

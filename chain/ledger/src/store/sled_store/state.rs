@@ -1,301 +1,309 @@
-//! The state table, in two layers. *Recent* entries are stored one by one, and override *pages* of about
-//! sixteen entries. *Folding* moves recent entries into the pages.
+//! The state table. A small state has one sled *row* per entry. A large one is packed into *pages* of about sixteen entries,
+//! and its recent changes wait in a *buffer* in memory, which a *log* in sled makes durable.
 //!
 //! ```text
-//!   set ──► recent   a₂    c₂ d✝          h₂ │     k₂     m₂          ✝ removed: an empty value
-//!                   └─ folded when too dense ┘ next fold ─►
-//!   fill ─► pages   [a b c d e] [f g h i j] [k l m n]                 each under the last key that it may hold
+//!   set ──► buffer   a₃    c₃ d✝          h₃ │     k₃     m₃      ──► log        ✝ removed
+//!           rows        b₂                   │  j₂                    left from when the state was small
+//!                    └────── one fold ───────┘ next fold ─►
+//!   fill ─► pages    [a b c d e] [f g h i j] [k l m n]                each under the last key that it may hold
 //! ```
 //!
-//! An insertion costs sled about the same whatever its size, and several times more if its node is not
-//! cached. The layers keep frequently changed entries close together, however large the state is, and write
-//! the rest one page at a time. A small state has no pages.
+//! An insertion costs sled about the same whatever its size, and several times more if its node is not cached. A row of the
+//! log holds many changes, and a *pass* over the keys then *folds* all of a page's changes into it at once.
 //!
-//! No single write of a fold changes what readers see. A page is written before the recent entries that it
-//! absorbs are removed, and the lower part of a split page before the upper. A crash loses only sled's last
-//! writes, so a fold may stop at any point.
+//! No single write of a fold changes what readers see (R73). A page is written before the changes that it absorbs are
+//! removed, and the log is trimmed after a whole pass. A crash loses only sled's last writes, so a fold may stop at any point.
+
+mod change_log;
+mod pages;
 
 use crate::error::StoreError;
+use crate::locks::RwLock;
 use crate::store::{Pair, Table, behind, open, seal};
-use quorate_types::codec::{decode, encode};
+use arrayvec::ArrayVec;
+use change_log::{ChangeLog, Logged};
+use pages::{END, PAGE_BYTES};
 use sled::IVec;
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
+use std::ops::Bound;
 
-/// Target size of a page (a sled row that packs many state entries), in bytes. A page is split when it
-/// reaches twice this size.
-const PAGE_BYTES: usize = 1_536;
-/// Bytes of recently written state entries that are folded (merged) into multi-entry pages at once, which is
-/// about 250 accounts.
-const STRETCH_BYTES: usize = 32 * 1024;
-/// Maximum bytes of multi-entry state pages that may be rewritten per byte of recently written entries that
-/// are merged into them.
-const REWRITTEN_PER_BYTE: usize = 8;
-/// The key of the last page of state entries, which is greater than every key hash.
-const END: [u8; 33] = [0xff; 33];
+/// The number of entries that are folded at once, and from which the size of the state is estimated.
+const STRETCH: usize = 256;
+/// A state is large if it has more entries than the cache has bytes, divided by this.
+const CACHE_BYTES_PER_ROW: u64 = 2_048;
+/// A pass begins when the log has grown by the size of the cache, divided by this.
+const CACHE_BYTES_PER_LOGGED: u64 = 4;
+/// A pass begins at this many bytes whatever the cache is, because opening the store reads up to twice as many.
+const PASS_BYTES_AT_LATEST: u64 = 128 * 1024 * 1024;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Layer {
-    Recent,
+    Rows,
     Pages,
+    Log,
 }
 
-/// The storage of the state table's two layers: single recent entries, and pages of many entries. Values are
-/// in their stored form, including checksums.
+/// The storage of the state table. Values are in their stored form, including checksums.
 pub(super) trait Layers {
-    /// Iterates over the rows of one layer of the state table (recent entries or pages) in ascending order,
-    /// starting at the key `from`.
+    /// Iterates over a layer in ascending order, starting at the key `from`.
     fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>>;
 
-    /// Returns the key of the last page (a row of many state entries) whose key is less than `key`.
-    fn page_before(&self, key: &[u8]) -> Result<Option<IVec>, StoreError>;
+    /// Returns the last row of a layer whose key is less than `key`.
+    fn before(&self, layer: Layer, key: &[u8]) -> Result<Option<(IVec, IVec)>, StoreError>;
 
-    /// Sets or removes a value, and returns whether the key had one.
+    /// Runs one short part of a long task, which must not look like a call that never returns.
+    fn watched<T>(&self, part: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+        part()
+    }
+
+    /// Sets or removes a value, and returns whether the key had one. It locks the buffer to change a page.
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError>;
+
+    /// Returns the buffer. Readers hold its lock, so that no page changes while they read.
+    fn buffer(&self) -> &RwLock<Buffer>;
+
+    /// Returns whether a test has injected this bug.
+    fn has_bug(&self, _bug: FoldBug) -> bool {
+        false
+    }
 }
 
+/// A violation of R73 that a test can inject.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FoldBug {
+    /// The log is trimmed when a pass begins.
+    TrimsEarly,
+    /// An entry that is written directly to its page leaves its earlier changes valid in the log.
+    KeepsOvertakenChanges,
+}
+
+/// The hash of a state entry's key.
+type Key = ArrayVec<u8, 32>;
 /// A key with its new value, or with `None` if the entry was removed.
 type Change = (Vec<u8>, Option<Vec<u8>>);
+/// The last change of each key, as in a [`Change`].
+type Changes = BTreeMap<Key, Option<Box<[u8]>>>;
 
-/// Iterates over the state entries from `first` to `last`, both included. No page may be written during the
-/// iteration.
+/// The changes that are not in the pages yet, and which other layers a reader needs.
+#[derive(Debug, Default)]
+pub(super) struct Buffer {
+    changes: Changes,
+    /// Whether the state is large, so that it has pages.
+    is_paged: bool,
+    /// Whether the state is large, and all its rows have been folded.
+    is_without_rows: bool,
+}
+
+impl Buffer {
+    fn from(&self, first: &[u8]) -> impl Iterator<Item = Change> {
+        let changes = self.changes.range::<[u8], _>((Bound::Included(first), Bound::Unbounded));
+        changes.map(|(key, value)| (key.to_vec(), value.as_deref().map(<[u8]>::to_vec)))
+    }
+}
+
+/// Returns at most `max` state entries from `first` to `last`, both included.
 pub(super) fn entries(
     layers: &impl Layers,
     first: &[u8],
     last: &[u8],
-) -> impl Iterator<Item = Result<Pair, StoreError>> {
-    let recent = layers.scan(Layer::Recent, first);
-    let recent = recent.take_while(move |row| !row.as_ref().is_ok_and(|(key, _)| **key > *last));
-    overlaid(paged(layers, first, last), recent.map(|row| change(row?)))
+    max: usize,
+) -> Result<Vec<Pair>, StoreError> {
+    let buffer = layers.buffer().read();
+    let mut buffered = buffer.from(first).take_while(|(key, _)| **key <= *last).map(Ok).peekable();
+    let is_answered = first == last && buffered.peek().is_some();
+    let paged = (buffer.is_paged && !is_answered).then(|| pages::entries(layers, first, last));
+    let rows = (!buffer.is_without_rows && !is_answered).then(|| rows(layers, first));
+    let rows = rows.into_iter().flatten().take_while(|row| !row.as_ref().is_ok_and(|(key, _)| **key > *last));
+    let paged = paged.into_iter().flatten().map(|entry| entry.map(|(key, value)| (key, Some(value))));
+    let present = |(key, value): Change| Some((key, value?));
+    overlaid(overlaid(paged, rows), buffered)
+        .filter_map(|change| change.map(present).transpose())
+        .take(max)
+        .collect()
 }
 
-fn change((key, sealed): (IVec, IVec)) -> Result<Change, StoreError> {
-    let value = (!sealed.is_empty()).then(|| open(Table::State, &key, &sealed)).transpose()?;
-    Ok((key.to_vec(), value))
-}
-
-/// Iterates over the entries from `first` to `last` that the state's multi-entry pages hold, ignoring newer
-/// entries that are not merged into them yet.
-fn paged(layers: &impl Layers, first: &[u8], last: &[u8]) -> impl Iterator<Item = Result<Pair, StoreError>> {
-    let (mut pages, mut from) = (layers.scan(Layer::Pages, first), first.to_vec());
-    let pages = std::iter::from_fn(move || {
-        let row = (*from <= *last).then(|| pages.next())??;
-        Some(row.and_then(|(key, sealed)| {
-            let mut entries = page(&key, &sealed, &from)?;
-            entries.retain(|(key, _)| **key <= *last);
-            from = behind(&key);
-            Ok(entries)
-        }))
-    });
-    pages.flat_map(|page| {
-        let (entries, error) = page.map_or_else(|error| (Vec::new(), Some(error)), |entries| (entries, None));
-        entries.into_iter().map(Ok).chain(error.map(Err))
+/// Iterates over the rows from a key on. An empty one is a removal, which earlier releases wrote above a page.
+fn rows(layers: &impl Layers, from: &[u8]) -> impl Iterator<Item = Result<Change, StoreError>> {
+    layers.scan(Layer::Rows, from).map(|row| {
+        let (key, sealed) = row?;
+        let value = (!sealed.is_empty()).then(|| open(Table::State, &key, &sealed)).transpose()?;
+        Ok((key.to_vec(), value))
     })
 }
 
-/// Decodes a page (a row of many state entries), and returns its entries from the key `from` on. After an
-/// interrupted page split, a page may still hold entries that belong to the previous page.
-fn page(key: &[u8], sealed: &[u8], from: &[u8]) -> Result<Vec<Pair>, StoreError> {
-    let damaged = |_| StoreError::Damaged { table: Table::State.name(), key: hex::encode(key) };
-    let mut entries: Vec<Pair> = decode(&open(Table::State, key, sealed)?).map_err(damaged)?;
-    entries.retain(|(key, _)| **key >= *from);
-    Ok(entries)
-}
-
-/// Applies sorted changes to sorted entries, and returns the resulting entries in order.
+/// Merges two sorted lists of changes. If both have a key, the newer list wins.
 fn overlaid(
-    entries: impl Iterator<Item = Result<Pair, StoreError>>,
-    changes: impl Iterator<Item = Result<Change, StoreError>>,
-) -> impl Iterator<Item = Result<Pair, StoreError>> {
-    let (mut entries, mut changes) = (entries.fuse().peekable(), changes.fuse().peekable());
-    let next = move || {
-        let order = match (entries.peek(), changes.peek()) {
+    older: impl Iterator<Item = Result<Change, StoreError>>,
+    newer: impl Iterator<Item = Result<Change, StoreError>>,
+) -> impl Iterator<Item = Result<Change, StoreError>> {
+    let (mut older, mut newer) = (older.fuse().peekable(), newer.fuse().peekable());
+    std::iter::from_fn(move || {
+        let order = match (older.peek(), newer.peek()) {
             (Some(Ok((old, _))), Some(Ok((new, _)))) => old.cmp(new),
             (Some(Err(_)), _) | (_, None) => Ordering::Less,
             (_, Some(_)) => Ordering::Greater,
         };
-        let entry = if order.is_le() { entries.next() } else { None };
-        if order.is_lt() { Some(entry?.map(|(key, value)| (key, Some(value)))) } else { changes.next() }
-    };
-    let present = |(key, value): Change| Some((key, value?));
-    std::iter::from_fn(next).filter_map(move |change| change.map(present).transpose())
+        let old = if order.is_le() { older.next() } else { None };
+        if order.is_lt() { old } else { newer.next() }
+    })
 }
 
-/// The writer of the state table. It also cycles through the key space to fold (merge) recently written
-/// entries into pages, which are rows of many entries.
+/// The writer of the state table. It folds as it writes.
 #[derive(Debug)]
 pub(super) struct StateWriter {
-    /// The estimated size of the recently written state entries, in bytes, at which merging them into
-    /// multi-entry pages starts.
-    room: u64,
-    /// The key at which the next fold (a merge of recent state entries into multi-entry pages) starts. It
-    /// starts at a key that was just written, so that a node that restarts often does not always fold the
-    /// same keys.
-    at: Option<Vec<u8>>,
-    /// Bytes of state entries written since the last check whether recent entries should be merged into
-    /// multi-entry pages.
-    added: usize,
+    cache_bytes: u64,
+    log: ChangeLog,
+    /// The number of entries that were added to a small state, or changed in a large one that has rows, since the last fold or estimate.
+    written: usize,
 }
 
 impl StateWriter {
-    pub(super) const fn new(room: u64) -> Self {
-        Self { room, at: None, added: 0 }
+    /// Creates the writer of an empty table.
+    pub(super) fn new(cache_bytes: u64) -> Self {
+        // The first change estimates the size, because an earlier release may have left a large state in rows.
+        Self { cache_bytes, log: ChangeLog::default(), written: STRETCH }
     }
 
+    /// Restores the buffer from the log.
+    pub(super) fn load(&mut self, layers: &impl Layers) -> Result<(), StoreError> {
+        let is_paged = !is_empty(layers, Layer::Pages)?;
+        let is_without_rows = is_paged && is_empty(layers, Layer::Rows)?;
+        let (log, changes) = ChangeLog::read(layers)?;
+        self.log = log;
+        *layers.buffer().write() = Buffer { changes, is_paged, is_without_rows };
+        Ok(())
+    }
+
+    /// Sets or removes an entry. The change can be lost until [`Self::flush`] is called.
     pub(super) fn set(
         &mut self,
         layers: &impl Layers,
         key: &[u8],
         value: Option<&[u8]>,
     ) -> Result<(), StoreError> {
-        let sealed = match value {
-            Some(value) => Some(seal(Table::State, key, value)),
-            None => match paged(layers, key, key).next().transpose()? {
-                Some(entry) if size(&entry) >= PAGE_BYTES => return remove_large(layers, key),
-                entry => entry.map(|_| Vec::new()),
-            },
+        if !layers.buffer().read().is_paged {
+            return self.set_row(layers, key, value);
+        }
+        let hash = Key::try_from(key)
+            .map_err(|_| StoreError::Failed("the key of a state entry is not a 32-byte hash".into()))?;
+        let bytes = match value {
+            Some(value) => value.len(),
+            None => pages::entries(layers, key, key).next().transpose()?.map_or(0, |(_, old)| old.len()),
         };
-        let bytes = sealed.as_ref().map_or(0, |sealed| key.len() + sealed.len());
-        if !layers.put(Layer::Recent, key, sealed)? {
-            self.added += bytes;
+        if bytes < PAGE_BYTES {
+            layers.buffer().write().changes.insert(hash, value.map(Box::from));
+            self.log.push(key, value.map_or(Logged::Removed, Logged::Set));
+        } else {
+            // Waiting would save no write, and a removed value would keep its space.
+            fold(layers, &[(key.to_vec(), value.map(<[u8]>::to_vec))])?;
+            if !layers.has_bug(FoldBug::KeepsOvertakenChanges) {
+                self.log.push(key, Logged::Folded);
+            }
         }
-        // Checking after half a stretch lets folding run twice as fast as new entries arrive.
-        if 2 * self.added >= STRETCH_BYTES {
-            self.added = 0;
-            let from = self.at.take().unwrap_or_else(|| key.to_vec());
-            self.at = Some(self.look(layers, from)?);
-        }
-        Ok(())
+        self.advance_pass(layers)?;
+        self.log.write_if_full(layers)
     }
 
-    /// Adds sorted entries whose keys are greater than all existing ones. They are written as pages (rows of
-    /// many entries), unless the state appears to be small.
+    /// Writes all changes so far to sled.
+    pub(super) fn flush(&mut self, layers: &impl Layers) -> Result<(), StoreError> {
+        self.log.write(layers)
+    }
+
+    /// Adds sorted entries whose keys are greater than all existing ones. They are written as pages, unless the
+    /// state appears to be small.
     pub(super) fn fill(&mut self, layers: &impl Layers, entries: Vec<Pair>) -> Result<(), StoreError> {
         let (Some((first, _)), Some((last, _))) = (entries.first(), entries.last()) else { return Ok(()) };
-        let bytes = entries.iter().map(size).sum();
-        if bytes >= STRETCH_BYTES && **last <= END[..] && everywhere(bytes, first, last) >= self.room / 8 {
-            return fold(layers, entries.into_iter().map(|(key, value)| (key, Some(value))).collect());
+        if entries.len() < STRETCH || **last > END[..] || !self.is_large(entries.len(), first, last) {
+            return entries.iter().try_for_each(|(key, value)| self.set(layers, key, Some(value)));
         }
-        entries.iter().try_for_each(|(key, value)| self.set(layers, key, Some(value)))
+        begin_paging(layers)?;
+        pages::fold(layers, &entries.into_iter().map(|(key, value)| (key, Some(value))).collect::<Vec<_>>())
     }
 
-    /// Merges the next `STRETCH_BYTES` of recently written state entries into multi-entry pages, if that is
-    /// due. Returns the key at which to continue.
-    fn look(&self, layers: &impl Layers, from: Vec<u8>) -> Result<Vec<u8>, StoreError> {
-        let (mut stretch, mut bytes, mut to) = (Vec::new(), 0, IVec::from(&END[..]));
-        for row in layers.scan(Layer::Recent, &from) {
-            let (key, sealed) = row?;
-            if *key > END[..] {
-                break;
-            }
-            bytes += key.len() + sealed.len();
-            stretch.push((key.clone(), sealed));
-            if bytes >= STRETCH_BYTES {
-                to = key;
-                break;
-            }
+    /// Changes a small state, and checks from time to time whether it has become large.
+    fn set_row(&mut self, layers: &impl Layers, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
+        let was_there = layers.put(Layer::Rows, key, value.map(|value| seal(Table::State, key, value)))?;
+        self.written += usize::from(!was_there);
+        if self.written < STRETCH {
+            return Ok(());
         }
-        // Count the last stretch as a full one, or folding would never get past it.
-        let bytes = bytes.max(STRETCH_BYTES);
-        if everywhere(bytes, &from, &to) < self.room
-            || pages_exceed(layers, &from, &to, REWRITTEN_PER_BYTE * bytes)?
-        {
-            return Ok(from);
-        }
-        fold(layers, stretch.iter().cloned().map(change).collect::<Result<_, _>>()?)?;
-        stretch.iter().try_for_each(|(key, _)| layers.put(Layer::Recent, key, None).map(drop))?;
-        Ok(if *to == END { Vec::new() } else { behind(&to) })
-    }
-}
-
-fn size((key, value): &Pair) -> usize {
-    key.len() + value.len()
-}
-
-/// Estimates the total size of a layer of the state table (recent entries or pages) from the `bytes` that lie
-/// between two keys. Keys are uniformly distributed hashes, so nothing has to be counted. An attacker who
-/// searches for similar hashes can only shift the time of a merge of the layers.
-fn everywhere(bytes: usize, first: &[u8], last: &[u8]) -> u64 {
-    let place = |key: &[u8]| u32::from_be_bytes(std::array::from_fn(|at| key.get(at).copied().unwrap_or(0)));
-    (bytes as u64).saturating_mul(1 << 32) / (u64::from(place(last).saturating_sub(place(first))) + 1)
-}
-
-/// Returns whether the pages (rows of many state entries) that lie entirely between two keys are larger than
-/// `bytes` in total.
-fn pages_exceed(layers: &impl Layers, first: &[u8], last: &[u8], bytes: usize) -> Result<bool, StoreError> {
-    let mut found = 0;
-    for row in layers.scan(Layer::Pages, first).skip(1) {
-        let (key, sealed) = row?;
-        found += sealed.len();
-        if *key >= *last {
-            break;
-        } else if found > bytes {
-            return Ok(true);
+        self.written = 0;
+        match layers.scan(Layer::Rows, key).nth(STRETCH).transpose()? {
+            Some((last, _)) if self.is_large(STRETCH, key, &last) => begin_paging(layers),
+            _ => Ok(()),
         }
     }
-    Ok(false)
-}
 
-/// Applies sorted changes to the state's pages, which are rows of many entries each.
-fn fold(layers: &impl Layers, changes: Vec<Change>) -> Result<(), StoreError> {
-    let mut changes = changes.into_iter().peekable();
-    while let Some((first, _)) = changes.peek() {
-        let (key, held) = match layers.scan(Layer::Pages, first).next().transpose()? {
-            Some((key, sealed)) => {
-                let from = layers.page_before(&key)?.map(|before| behind(&before)).unwrap_or_default();
-                (key.to_vec(), page(&key, &sealed, &from)?)
-            }
-            None => (END.to_vec(), Vec::new()),
+    /// Estimates whether the state is large from the number of entries between two keys. Keys are uniformly distributed
+    /// hashes, so nothing has to be counted. An attacker who searches for similar hashes can only make paging begin early.
+    fn is_large(&self, count: usize, first: &[u8], last: &[u8]) -> bool {
+        let width = u64::from(place(last).saturating_sub(place(first))) + 1;
+        (count as u64).saturating_mul(1 << 32) / width >= self.cache_bytes / CACHE_BYTES_PER_ROW
+    }
+
+    /// Begins a pass if one is due, and folds its next entries if it is behind. It must cover the same part of the keys as the
+    /// log has grown by of the bytes between two passes, which bounds the log and the buffer whatever they hold.
+    fn advance_pass(&mut self, layers: &impl Layers) -> Result<(), StoreError> {
+        let has_rows = !layers.buffer().read().is_without_rows;
+        let due_at = (self.cache_bytes / CACHE_BYTES_PER_LOGGED).min(PASS_BYTES_AT_LATEST);
+        if has_rows || self.log.bytes_since_pass() >= due_at {
+            self.log.begin_pass(layers);
+        }
+        let Some(from) = self.log.cursor() else { return Ok(()) };
+        let is_behind = (u64::from(place(from)) * due_at) >> u32::BITS < self.log.bytes_since_pass();
+        // Rows make every read dearer, so they are folded at least twice as fast as changes arrive.
+        self.written += usize::from(has_rows);
+        if !is_behind && 2 * self.written < STRETCH {
+            return Ok(());
+        }
+        self.written = 0;
+        let stretch: Vec<_> = {
+            let buffer = layers.buffer().read();
+            let rows = has_rows.then(|| rows(layers, from)).into_iter().flatten();
+            let rows = rows.take_while(|row| !row.as_ref().is_ok_and(|(key, _)| **key > END[..]));
+            overlaid(rows, buffer.from(from).map(Ok)).take(STRETCH).collect::<Result<_, _>>()?
         };
-        let its_own = std::iter::from_fn(|| changes.next_if(|(changed, _)| *changed <= key));
-        let entries: Vec<_> =
-            overlaid(held.into_iter().map(Ok), its_own.map(Ok)).collect::<Result<_, _>>()?;
-        if entries.is_empty() && key != END {
-            remove_page(layers, &key)?;
-        } else {
-            write_page(layers, &key, &entries)?;
+        fold(layers, &stretch)?;
+        let next = stretch.get(STRETCH - 1).map(|(last, _)| behind(last));
+        if next.is_none() && has_rows {
+            let is_without_rows = is_empty(layers, Layer::Rows)?;
+            layers.buffer().write().is_without_rows = is_without_rows;
         }
+        self.log.move_cursor(next);
+        Ok(())
+    }
+}
+
+/// Returns where a key lies among all keys.
+fn place(key: &[u8]) -> u32 {
+    u32::from_be_bytes(std::array::from_fn(|at| key.get(at).copied().unwrap_or(0)))
+}
+
+/// Checks whether a layer has no rows.
+pub(super) fn is_empty(layers: &impl Layers, layer: Layer) -> Result<bool, StoreError> {
+    layers.watched(|| Ok(layers.scan(layer, &[]).next().transpose()?.is_none()))
+}
+
+/// Creates the last page, which marks the state as large, unless it exists.
+fn begin_paging(layers: &impl Layers) -> Result<(), StoreError> {
+    if !layers.buffer().read().is_paged {
+        pages::create_last(layers)?;
+        let is_without_rows = is_empty(layers, Layer::Rows)?;
+        *layers.buffer().write() = Buffer { changes: BTreeMap::new(), is_paged: true, is_without_rows };
     }
     Ok(())
 }
 
-/// Removes a state entry that fills most of its multi-entry page, and rewrites the page at once. Tombstones
-/// are too small to trigger such a rewrite, so the value could otherwise stay on the disk indefinitely.
-fn remove_large(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
-    layers.put(Layer::Recent, key, Some(Vec::new()))?;
-    fold(layers, vec![(key.to_vec(), None)])?;
-    layers.put(Layer::Recent, key, None).map(drop)
-}
-
-/// Removes an empty page (a row of many state entries), which leaves its keys to the next page. Otherwise,
-/// pages would pile up when entries come and go.
-fn remove_page(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
-    let above = behind(key);
-    if let Some((next, sealed)) = layers.scan(Layer::Pages, &above).next().transpose()? {
-        // An interrupted division may have left copies of this page's former entries there, which would become visible.
-        let mut entries = page(&next, &sealed, &[])?;
-        if entries.first().is_some_and(|(first, _)| *first < above) {
-            entries.retain(|(key, _)| *key >= above);
-            write_page(layers, &next, &entries)?;
-        }
+/// Writes sorted changes to the pages, and then removes their keys from the layers above.
+fn fold(layers: &impl Layers, changes: &[Change]) -> Result<(), StoreError> {
+    pages::fold(layers, changes)?;
+    if !layers.buffer().read().is_without_rows {
+        changes.iter().try_for_each(|(key, _)| layers.put(Layer::Rows, key, None).map(drop))?;
     }
-    layers.put(Layer::Pages, key, None).map(drop)
-}
-
-/// Writes state entries to the page (a multi-entry row) at `key`. If they are too large for one page, the
-/// lower ones go into new pages before it.
-fn write_page(layers: &impl Layers, key: &[u8], entries: &[Pair]) -> Result<(), StoreError> {
-    let put = |key: &[u8], entries: &[Pair]| {
-        layers.put(Layer::Pages, key, Some(seal(Table::State, key, &encode(&entries)))).map(drop)
-    };
-    let (mut from, mut bytes, mut left) = (0, 0, entries.iter().map(size).sum::<usize>());
-    for (at, entry) in entries.iter().enumerate() {
-        (bytes, left) = (bytes + size(entry), left - size(entry));
-        if bytes >= PAGE_BYTES && left >= PAGE_BYTES {
-            put(&entry.0, &entries[from..=at])?;
-            (from, bytes) = (at + 1, 0);
-        }
-    }
-    put(key, &entries[from..])
+    let mut buffer = layers.buffer().write();
+    changes.iter().for_each(|(key, _)| drop(buffer.changes.remove(&key[..])));
+    Ok(())
 }
 
 #[cfg(test)]

@@ -1,22 +1,25 @@
 use super::*;
 use crate::IndexLevel;
+use crate::locks::Rank;
 use crate::store::{Applied, Manifest, SledStore, Store};
 use quorate_journal::Position;
 use quorate_types::Height;
+use quorate_types::codec::{decode, encode};
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 type Model = BTreeMap<Vec<u8>, Vec<u8>>;
 
-const ROOM: u64 = 2 * STRETCH_BYTES as u64;
+/// With this cache, a state is large from 256 entries, and a pass begins after 128 KiB.
+const CACHE_BYTES: u64 = 512 * 1024;
 
-/// The state table's two layers (recent entries and multi-entry pages) in memory, which may refuse writes.
-#[derive(Clone, Default)]
+/// The state table's layers in memory, which may refuse writes.
 struct Maps {
-    layers: RefCell<[Model; 2]>,
+    layers: RefCell<[Model; 3]>,
+    buffer: RwLock<Buffer>,
     writes_left: Cell<Option<usize>>,
-    page_bytes_written: Cell<usize>,
+    writes: Cell<usize>,
+    bug: Option<FoldBug>,
 }
 
 impl Layers for Maps {
@@ -30,28 +33,50 @@ impl Layers for Maps {
         })
     }
 
-    fn page_before(&self, key: &[u8]) -> Result<Option<IVec>, StoreError> {
-        Ok(self.layers.borrow()[1].range(..key.to_vec()).next_back().map(|(key, _)| key[..].into()))
+    fn before(&self, layer: Layer, key: &[u8]) -> Result<Option<(IVec, IVec)>, StoreError> {
+        let layers = self.layers.borrow();
+        let before = layers[layer as usize].range(..key.to_vec()).next_back();
+        Ok(before.map(|(key, value)| (key[..].into(), value[..].into())))
     }
 
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
         if let Some(left) = self.writes_left.get() {
             self.writes_left.set(Some(left.checked_sub(1).ok_or(StoreError::Failed("no power".into()))?));
         }
-        if layer == Layer::Pages {
-            self.page_bytes_written.update(|bytes| bytes + value.as_ref().map_or(0, Vec::len));
-        }
+        self.writes.update(|writes| writes + 1);
         let map = &mut self.layers.borrow_mut()[layer as usize];
         Ok(match value {
             Some(value) => map.insert(key.to_vec(), value).is_some(),
             None => map.remove(key).is_some(),
         })
     }
+
+    fn buffer(&self) -> &RwLock<Buffer> {
+        &self.buffer
+    }
+
+    fn has_bug(&self, bug: FoldBug) -> bool {
+        self.bug == Some(bug)
+    }
 }
 
 impl Maps {
+    fn new() -> (Self, StateWriter) {
+        let (layers, writes_left, writes) = Default::default();
+        let buffer = RwLock::new(Rank::Pages, Buffer::default());
+        (Self { layers, buffer, writes_left, writes, bug: None }, StateWriter::new(CACHE_BYTES))
+    }
+
+    /// Forgets everything that is only in memory.
+    fn restart(&self) -> StateWriter {
+        self.writes_left.set(None);
+        let mut state_writer = StateWriter::new(CACHE_BYTES);
+        state_writer.load(self).unwrap();
+        state_writer
+    }
+
     fn all(&self) -> Vec<Pair> {
-        entries(self, &[], &END).collect::<Result<_, _>>().unwrap()
+        entries(self, &[], &END, usize::MAX).unwrap()
     }
 
     fn len(&self, layer: Layer) -> usize {
@@ -90,35 +115,65 @@ fn apply(model: &mut Model, (key, value): Change) {
     };
 }
 
-/// Every third change is interrupted after a few writes. The state table must still read correctly. It grows,
-/// so some interruptions hit the split of a multi-entry page.
-#[test]
-fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
-    let (maps, mut model, mut state_writer, mut stops) =
-        (Maps::default(), Model::new(), StateWriter::new(ROOM), 0);
-    for seed in 0..30_000 {
-        let (key, value) = drawn(seed, 2_000 + seed / 3);
-        maps.writes_left.set((seed % 3 == 0).then_some(1 + seed as usize % 23));
-        let stopped = state_writer.set(&maps, &key, value.as_deref()).is_err();
-        apply(&mut model, (key, value));
-        if stopped || seed % 1_000 == 0 {
-            assert!(maps.all().into_iter().eq(model.clone()), "after change {seed}");
-            let mut ends = [self::key(seed), self::key(seed % 2_000)];
+/// Changes a growing state, and crashes after a few writes again and again. As the ledger does, it then repeats the changes
+/// since the last checkpoint. Returns the number of crashes, or `None` if a read was wrong.
+fn crash_repeatedly(maps: &Maps) -> Option<usize> {
+    let (mut model, mut state_writer, mut crashes) = (Model::new(), maps.restart(), 0);
+    let mut unsynced: Vec<Change> = Vec::new();
+    for seed in 0..20_000 {
+        let change = drawn(seed, 1_000 + seed / 8);
+        apply(&mut model, change.clone());
+        maps.writes_left.set((seed % 5 == 0).then_some(seed as usize % 61));
+        let is_done = state_writer.set(maps, &change.0, change.1.as_deref()).is_ok();
+        unsynced.push(change);
+        if !is_done || seed % 499 == 0 {
+            (state_writer, crashes) = (maps.restart(), crashes + 1);
+            unsynced.iter().for_each(|(key, value)| state_writer.set(maps, key, value.as_deref()).unwrap());
+            let mut ends = [key(seed), key(seed % 1_000)];
             ends.sort();
             let [first, last] = ends;
-            let some: Model = entries(&maps, &first, &last).map(Result::unwrap).collect();
-            assert!(some.iter().eq(model.range(first..=last)), "after change {seed}");
-            stops += usize::from(stopped);
+            let some: Model = entries(maps, &first, &last, usize::MAX).unwrap().into_iter().collect();
+            let is_right =
+                maps.all().into_iter().eq(model.clone()) && some.iter().eq(model.range(first..=last));
+            is_right.then_some(())?;
+        }
+        if seed % 100 == 0 {
+            maps.writes_left.set(None);
+            state_writer.flush(maps).unwrap();
+            unsynced.clear();
         }
     }
-    assert!(stops > 30 && maps.len(Layer::Pages) > 50, "{stops} stops, {} pages", maps.len(Layer::Pages));
+    Some(crashes)
+}
+
+#[test]
+fn r73_it_reads_as_one_table_wherever_a_crash_stops_it() {
+    let (maps, _) = Maps::new();
+    let crashes = crash_repeatedly(&maps).unwrap();
+    assert!(
+        crashes > 50 && maps.len(Layer::Pages) > 50,
+        "{crashes} crashes, {} pages",
+        maps.len(Layer::Pages)
+    );
+    assert!(
+        maps.layers.borrow()[2].keys().next().unwrap()[..] > 100_u64.to_be_bytes()[..],
+        "the log was trimmed"
+    );
+}
+
+#[test]
+fn r73_a_log_that_is_trimmed_early_or_overtaken_is_found() {
+    for bug in [FoldBug::TrimsEarly, FoldBug::KeepsOvertakenChanges] {
+        assert_eq!(crash_repeatedly(&Maps { bug: Some(bug), ..Maps::new().0 }), None, "{bug:?}");
+    }
 }
 
 /// Replacing a file in a shared folder adds large entries under new keys, and removes the old ones.
 #[test]
 fn pages_do_not_pile_up_when_entries_come_and_go() {
     const LIVE: u32 = 100;
-    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
+    let (maps, mut state_writer) = Maps::new();
+    begin_paging(&maps).unwrap();
     for number in 0..30 * LIVE {
         state_writer.set(&maps, &key(number + LIVE), Some(&[7; 2 * PAGE_BYTES])).unwrap();
         state_writer.set(&maps, &key(number), None).unwrap();
@@ -129,80 +184,154 @@ fn pages_do_not_pile_up_when_entries_come_and_go() {
 
 #[test]
 fn a_large_entry_leaves_its_page_when_it_is_removed() {
-    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
-    let large: Model = (0..100).map(|number| (key(number), vec![7; PAGE_BYTES])).collect();
+    let (maps, mut state_writer) = Maps::new();
+    let large: Model = (0..300).map(|number| (key(number), vec![7; PAGE_BYTES])).collect();
     state_writer.fill(&maps, large.into_iter().collect()).unwrap();
     // A newer value hides the one in the page.
     state_writer.set(&maps, &key(0), Some(&[8])).unwrap();
-    assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (1, 100));
+    assert_eq!(
+        (entries(&maps, &key(0), &key(0), 1), maps.len(Layer::Pages)),
+        (Ok(vec![(key(0), vec![8])]), 300)
+    );
 
-    (0..100).for_each(|number| state_writer.set(&maps, &key(number), None).unwrap());
-    assert_eq!((maps.all(), maps.len(Layer::Recent), maps.len(Layer::Pages)), (vec![], 0, 1));
+    (0..300).for_each(|number| state_writer.set(&maps, &key(number), None).unwrap());
+    assert_eq!((maps.all(), maps.len(Layer::Pages)), (vec![], 1));
 }
 
 #[test]
-fn removing_a_page_does_not_reveal_the_copies_of_an_interrupted_division() {
+fn the_copies_of_an_interrupted_split_never_become_visible() {
+    const FILLING: usize = PAGE_BYTES - 1;
     let entry = |byte: u8, bytes: usize| (vec![byte; 32], Some(vec![byte; bytes]));
     for writes in 0..=2 {
-        let maps = Maps::default();
-        fold(&maps, vec![entry(1, PAGE_BYTES), entry(2, 10)]).unwrap();
+        let (maps, _) = Maps::new();
+        begin_paging(&maps).unwrap();
+        pages::fold(&maps, &[entry(1, FILLING), entry(2, 10)]).unwrap();
         // The lower page is written, but the upper page keeps its copy of the first entry.
         maps.writes_left.set(Some(1));
-        fold(&maps, vec![entry(3, PAGE_BYTES)]).unwrap_err();
+        pages::fold(&maps, &[entry(3, FILLING)]).unwrap_err();
         assert_eq!(maps.len(Layer::Pages), 2);
         let before = maps.all();
 
         maps.writes_left.set(Some(writes));
-        let is_removed = fold(&maps, vec![(vec![1; 32], None)]).is_ok();
+        let is_removed = pages::fold(&maps, &[(vec![1; 32], None)]).is_ok();
         assert_eq!(maps.all(), before[usize::from(is_removed)..], "after {writes} writes");
         assert_eq!((is_removed, maps.len(Layer::Pages)), if writes == 2 { (true, 1) } else { (false, 2) });
+
+        maps.writes_left.set(None);
+        pages::fold(&maps, &[entry(1, 5), entry(4, FILLING), entry(5, FILLING)]).unwrap();
+        assert_eq!(maps.all()[0].1, [1; 5], "after {writes} writes and another split");
     }
 }
 
 #[test]
 fn a_small_state_has_no_pages_and_keeps_nothing_of_what_is_removed() {
-    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(64 * ROOM));
+    let (maps, mut state_writer) = (Maps::new().0, StateWriter::new(64 * CACHE_BYTES));
     state_writer.fill(&maps, accounts(2_000)).unwrap();
-    assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (2_000, 0));
+    assert_eq!((maps.len(Layer::Rows), maps.len(Layer::Pages)), (2_000, 0));
     (0..2_000).for_each(|number| state_writer.set(&maps, &key(number), None).unwrap());
-    assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (0, 0));
+    state_writer.flush(&maps).unwrap();
+    assert_eq!([Layer::Rows, Layer::Pages, Layer::Log].map(|layer| maps.len(layer)), [0; 3]);
+}
+
+/// Earlier releases kept recent entries and removals as rows above the pages.
+#[test]
+fn the_rows_of_an_earlier_release_are_read_and_then_folded() {
+    let (maps, mut state_writer) = Maps::new();
+    state_writer.fill(&maps, accounts(2_000)).unwrap();
+    let mut model: Model = accounts(2_000).into_iter().collect();
+    for number in 0..1_000 {
+        let value = (number % 2 == 0).then(|| vec![9; 20]);
+        let sealed = value.as_ref().map_or(Vec::new(), |value| seal(Table::State, &key(number), value));
+        maps.put(Layer::Rows, &key(number), Some(sealed)).unwrap();
+        apply(&mut model, (key(number), value));
+    }
+    let mut state_writer = maps.restart();
+    assert!(maps.all().into_iter().eq(model.clone()));
+
+    for number in 900..1_900 {
+        state_writer.set(&maps, &key(number), Some(&[7])).unwrap();
+        model.insert(key(number), vec![7]);
+    }
+    assert!(
+        maps.all().into_iter().eq(model) && maps.len(Layer::Rows) == 0 && maps.buffer.read().is_without_rows
+    );
 }
 
 #[test]
-fn what_changes_often_stays_recent_beside_a_large_state() {
-    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(4 * ROOM));
-    accounts(20_000).chunks(2_000).for_each(|some| state_writer.fill(&maps, some.to_vec()).unwrap());
-    assert_eq!(maps.all(), accounts(20_000));
-    assert_eq!(maps.len(Layer::Recent), 0);
-    assert!((1_200..1_900).contains(&maps.len(Layer::Pages)), "{}", maps.len(Layer::Pages));
-    maps.page_bytes_written.set(0);
-    (0..10_000).for_each(|change| state_writer.set(&maps, &key(change % 1_000), Some(&[7; 90])).unwrap());
-    assert_eq!((maps.len(Layer::Recent), maps.page_bytes_written.get()), (1_000, 0));
+fn the_buffer_and_the_log_stay_bounded_and_a_write_covers_several_changes() {
+    const CHANGES: u32 = 40_000;
+    let pass_bytes = (CACHE_BYTES / CACHE_BYTES_PER_LOGGED) as usize;
+    for (keys, writes_per_100) in [(10, 10), (2_000, 25), (CHANGES, 100)] {
+        let (maps, mut state_writer) = Maps::new();
+        state_writer.fill(&maps, accounts(2_000)).unwrap();
+        maps.writes.set(0);
+        for change in 0..CHANGES {
+            state_writer.set(&maps, &key(change % keys), Some(&[7; 90])).unwrap();
+            assert!(maps.buffer.read().changes.len() * 130 < 2 * pass_bytes);
+        }
+        assert!(maps.layers.borrow()[2].values().map(Vec::len).sum::<usize>() < 3 * pass_bytes);
+        assert!(100 * maps.writes.get() < writes_per_100 * CHANGES as usize, "{keys}: {}", maps.writes.get());
+    }
 }
 
 #[test]
-fn however_large_the_state_grows_little_is_recent_and_a_fold_is_worth_its_writes() {
-    const ENTRIES: usize = 40_000;
-    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
-    (0..ENTRIES as u32).for_each(|number| state_writer.set(&maps, &key(number), Some(&[7; 90])).unwrap());
-    assert!(maps.len(Layer::Recent) < ENTRIES / REWRITTEN_PER_BYTE, "{}", maps.len(Layer::Recent));
-    let per_entry = maps.page_bytes_written.get() / ENTRIES;
-    assert!(per_entry <= (REWRITTEN_PER_BYTE + 1) * 130, "{per_entry} bytes");
+fn neither_changing_sizes_nor_many_old_rows_let_the_buffer_and_the_log_grow() {
+    let pass_bytes = (CACHE_BYTES / CACHE_BYTES_PER_LOGGED) as usize;
+    for rows in [0, 20_000] {
+        let maps = Maps::new().0;
+        for (key, value) in accounts(rows) {
+            maps.put(Layer::Rows, &key, Some(seal(Table::State, &key, &value))).unwrap();
+        }
+        let mut state_writer = maps.restart();
+        for number in 0..6_000 {
+            let value = vec![7; if number % 1_500 < 1_100 { 1 } else { PAGE_BYTES - 1 }];
+            state_writer.set(&maps, &key(number), Some(&value)).unwrap();
+            let buffered: usize =
+                maps.buffer.read().changes.values().flatten().map(|value| value.len()).sum();
+            let logged: usize = maps.layers.borrow()[2].values().map(Vec::len).sum();
+            assert!(buffered < 3 * pass_bytes / 2 && logged < 3 * pass_bytes, "{rows}: {buffered}, {logged}");
+        }
+        assert_eq!(maps.len(Layer::Rows), 0);
+    }
+}
+
+#[test]
+fn a_large_value_has_a_page_of_its_own() {
+    let (maps, mut state_writer) = Maps::new();
+    state_writer.fill(&maps, accounts(2_000)).unwrap();
+    (0..50).for_each(|number| state_writer.set(&maps, &key(number), Some(&[7; 16_384])).unwrap());
+    let layers = maps.layers.borrow();
+    let large: Vec<_> = layers[1].values().map(Vec::len).filter(|bytes| *bytes > 16_384).collect();
+    assert!(large.len() == 50 && large.iter().all(|bytes| *bytes < 16_384 + 90), "{large:?}");
 }
 
 #[test]
 fn a_damaged_page_is_named_and_never_folded_into() {
-    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
+    let (maps, mut state_writer) = Maps::new();
     state_writer.fill(&maps, accounts(2_000)).unwrap();
     let damaged = maps.layers.borrow()[1].keys().nth(9).unwrap().clone();
     maps.layers.borrow_mut()[1].get_mut(&damaged).unwrap()[50] ^= 1;
     let error = StoreError::Damaged { table: "state", key: hex::encode(&damaged) };
-    assert_eq!(entries(&maps, &damaged, &damaged).next(), Some(Err(error.clone())));
-    assert_eq!(fold(&maps, vec![(damaged.clone(), Some(vec![1]))]), Err(error));
-    assert!(entries(&maps, &behind(&damaged), &END).all(|entry| entry.is_ok()));
+    assert_eq!(entries(&maps, &damaged, &damaged, 1), Err(error.clone()));
+    assert_eq!(pages::fold(&maps, &[(damaged.clone(), Some(vec![1]))]), Err(error));
+    assert!(entries(&maps, &behind(&damaged), &END, usize::MAX).is_ok());
 }
 
-const CACHE_BYTES: u64 = 2 * ROOM;
+#[test]
+fn a_log_with_a_damaged_or_missing_row_is_not_loaded() {
+    for (is_missing, row) in [(false, 2_u64), (true, 2), (true, 0)] {
+        let (maps, mut state_writer) = Maps::new();
+        begin_paging(&maps).unwrap();
+        accounts(200).iter().for_each(|(key, value)| state_writer.set(&maps, key, Some(value)).unwrap());
+        let row = row.to_be_bytes();
+        if is_missing {
+            maps.put(Layer::Log, &row, None).unwrap();
+        } else {
+            maps.layers.borrow_mut()[2].get_mut(&row[..]).unwrap()[50] ^= 1;
+        }
+        assert!(matches!(state_writer.load(&maps), Err(StoreError::Damaged { table: "changes", .. })));
+    }
+}
 
 fn applied() -> Applied {
     Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None }
@@ -246,6 +375,7 @@ fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     let (directory, mut model) = (tempfile::tempdir().unwrap(), Model::new());
     for round in 0..4 {
         let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
+        begin_paging(&store).unwrap();
         for number in 2 * LIVE * round..2 * LIVE * (round + 1) {
             for change in [(key(number + LIVE), Some(vec![number as u8; PAGE_BYTES])), (key(number), None)] {
                 store.set(Table::State, &change.0, change.1.as_deref()).unwrap();
@@ -287,4 +417,21 @@ fn an_older_program_makes_a_store_with_pages_again_and_they_do_not_come_back() {
     drop(store);
     std::fs::write(directory.path().join("applied"), its_note).unwrap();
     assert_eq!(open().range(Table::State, &[], &END, 1).unwrap(), []);
+}
+
+#[test]
+fn an_older_program_makes_a_store_with_a_log_again_and_its_changes_do_not_come_back() {
+    let directory = tempfile::tempdir().unwrap();
+    let open = || SledStore::open(directory.path(), CACHE_BYTES).unwrap();
+    let store = open();
+    store.fill(accounts(2_000)).unwrap();
+    store.checkpoint(applied(), &Manifest::default()).unwrap();
+    let its_note = std::fs::read(directory.path().join("applied")).unwrap();
+    store.set(Table::State, &key(0), Some(&[7])).unwrap();
+    drop(store);
+    assert_ne!(std::fs::read(directory.path().join("applied")).unwrap(), its_note);
+    assert_eq!(open().get(Table::State, &key(0)), Ok(Some(vec![7])));
+
+    std::fs::write(directory.path().join("applied"), its_note).unwrap();
+    assert_eq!(open().range(Table::State, &[], &END, usize::MAX).unwrap(), accounts(2_000));
 }
