@@ -366,7 +366,7 @@ impl Pass<'_> {
             self.store.check()?;
             let mut is_due = attempted.elapsed() >= FLUSH_EVERY;
             if let Some(block) = self.worker.reader.block_with_changes(height.next())? {
-                indexer.apply(&block)?;
+                indexer.apply(&block, self.worker.reader.at(block.height().previous()).ok().as_ref())?;
                 height = height.next();
                 // Frequent saves would slow down a rebuild, so they begin near the tip.
                 let interval = u64::from(self.worker.options.save_blocks);

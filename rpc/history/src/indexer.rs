@@ -9,11 +9,11 @@ use crate::store::{Batch, Store};
 use crate::terms::Term;
 use crate::terms::TermFinder;
 use hashbrown::HashMap;
-use quorate_ledger::{BlockWithChanges, CommittedBlock};
+use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
 use quorate_rpc_types::movements::TransactionRow;
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
-use quorate_types::state::{Account, Changes, StateKey, StateValue};
+use quorate_types::state::{Account, Changes, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ impl<'a> Indexer<'a> {
 
     /// Indexes a part of the initial state.
     pub(crate) fn import(&mut self, height: Height, time: TimestampMs, changes: &Changes) -> Result<()> {
-        self.index_state(height, time, changes)?;
+        self.index_state(height, time, changes, None)?;
         self.write(height);
         Ok(())
     }
@@ -59,9 +59,10 @@ impl<'a> Indexer<'a> {
     }
 
     /// Indexes the next block. After an error, the indexer must not be used again.
-    pub(crate) fn apply(&mut self, block: &BlockWithChanges) -> Result<()> {
+    /// `before` is the state before the block, if the ledger still has it.
+    pub(crate) fn apply(&mut self, block: &BlockWithChanges, before: Option<&StateAt>) -> Result<()> {
         let header = &block.committed.block.header;
-        self.index_state(header.height, header.timestamp_ms, &block.changes)?;
+        self.index_state(header.height, header.timestamp_ms, &block.changes, before)?;
         if self.tree.is_some() {
             self.check_root(header.height, block.committed.result.state_root)?;
             self.batch.put(Table::Headers, &[&inverted(header.height)], header);
@@ -90,12 +91,18 @@ impl<'a> Indexer<'a> {
         if exists { self.batch.put(table, parts, &()) } else { self.batch.delete(table, parts) }
     }
 
-    fn index_state(&mut self, height: Height, time: TimestampMs, changes: &Changes) -> Result<()> {
+    fn index_state(
+        &mut self,
+        height: Height,
+        time: TimestampMs,
+        changes: &Changes,
+        before: Option<&StateAt>,
+    ) -> Result<()> {
         for change in changes.iter() {
             let exists = change.value.is_some();
             match (&change.key, &change.value) {
                 (StateKey::Account(id), Some(StateValue::Account(account))) => {
-                    self.list_account(*id, account)
+                    self.list_account(*id, account, before)
                 }
                 (StateKey::Balance(holder, asset), _) => {
                     self.list(Table::Holders, &[&asset.0, &holder.0], exists);
@@ -138,10 +145,12 @@ impl<'a> Indexer<'a> {
 
     /// Adds an account to the index's lists. Accounts are never removed from them. Queries skip an
     /// account that has left its organisation.
-    fn list_account(&mut self, id: AccountId, account: &Account) {
-        let has_balance = account.balance.0 > 0;
-        let listed = (has_balance, account.organisation);
-        if self.listed.insert(id, listed) == Some(listed) {
+    fn list_account(&mut self, id: AccountId, account: &Account, before: Option<&StateAt>) {
+        let listing = |account: &Account| (account.balance.0 > 0, account.organisation);
+        let listed @ (has_balance, _) = listing(account);
+        // The ledger keeps the values that a recent block has overwritten in memory.
+        let overwritten = || before?.account_entry(id).ok()?.as_ref().map(listing);
+        if self.listed.insert(id, listed).or_else(overwritten) == Some(listed) {
             return;
         }
         self.list(Table::Accounts, &[&id.0], true);
