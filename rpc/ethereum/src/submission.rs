@@ -40,17 +40,23 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     verdict.map(|()| hash).map_err(|rejection| explain(&rejection, sender))
 }
 
-/// Returns the mempool's verdict. While the node is busy, this retries for [`MEMPOOL_TIME`], because Ethereum libraries do not.
+/// Returns the mempool's verdict. While the node is busy or overloaded, this retries for [`MEMPOOL_TIME`], because Ethereum
+/// libraries do not.
 async fn submit(
     mempool: &mpsc::Sender<Submission>,
     transaction: Transaction,
 ) -> Result<std::result::Result<(), Rejection>> {
+    let last_retry = tokio::time::Instant::now() + MEMPOOL_TIME / 2;
     let submitted = async {
         loop {
             let (answer, verdict) = oneshot::channel();
             mempool.send(Submission { transaction: transaction.clone(), answer }).await.ok()?;
             match verdict.await.ok()? {
                 Err(Rejection::Busy) => tokio::time::sleep(BUSY_PAUSE).await,
+                // This ends early, so that the client gets the verdict instead of a timeout.
+                Err(Rejection::PoolFull) if tokio::time::Instant::now() < last_retry => {
+                    tokio::time::sleep(BUSY_PAUSE).await;
+                }
                 verdict => return Some(verdict),
             }
         }
@@ -207,10 +213,10 @@ mod tests {
         let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
         let (mempool, mut submissions) = mpsc::channel::<Submission>(1);
         tokio::spawn(async move {
-            for verdict in [Rejection::Busy, Rejection::Busy, Rejection::PoolFull] {
+            for verdict in [Rejection::Busy, Rejection::PoolFull, Rejection::Duplicate] {
                 submissions.recv().await.unwrap().answer.send(Err(verdict)).unwrap();
             }
         });
-        assert_eq!(submit(&mempool, transaction).await, Ok(Err(Rejection::PoolFull)));
+        assert_eq!(submit(&mempool, transaction).await, Ok(Err(Rejection::Duplicate)));
     }
 }
