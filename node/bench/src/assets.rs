@@ -1,8 +1,9 @@
 //! The `asset` and `controlled` workloads: issues a new asset for each, and gives some to every sender.
 
-use crate::accounts::{Accounts, commit_steps, funding_account};
+use crate::accounts::Accounts;
 use crate::error::BenchError;
 use crate::options::Kind;
+use crate::setup::{commit_steps, funding_account};
 use crate::target_network::{Network, Node};
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::operations::Operation;
@@ -40,7 +41,7 @@ pub(crate) fn issue(
         let share = |to| Instruction::Transfer { to, asset, amount: SHARE, memo: Bytes::default() };
         steps.extend(accounts.0.iter().map(|holder| share(holder.address)));
         output.progress(&format!("issuing the asset {asset} to {} accounts", accounts.0.len()));
-        commit_steps(network, &steps, stop)?;
+        commit_steps(network, steps, stop)?;
         assets.push((kind, asset));
     }
     Ok(assets)

@@ -65,7 +65,8 @@ impl Follower<'_> {
         let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
         let mut any = false;
         for (id, succeeded) in transactions {
-            let Some(number) = self.numbers.get(id) else { continue };
+            let Some(signed) = self.numbers.get(id) else { continue };
+            let number = self.tally.scheduled_as(signed);
             any = true;
             if self.tally.commit(number, *succeeded) {
                 timeline.record(self.schedule.due(number), seen);

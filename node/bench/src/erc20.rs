@@ -3,9 +3,10 @@
 //! The transfers are signed Ethereum transactions. The benchmark wraps them as `eth_sendRawTransaction` does, and
 //! submits them in bulk like every other workload.
 
-use crate::accounts::{Account, Accounts, commit};
+use crate::accounts::{Account, Accounts};
 use crate::error::BenchError;
 use crate::options::{Kind, Options};
+use crate::setup::commit;
 use crate::target_network::Network;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::contracts::ContractSettingsView;
@@ -74,7 +75,7 @@ impl Token {
         output.progress(&format!("deploying an ERC-20 token for {} accounts", accounts.0.len()));
         let code = hex::decode(CREATION_CODE).map_err(|error| invalid(DecodeError(error.to_string())))?;
         let creation = token.sign(first, first.nonce, DEPLOY_GAS, &code).map_err(invalid)?;
-        commit(network, std::slice::from_ref(&creation), stop)?;
+        commit(network, [Ok(creation.clone())], stop)?;
         let events = node.client.tx(creation.id())?.committed.receipt.events;
         token.address = events
             .iter()
@@ -82,9 +83,8 @@ impl Token {
         let share = |(to, nonce): (&Account, u64)| {
             token.sign(first, Nonce(nonce), FIRST_TRANSFER_GAS, &call_data(to.address, SHARE))
         };
-        let shares = others.iter().zip(first.nonce.0 + 1..).map(share).collect::<Result<Vec<_>, _>>();
-        commit(network, &shares.map_err(invalid)?, stop)?;
-        accounts.ask(network, stop)?;
+        commit(network, others.iter().zip(first.nonce.0 + 1..).map(share), stop)?;
+        accounts.refresh(network, stop)?;
         Ok(token)
     }
 

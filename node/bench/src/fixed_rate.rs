@@ -104,7 +104,7 @@ impl Bench<'_> {
 
     /// Queries the accounts' nonces again, because the previous run may have left a gap.
     pub(crate) fn refresh(&mut self) -> Result<(), BenchError> {
-        self.accounts.ask(self.network, self.stop).map(|_| ())
+        self.accounts.refresh(self.network, self.stop)
     }
 }
 
@@ -183,6 +183,7 @@ impl Run<'_> {
             start: self.start,
             end,
             window: options.in_flight.map(window),
+            no_retry: options.no_retry,
             stop: self.bench.stop,
         })
     }

@@ -113,7 +113,8 @@ mod tests {
     fn half_of_it_is_authentic_but_behind_a_gap_and_half_is_wrongly_signed() {
         let chain = ChainId([7; 32]);
         let key = SecretKey::from_seed(&[1; 32]);
-        let account = Account { wallet: None, address: key.public().into(), key, nonce: Nonce(5) };
+        let account =
+            Account { wallet: None, address: key.public().into(), key, nonce: Nonce(5), balance: 0 };
         let hostile = Hostile::new(&account, chain).unwrap();
         let mut signed = Vec::new();
         for request in &hostile.requests {

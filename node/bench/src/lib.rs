@@ -16,6 +16,7 @@ mod commit_watcher;
 mod erc20;
 mod error;
 mod fixed_rate;
+mod funding;
 mod hostile_clients;
 mod html_report;
 mod latency;
@@ -26,6 +27,7 @@ mod resource_usage;
 mod results;
 mod schedule;
 mod sender;
+mod setup;
 mod signature_bound;
 mod target_network;
 mod tracker;
@@ -71,7 +73,10 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     let evm_chain_id =
         options.mix.contains(&Kind::Erc20).then(|| erc20::chain_id(options, &network)).transpose()?;
     let wallets = if evm_chain_id.is_some() { count } else { 0 };
-    let mut accounts = Accounts::prepare(&network, count + options.hostile as usize, wallets, output, &stop)?;
+    let mut accounts = Accounts::derive(&network.funder, count + options.hostile as usize, wallets, &stop)?;
+    output.progress(&format!("fetching the balances and nonces of {} sending accounts", accounts.0.len()));
+    accounts.refresh(&network, &stop)?;
+    funding::fund(&network, &accounts, output, &stop)?;
     let hostile = accounts.0.split_off(count);
     let token = evm_chain_id
         .map(|id| erc20::Token::deploy(&network, id, &mut accounts, output, &stop))

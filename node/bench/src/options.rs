@@ -34,7 +34,7 @@ pub struct Options {
     #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = seconds(86_400))]
     pub duration: Duration,
     /// The number of sender accounts.
-    #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
+    #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
     pub accounts: u32,
     /// The size in bytes of each transfer's memo (at most 256) or each data entry's value (at most 16384). Spaces pad a
     /// service's operation to this size.
@@ -59,6 +59,10 @@ pub struct Options {
     /// committed, and the latencies include the time for which they were held back [default: no limit].
     #[arg(long, value_name = "N", conflicts_with = "find_peak", value_parser = clap::value_parser!(u32).range(1..))]
     pub in_flight: Option<u32>,
+    /// Count a temporary rejection as final, and do not wait for the time that the node names. Use this to offer more than the
+    /// network can commit. The latencies are then those of the accepted transactions.
+    #[arg(long, conflicts_with_all = ["find_peak", "in_flight"])]
+    pub no_retry: bool,
     /// The number of additional connections that send invalid transactions as fast as the nodes respond:
     /// wrong signatures, nonce gaps and duplicates. These transactions are reported separately.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=i64::from(HOSTILE_MAX)))]

@@ -5,6 +5,9 @@
 //! yet committed or rejected) transactions to the next node.
 //!
 //! With `--in-flight`, each lane has a sliding window that starts at its oldest open transaction.
+//!
+//! With `--no-retry`, a rejected transaction takes the lane's next place in the schedule and counts as a new one.
+//! Dropping it would leave a gap in its account's nonces.
 
 use crate::rejections::Verdict;
 use crate::schedule::Schedule;
@@ -57,6 +60,8 @@ pub(crate) struct Lane<'a> {
     pub(crate) end: Instant,
     /// The limit on transactions that are submitted but not yet committed or rejected, if there is one.
     pub(crate) window: Option<Window>,
+    /// Whether a temporary rejection counts as final.
+    pub(crate) no_retry: bool,
     /// Set to stop this sending connection immediately.
     pub(crate) stop: &'a AtomicBool,
 }
@@ -77,6 +82,12 @@ struct Progress {
     reasons: BTreeMap<usize, String>,
     /// The number of times that the connection has switched to another node.
     turns: usize,
+    /// For each place so far, the position of the signed transaction that it carries.
+    carried: Vec<usize>,
+    /// The signed transactions that were rejected with `--no-retry`, and have no new place yet.
+    spare: BTreeSet<usize>,
+    /// The number of signed transactions that have had a place.
+    used: usize,
 }
 
 impl Lane<'_> {
@@ -152,28 +163,39 @@ impl Lane<'_> {
         loop {
             let again = progress.again.first().copied().filter(|(when, _)| *when <= now);
             let fresh = progress.next < all && !self.is_full(progress) && self.due_at(progress.next) <= now;
-            let place = match again {
-                Some((_, place)) => place,
-                None if fresh => progress.next,
+            let (place, signed) = match again {
+                Some((_, place)) => (place, progress.carried[place]),
+                None if fresh => (progress.next, progress.spare.first().copied().unwrap_or(progress.used)),
                 None => return places,
             };
-            bytes += self.work.stretch(place..place + 1).len();
+            bytes += self.work.stretch(signed..signed + 1).len();
             if places.len() == MANY_MAX || (bytes > REQUEST_BYTES_MAX && !places.is_empty()) {
                 return places;
             }
             match again {
                 Some(entry) => drop(progress.again.remove(&entry)),
-                None => progress.next += 1,
+                None => self.fill_next_place(progress, signed),
             }
             places.push(place);
         }
+    }
+
+    fn fill_next_place(&self, progress: &mut Progress, signed: usize) {
+        if progress.spare.pop_first().is_none() {
+            progress.used += 1;
+        }
+        let [transaction, place] = [signed, progress.next].map(|at| self.schedule.number(self.number, at));
+        self.tally.reschedule(transaction, place);
+        progress.carried.push(signed);
+        progress.next += 1;
     }
 
     fn send(&self, progress: &mut Progress, places: &[usize]) {
         let Some(node) = self.node(progress) else { return };
         let mut list = (places.len() as u32).to_le_bytes().to_vec();
         for place in places {
-            list.extend(self.work.stretch(*place..place + 1));
+            let signed = progress.carried[*place];
+            list.extend(self.work.stretch(signed..signed + 1));
             self.tally.send(self.schedule.number(self.number, *place));
         }
         match node.client.broadcast_many(&list) {
@@ -188,16 +210,15 @@ impl Lane<'_> {
             let Some(place) = places.get(refused.index).copied() else { continue };
             let number = self.schedule.number(self.number, place);
             match Verdict::of(&refused.error) {
-                Verdict::Taken => {}
-                Verdict::Again(pause) => {
-                    progress.again.insert((now + pause, place));
-                    progress.reasons.insert(number, refused.error.reason().to_owned());
-                }
-                Verdict::Final => {
-                    progress.reasons.insert(number, refused.error.reason().to_owned());
+                Verdict::Taken => continue,
+                Verdict::Again(_) if self.no_retry => {
+                    progress.spare.insert(progress.carried[place]);
                     self.tally.refuse(number);
                 }
+                Verdict::Again(pause) => drop(progress.again.insert((now + pause, place))),
+                Verdict::Final => self.tally.refuse(number),
             }
+            progress.reasons.insert(number, refused.error.reason().to_owned());
         }
     }
 
@@ -246,6 +267,7 @@ mod tests {
             start,
             end: start + Duration::from_secs(2),
             window: None,
+            no_retry: false,
             stop: &AtomicBool::new(false),
         });
     }
@@ -269,6 +291,23 @@ mod tests {
             assert_eq!(step(lane.end + patience), (vec![3, 4], false));
             assert_eq!(step(lane.end + patience), (vec![], false));
             assert_eq!(step(lane.end + 2 * patience), (vec![], true));
+        });
+    }
+
+    #[test]
+    fn without_retries_a_rejected_transaction_takes_the_next_place_and_counts_again() {
+        with_lane(|lane| {
+            let (lane, mut progress) = (Lane { no_retry: true, ..*lane }, Progress::default());
+            let first = lane.due(&mut progress, lane.due_at(2));
+            first.iter().for_each(|place| lane.tally.send(*place));
+            let error = serde_json::json!({ "code": 1007, "message": "", "data": { "reason": "busy", "retry_after": 1 } });
+            let answer = serde_json::json!({ "taken": 2, "refused": [{ "index": 1, "error": error }] });
+            lane.take(&mut progress, &first, &serde_json::from_value(answer).unwrap());
+
+            assert_eq!(lane.due(&mut progress, lane.due_at(4)), [3, 4]);
+            assert_eq!(progress.carried, [0, 1, 2, 1, 3]);
+            assert_eq!([0, 1, 2, 3].map(|signed| lane.tally.scheduled_as(signed)), [0, 3, 2, 4]);
+            assert_eq!(lane.tally.close(&progress.reasons).rejected["busy"], 1);
         });
     }
 

@@ -8,6 +8,7 @@ use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
+use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::{AccountId, ChainId};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -38,6 +39,8 @@ pub(crate) struct Network {
     pub(crate) chain: ChainId,
     /// The key of the account that funds the sending accounts.
     pub(crate) funder: SecretKey,
+    /// A devnet's last Ethereum account, which pays the funding account if that has too little.
+    pub(crate) reserve: Option<Secp256k1Key>,
 }
 
 impl Network {
@@ -46,8 +49,8 @@ impl Network {
     /// # Errors
     /// Fails if no node responds, or if the nodes belong to different chains.
     pub(crate) fn open(options: &Options, output: Output) -> Result<Self, BenchError> {
-        let (all, key) = match (options.rpc.is_empty(), &options.key) {
-            (false, Some(key)) => (by_urls(&options.rpc)?, key.clone()),
+        let (all, key, reserve) = match (options.rpc.is_empty(), &options.key) {
+            (false, Some(key)) => (by_urls(&options.rpc)?, key.clone(), None),
             _ => devnet(options.network.as_deref())?,
         };
         let funder = KeyFile::load(&key, KeyKind::Account)?.into_secret();
@@ -72,7 +75,7 @@ impl Network {
             }
         }
         match (chain, last) {
-            (Some(chain), _) => Ok(Self { nodes, chain, funder }),
+            (Some(chain), _) => Ok(Self { nodes, chain, funder, reserve }),
             (None, Some(error)) => Err(BenchError::Invalid(format!(
                 "no node responds. Check that the network is running, or start one with `quorate devnet`. \
                  The last error was: {error}"
@@ -95,7 +98,7 @@ fn by_urls(urls: &[String]) -> Result<Vec<Node>, BenchError> {
     urls.iter().map(node).collect()
 }
 
-fn devnet(given: Option<&Path>) -> Result<(Vec<Node>, PathBuf), BenchError> {
+fn devnet(given: Option<&Path>) -> Result<(Vec<Node>, PathBuf, Option<Secp256k1Key>), BenchError> {
     let path = given.unwrap_or(Path::new(DEFAULT_DEVNET));
     let path = if path.is_dir() { path.join("devnet.json") } else { path.to_owned() };
     if !path.exists() {
@@ -116,5 +119,6 @@ fn devnet(given: Option<&Path>) -> Result<(Vec<Node>, PathBuf), BenchError> {
         Ok(Node { name: seat.name, client, process: Some((seat.pid, seat.home)) })
     };
     let nodes = manifest.validators.into_iter().map(node).collect::<Result<_, BenchError>>()?;
-    Ok((nodes, account.key_file))
+    let wallet = manifest.ethereum.and_then(|mut ethereum| ethereum.accounts.pop());
+    Ok((nodes, account.key_file, wallet.and_then(|wallet| Secp256k1Key::from_bytes(&wallet.private_key.0))))
 }

@@ -1,7 +1,7 @@
 //! Tracks the state of every transaction of a run, so that each is counted exactly once.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU8, AtomicU64, AtomicUsize, Ordering};
 
 const WAITING: u8 = 0;
 const SENT: u8 = 1;
@@ -13,6 +13,8 @@ const FAILED: u8 = 4;
 #[derive(Debug)]
 pub(crate) struct Tally {
     states: Vec<AtomicU8>,
+    /// The number in the schedule of each signed transaction. Only `--no-retry` makes it differ from its own.
+    scheduled_as: Vec<AtomicUsize>,
     submitted: AtomicU64,
     committed: AtomicU64,
     retried: AtomicU64,
@@ -54,11 +56,22 @@ impl Tally {
     pub(crate) fn new(count: usize) -> Self {
         Self {
             states: (0..count).map(|_| AtomicU8::new(WAITING)).collect(),
+            scheduled_as: (0..count).map(AtomicUsize::new).collect(),
             submitted: AtomicU64::new(0),
             committed: AtomicU64::new(0),
             retried: AtomicU64::new(0),
             moved: AtomicU64::new(0),
         }
+    }
+
+    /// Gives a signed transaction another number in the schedule.
+    pub(crate) fn reschedule(&self, signed: usize, number: usize) {
+        self.scheduled_as[signed].store(number, Ordering::Relaxed);
+    }
+
+    /// Returns the number in the schedule under which a signed transaction was last sent.
+    pub(crate) fn scheduled_as(&self, signed: usize) -> usize {
+        self.scheduled_as[signed].load(Ordering::Relaxed)
     }
 
     /// Records that a transaction is being submitted, for the first time or as a retry.

@@ -5,6 +5,7 @@ use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::options::Kind;
 use crate::schedule::Schedule;
+use crate::setup::stopped;
 use quorate_rpc_client::types::operations::Operation;
 use quorate_types::codec::List;
 use quorate_types::codec::{Bytes, DecodeError};
@@ -134,7 +135,7 @@ pub(crate) fn sign(
         working.into_iter().filter_map(|worker| worker.join().ok()).flatten().collect()
     });
     if stop.load(Ordering::Relaxed) {
-        return Err(BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned()));
+        return Err(stopped());
     }
     signed.sort_unstable_by_key(|(lane, _)| *lane);
     let mut work = Work { lanes: Vec::with_capacity(lanes), numbers: Numbers(HashMap::with_capacity(count)) };
@@ -260,7 +261,7 @@ mod tests {
     fn accounts(count: u8) -> Accounts {
         let account = |seed| {
             let key = SecretKey::from_seed(&[seed; 32]);
-            Account { address: key.public().into(), key, wallet: None, nonce: Nonce(5) }
+            Account { address: key.public().into(), key, wallet: None, nonce: Nonce(5), balance: 0 }
         };
         Accounts((1..=count).map(account).collect())
     }

@@ -1,0 +1,178 @@
+//! Commits the transactions that prepare a run.
+
+use crate::error::BenchError;
+use crate::target_network::{Network, Node};
+use quorate_rpc_client::types::state::AccountView;
+use quorate_rpc_client::{Client, ClientError};
+use quorate_types::codec::DecodeError;
+use quorate_types::instruction::{INSTRUCTIONS_MAX, Instruction};
+use quorate_types::{Height, Transaction, TransactionId};
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+/// The number of transactions that are pending at a time. A block that creates many more accounts could outlast the timeout of
+/// validators that share a machine.
+const TOGETHER: usize = 64;
+/// The time without progress after which the preparation fails.
+const PATIENCE: Duration = Duration::from_secs(20);
+
+pub(crate) fn stopped() -> BenchError {
+    BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned())
+}
+
+/// Returns the state of the funding account.
+pub(crate) fn funding_account(network: &Network, node: &Node) -> Result<AccountView, BenchError> {
+    let funder = network.funder_address();
+    node.client.account(funder).map_err(|error| match error.reason() {
+        Some("not_found") => BenchError::Invalid(format!(
+            "the funding account {funder} does not exist on this chain. Pass the key of an existing account \
+             with --key"
+        )),
+        _ => error.into(),
+    })
+}
+
+/// Commits steps of the funding account in order, with as many per transaction as fit.
+pub(crate) fn commit_steps(
+    network: &Network,
+    steps: impl IntoIterator<Item = Instruction>,
+    stop: &AtomicBool,
+) -> Result<(), BenchError> {
+    let Some(node) = network.nodes.first() else { return Ok(()) };
+    let sign = patiently(stop, || node.client.signer(network.chain, &network.funder))?;
+    let mut steps = steps.into_iter().peekable();
+    let signed = std::iter::from_fn(|| {
+        steps.peek()?;
+        Some(sign(steps.by_ref().take(INSTRUCTIONS_MAX).collect()))
+    });
+    commit(network, signed, stop)
+}
+
+/// Sends transactions that prepare the run, and waits until every node has committed them successfully.
+pub(crate) fn commit(
+    network: &Network,
+    transactions: impl IntoIterator<Item = Result<Transaction, DecodeError>>,
+    stop: &AtomicBool,
+) -> Result<(), BenchError> {
+    let Some(node) = network.nodes.first() else { return Ok(()) };
+    let mut transactions = transactions.into_iter().peekable();
+    while transactions.peek().is_some() {
+        let (from, mut ids) = (node.client.status()?.height.next(), BTreeSet::new());
+        for transaction in transactions.by_ref().take(TOGETHER) {
+            let transaction = transaction.map_err(|error| {
+                BenchError::Invalid(format!("cannot build a transaction that prepares the run: {}", error.0))
+            })?;
+            patiently(stop, || node.client.deliver(&transaction, false, Duration::from_secs(1)))?;
+            ids.insert(transaction.id());
+        }
+        let last = wait_for(&node.client, from, ids, stop)?;
+        wait_until_all_are_at(network, last, stop)?;
+    }
+    Ok(())
+}
+
+/// Retries a call after a transient error, such as a busy node or a rate limit, until `PATIENCE` has passed
+/// or the run is stopped.
+pub(crate) fn patiently<T>(
+    stop: &AtomicBool,
+    call: impl Fn() -> Result<T, ClientError>,
+) -> Result<T, ClientError> {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        match call() {
+            Err(error)
+                if error.is_transient() && Instant::now() < deadline && !stop.load(Ordering::Relaxed) =>
+            {
+                std::thread::sleep(Duration::from_millis(100));
+            }
+            other => return other,
+        }
+    }
+}
+
+/// Waits until all the transactions are committed, and returns the last height that was seen.
+fn wait_for(
+    node: &Client,
+    mut from: Height,
+    mut waiting: BTreeSet<TransactionId>,
+    stop: &AtomicBool,
+) -> Result<Height, BenchError> {
+    let mut deadline = Instant::now() + PATIENCE;
+    while !waiting.is_empty() {
+        for block in patiently(stop, || node.outcomes(from, Duration::from_secs(1))).map_err(explain)? {
+            for (id, succeeded) in block.transactions {
+                if waiting.remove(&id) {
+                    deadline = Instant::now() + PATIENCE;
+                    if !succeeded {
+                        return Err(funding_failed(node, id));
+                    }
+                }
+            }
+            from = block.height.next();
+        }
+        if stop.load(Ordering::Relaxed) {
+            return Err(stopped());
+        }
+        if Instant::now() >= deadline {
+            return Err(BenchError::Invalid(format!(
+                "no transaction that funds the sending accounts was committed for {} s. Check the network \
+                 with `quorate why`",
+                PATIENCE.as_secs()
+            )));
+        }
+    }
+    Ok(from.previous())
+}
+
+/// Converts a client error, and explains the case of an older node that lacks the calls that the benchmark
+/// needs.
+fn explain(error: ClientError) -> BenchError {
+    match error.reason() {
+        Some("unknown_method") => BenchError::Invalid(
+            "the node's release is too old for this benchmark, because it does not serve GET /v1/outcomes. \
+             Upgrade the node"
+                .to_owned(),
+        ),
+        _ => error.into(),
+    }
+}
+
+fn funding_failed(node: &Client, id: TransactionId) -> BenchError {
+    let why = match node.tx(id) {
+        Ok(info) => info.committed.receipt.error.map_or_else(String::new, |error| error.to_string()),
+        Err(error) => error.to_string(),
+    };
+    let next = match why.as_str() {
+        "unknown_receiver" => {
+            ". On this chain, a transfer cannot create a new account. Run the benchmark on a network whose \
+             genesis document enables the `open` parameter"
+        }
+        "not_permitted" => ". The erc20 workload needs a chain on which every account may create contracts",
+        _ => "",
+    };
+    BenchError::Invalid(format!("a transaction that funds the sending accounts failed ({why}){next}"))
+}
+
+/// Waits until every node has reached `height`, because a node rejects transactions from accounts that it
+/// does not know yet.
+fn wait_until_all_are_at(network: &Network, height: Height, stop: &AtomicBool) -> Result<(), BenchError> {
+    let deadline = Instant::now() + PATIENCE;
+    for node in &network.nodes {
+        while patiently(stop, || node.client.status())?.height < height {
+            if stop.load(Ordering::Relaxed) {
+                return Err(stopped());
+            }
+            if Instant::now() >= deadline {
+                return Err(BenchError::Invalid(format!(
+                    "the node {} did not reach height {height} within {} s. Wait until it has caught up, or \
+                     list only the other nodes with --rpc",
+                    node.name,
+                    PATIENCE.as_secs()
+                )));
+            }
+            std::thread::sleep(Duration::from_millis(20));
+        }
+    }
+    Ok(())
+}
