@@ -130,10 +130,11 @@ def progress(label: str, outcome: object = "") -> None:
 
 
 def quorate(options: argparse.Namespace) -> System:
-    """Returns Quorate with a node's default indexes, which exclude the history that a devnet turns on."""
+    """Returns Quorate with a node's default memory budget and indexes, which exclude the history that a devnet turns on."""
+    node_settings = {"history": False, **quorate_devnet.DEFAULT_BUDGET}
 
     def start(sandbox: Sandbox) -> quorate_devnet.Devnet:
-        return quorate_devnet.Devnet(sandbox, options.quorate, options.quorate, options.port, 4, {"history": False})
+        return quorate_devnet.Devnet(sandbox, options.quorate, options.quorate, options.port, 4, node_settings)
 
     def trial(settings: Settings, seconds: int) -> Figures:
         with Sandbox() as sandbox:

@@ -9,17 +9,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 import method
-import quorate_devnet
 from cpu_scenarios import start
 from growth import Sampler, final_sizes
+from load_scenarios import offer, offered_rate
 from method import Figures
 from processes import MIB, Failed, Http, Sandbox, output_of
 from quorate_devnet import Bench, Devnet
 
 #: The p99 latency below which a rate counts as sustained.
 SUSTAINED_P99_MS = 500
-#: The length of the run that finds the short peak.
-PEAK_SECONDS = 6
 LARGE_VALUE_BYTES = 16384
 #: The number and size of the files that `files` rewrites in turn.
 FILES, FILE_BYTES = 8, 4 * MIB
@@ -38,13 +36,11 @@ def save_samples(options: argparse.Namespace, program: Path, **series: Sequence[
 
 
 def sustained(program: Path, options: argparse.Namespace) -> Figures:
-    """Measures the short peak, and then offers a fraction of it at a fixed rate on a new chain."""
-    with Sandbox() as sandbox:
-        peak = quorate_devnet.peak(start(sandbox, program, options), options.ceiling, PEAK_SECONDS, options.in_flight)["peak_per_s"]
-    rate = round(peak * options.fraction)
+    """Offers a fraction of the capacity at a fixed rate."""
     with Sandbox() as sandbox:
         devnet = start(sandbox, program, options)
-        bench = Bench(devnet, rate, options.seconds, "--accounts", method.KEYS, "--clients", 4)
+        capacity, rate = offered_rate(devnet, options)
+        bench = offer(devnet, options, rate)
         sampler = Sampler(devnet, devnet.committed)
         sampler.sample_while(bench.is_running)
         # An overloaded network leaves transactions unsent or rejected, which is a result and not a failure.
@@ -53,8 +49,8 @@ def sustained(program: Path, options: argparse.Namespace) -> Figures:
         missing = result["unsent"] + result["rejected"] + result["lost"]
         return {
             "is_sustained": not missing and result["p99_ms"] < SUSTAINED_P99_MS,
-            "short_peak_per_s": peak,
-            "committed_over_peak": result["committed_per_s"] / peak,
+            "capacity_per_s": capacity,
+            "committed_over_capacity": result["committed_per_s"] / capacity,
             **{name: result[name] for name in ("committed", "p50_ms", "p99_ms", "max_ms", "pause_ms", "generator_cpu_us")},
             "not_committed": missing,
             "seconds_with_slow_p99": sum(second["p99_ms"] >= SUSTAINED_P99_MS for second in result["seconds"]),

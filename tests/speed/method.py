@@ -49,8 +49,11 @@ def next_commit(load: Load) -> int:
     return count
 
 
-def peak(load: Load, seconds: float, replicas: Sequence[int], clients: Sequence[int] = ()) -> Figures:
-    """Measures the commit rate after a warm-up, and the CPU time of the given processes. This script counts as a client."""
+def peak(load: Load, seconds: float, replicas: Sequence[int], clients: Sequence[int] = (), at_least: int = 0) -> Figures:
+    """Measures the commit rate after a warm-up, and the CPU time of the given processes. This script counts as a client.
+
+    The interval lasts for `seconds`, and until `at_least` transactions are committed.
+    """
 
     def snapshot() -> list[float]:
         count = next_commit(load)
@@ -59,6 +62,8 @@ def peak(load: Load, seconds: float, replicas: Sequence[int], clients: Sequence[
     load.run(WARM_UP_SECONDS)
     before = snapshot()
     load.run(seconds)
+    while load.committed() - before[0] < at_least:
+        load.run(1)
     count, elapsed, replica_cpu, client_cpu = (new - old for new, old in zip(snapshot(), before))
     load.finish()
     return {

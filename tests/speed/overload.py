@@ -146,7 +146,8 @@ def main() -> None:
             print(f"skipped: cannot create a control group with a memory limit: {error}")
             sys.exit(77)
         sandbox = stack.enter_context(Sandbox())
-        settings = {"memory_bytes": options.budget_mib * MIB, "retain_blocks": 1000}
+        # Without early rejections the mempool fills, which is the worst case for memory.
+        settings = {"memory_bytes": options.budget_mib * MIB, "retain_blocks": 1000, "mempool_wait_ms": 0}
         devnet = Devnet(sandbox, options.program, options.client or options.program, options.port, VALIDATORS, settings)
         devnet.stop()
         try:

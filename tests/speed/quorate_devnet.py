@@ -15,10 +15,12 @@ import method
 from method import Figures
 from processes import Failed, Http, Sandbox, output_of, require_free_ports, stop, until
 
-#: The time that a short benchmark may take to fund its accounts and sign its transactions.
-PREPARATION_SECONDS = 600
-#: Funding the accounts takes fewer transactions than this, so a higher count shows that the load has begun.
-PREPARATION_TRANSACTIONS = method.KEYS + 200
+#: The time that a benchmark may take to fund its accounts and sign its transactions.
+PREPARATION_SECONDS = 3600
+#: A node's default memory budget. A devnet has a smaller one.
+DEFAULT_BUDGET = {"memory_bytes": 1536 * 1024 * 1024}
+#: The accounts that one transaction funds.
+FUNDED_TOGETHER = 64
 
 
 def supported(program: Path, settings: Mapping[str, object]) -> dict[str, object]:
@@ -45,6 +47,9 @@ class Devnet:
         self.key = self.directory / "accounts/demo-1.json"
         self.settings = supported(program, settings)
         self.command = [program, "devnet", "--dir", self.directory, "--base-port", port, "--validators", validators, *options]
+        if settings.get("memory_bytes") == DEFAULT_BUDGET["memory_bytes"]:
+            # A node with this budget uses huge pages, which a devnet would turn off.
+            self.command = ["env", "MIMALLOC_ALLOW_THP=1", *self.command]
         require_free_ports(range(port, port + 2 * validators))
         # The devnet writes the configuration at its first start, and keeps it afterwards.
         self.start()
@@ -105,7 +110,10 @@ class Bench:
         """Ends the load, and checks that no transaction has failed."""
         self.process.send_signal(signal.SIGINT)
         # After SIGINT the benchmark waits only two seconds for a commit, so a slow block may look lost.
-        self.result(("failed", "rejected"))
+        result = self.result(("failed",))
+        # Transactions that were waiting for a retry count as rejected.
+        if set(result["rejected_by_reason"]) - {"pool_full"}:
+            raise Failed(f"transactions were rejected: {result['rejected_by_reason']}")
 
     def result(self, must_be_zero: tuple[str, ...] = ("failed", "rejected", "lost", "unsent")) -> Any:
         """Waits for the end of the benchmark, and returns its JSON output."""
@@ -119,11 +127,13 @@ class Bench:
         return result
 
 
-def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object) -> Bench:
+def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS) -> Bench:
     """Starts a closed loop that lasts at least for a warm-up and `seconds`, at no more than `ceiling` transactions a second."""
-    duration = method.WARM_UP_SECONDS + seconds + 2 + PREPARATION_TRANSACTIONS / ceiling
-    prepared = devnet.committed() + PREPARATION_TRANSACTIONS
-    bench = Bench(devnet, ceiling, duration, "--in-flight", in_flight, "--accounts", method.KEYS, "--clients", 4, *options)
+    # The preparation takes fewer transactions than this, so a higher count shows that the load has begun.
+    preparation = 200 + 3 * accounts // FUNDED_TOGETHER + (accounts if "erc20" in options else 0)
+    duration = method.WARM_UP_SECONDS + seconds + 2 + preparation / ceiling
+    prepared = devnet.committed() + preparation
+    bench = Bench(devnet, ceiling, duration, "--in-flight", in_flight, "--accounts", accounts, "--clients", 4, *options)
 
     def has_begun() -> bool:
         bench.run(0.1)
@@ -133,13 +143,18 @@ def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *opti
     return bench
 
 
-def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object) -> Figures:
+def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS) -> Figures:
     """Measures the peak rate of transfers. `options` go to `quorate bench`."""
-    bench = saturate(devnet, ceiling, seconds, in_flight, *options)
+    bench = saturate(devnet, ceiling, seconds, in_flight, *options, accounts=accounts)
     figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid])
+    check_ceiling(figures, ceiling)
+    return figures
+
+
+def check_ceiling(figures: Figures, ceiling: int) -> None:
+    """Fails if the client may have limited a peak."""
     if figures["peak_per_s"] > 0.9 * ceiling:
         raise Failed(f"the client's limit of {ceiling} transfers a second was nearly reached. Raise --ceiling")
-    return figures
 
 
 def latency(devnet: Devnet, count: int) -> Figures:

@@ -4,7 +4,10 @@
     threads     CPU time by thread of the validator whose busiest thread has the largest share
     cores       one validator's peak on two cores over its peak on one
     controls    the peak with a controlled asset over the peak with an asset without controls, on protocol version 4
-    sustained   the short peak, then 15 minutes at a fraction of it, with the figures of `storage` and `years` for that run
+    capacity    the peak over a minute, or for as long as it takes until all --accounts have sent
+    blocks      the CPU time and the bytes of a block at a tenth of the capacity
+    sustained   15 minutes at four fifths of the capacity, with the figures of `storage` and `years` for that run
+    overload    five minutes in which twice the capacity is offered
     storage     the store over its live bytes and the journal over the transactions' bytes, for transfers and large values
     years       memory and disk use over 20 million transfers with pruning
     files       memory and disk use over 5 GiB of rewritten files with pruning
@@ -32,21 +35,26 @@ from pathlib import Path
 from statistics import median
 
 import cpu_scenarios
+import load_scenarios
 import long_scenarios
 import method
 import service_scenarios
 from method import Figures
 from processes import MIB, machine, program, run_script
+from quorate_devnet import DEFAULT_BUDGET
 
 Scenario = Callable[[Path, argparse.Namespace], Figures]
 
 PRUNED = {"retain_blocks": 1000, "memory_bytes": 512 * MIB}
 #: Each scenario, with the defaults in which it differs from the others.
-SCENARIOS: dict[str, tuple[Scenario, Mapping[str, int]]] = {
+SCENARIOS: dict[str, tuple[Scenario, Mapping[str, float]]] = {
     "threads": (cpu_scenarios.threads, {"workers": 8}),
     "cores": (cpu_scenarios.cores, {"validators": 1, "seconds": 6}),
     "controls": (cpu_scenarios.controls, {"seconds": 5}),
-    "sustained": (long_scenarios.sustained, {"seconds": 900, "memory_bytes": 512 * MIB}),
+    "capacity": (load_scenarios.capacity, {**DEFAULT_BUDGET, "seconds": load_scenarios.CAPACITY_SECONDS}),
+    "blocks": (load_scenarios.blocks, {**DEFAULT_BUDGET, "seconds": 20, "fraction": 0.1}),
+    "sustained": (long_scenarios.sustained, {**DEFAULT_BUDGET, "seconds": 900, "fraction": 0.8, "retain_blocks": 1000}),
+    "overload": (load_scenarios.overload, {**DEFAULT_BUDGET, "seconds": 300, "fraction": 2}),
     "storage": (long_scenarios.storage, {"validators": 1, "transfers": 2_000_000}),
     "years": (long_scenarios.years, {**PRUNED, "transfers": 20_000_000, "accounts": 200_000}),
     "files": (long_scenarios.files, PRUNED),
@@ -79,17 +87,18 @@ def arguments(words: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--old", type=program, metavar="PROGRAM", help="an older release, which gets only the settings that it has")
     parser.add_argument("--results", type=Path, default=Path("targets.jsonl"), metavar="FILE", help="default: %(default)s")
     parser.add_argument("--history", action="store_true", help="index the history, as a devnet does and a node by default does not")
-    parser.add_argument("--mix", choices=["transfer", "erc20"], default="transfer", help="the transactions of `threads`")
-    parser.add_argument("--fraction", type=float, default=0.9, help="the part of the peak that `sustained` offers (default: 0.9)")
+    parser.add_argument("--mix", choices=["transfer", "erc20"], default="transfer", help="the kind of transaction (default: transfer)")
+    parser.add_argument("--fraction", type=float, help="the multiple of the capacity that is offered")
     parser.add_argument("--gib", type=float, default=5, help="the GiB that `files` writes (default: 5)")
     add("--runs", 5, "runs of each program")
     add("--validators", 4, "validators")
     add("--seconds", 10, "length of the measured interval")
+    add("--capacity", None, "transactions per second of which --fraction is offered. Without it, each run measures that first")
     add("--block", 1000, "the wanted transactions per block in `threads`")
     add("--in-flight", 8000, "transfers that are submitted and not yet committed")
     add("--ceiling", 30000, "transfers signed per second of a peak. `cores` signs twice as many per core")
     add("--transfers", None, "transfers of `storage` and `years`, or operations of `service-restart`")
-    add("--accounts", method.KEYS, "accounts of `storage` and `years`")
+    add("--accounts", method.KEYS, "sending accounts")
     add("--workers", None, "the node setting `workers`")
     add("--memory-bytes", None, "the node setting `memory_bytes`")
     add("--retain-blocks", None, "the node setting `retain_blocks`")

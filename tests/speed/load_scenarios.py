@@ -1,0 +1,87 @@
+"""The scenarios of targets.py that measure the capacity with a state of any size, and loads below and above it."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+
+import method
+import quorate_devnet
+from cpu_scenarios import start
+from method import Figures
+from processes import MIB, Sandbox, cpu_seconds, memory_bytes
+from quorate_devnet import Bench, Devnet
+
+#: The shortest interval over which a capacity is measured, in seconds.
+CAPACITY_SECONDS = 60
+#: The metrics that count the bytes which a validator has received from its peers.
+RECEIVED = ("p2p_frames_received_bytes_total", "p2p_gossip_received_bytes_total", "p2p_requests_received_bytes_total")
+
+
+def measure_capacity(devnet: Devnet, options: argparse.Namespace, seconds: float) -> Figures:
+    """Keeps the devnet saturated for at least `seconds`, and until every account has sent a transaction."""
+    signed_seconds = max(seconds, 1.05 * options.accounts / options.ceiling)
+    bench = quorate_devnet.saturate(
+        devnet, options.ceiling, signed_seconds, options.in_flight, "--mix", options.mix, accounts=options.accounts
+    )
+    figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid], at_least=options.accounts)
+    quorate_devnet.check_ceiling(figures, options.ceiling)
+    return figures
+
+
+def capacity(program: Path, options: argparse.Namespace) -> Figures:
+    """Reports the capacity, and the peak memory of the largest validator."""
+    with Sandbox() as sandbox:
+        devnet = start(sandbox, program, options)
+        figures = measure_capacity(devnet, options, options.seconds)
+        return {**figures, "memory_peak_mib": max(memory_bytes(pid, "VmHWM") for pid in devnet.pids) / MIB}
+
+
+def offered_rate(devnet: Devnet, options: argparse.Namespace) -> tuple[float, int]:
+    """Returns the capacity, which is measured unless the command line names it, and the wanted fraction of it."""
+    capacity = options.capacity or measure_capacity(devnet, options, CAPACITY_SECONDS)["peak_per_s"]
+    return capacity, round(capacity * options.fraction)
+
+
+def offer(devnet: Devnet, options: argparse.Namespace, rate: int, *more: object) -> Bench:
+    """Starts an open loop with the accounts and the length of the command line."""
+    return Bench(devnet, rate, options.seconds, "--accounts", options.accounts, "--mix", options.mix, *more)
+
+
+def overload(program: Path, options: argparse.Namespace) -> Figures:
+    """Offers a multiple of the capacity. The latencies are those of the accepted transactions."""
+    with Sandbox() as sandbox:
+        devnet = start(sandbox, program, options)
+        capacity, rate = offered_rate(devnet, options)
+        result = offer(devnet, options, rate, "--no-retry").result(("failed",))
+        return {
+            "capacity_per_s": capacity,
+            "committed_over_capacity": result["committed_per_s"] / capacity,
+            **{name: result[name] for name in ("p50_ms", "p99_ms", "max_ms", "committed", "rejected", "lost", "unsent")},
+        }
+
+
+def blocks(program: Path, options: argparse.Namespace) -> Figures:
+    """Reports what a block costs a validator at a fraction of the capacity, and the bytes that a link carries for it."""
+
+    def counters() -> list[float]:
+        received = sum(map(devnet.metric, RECEIVED)) / max(len(devnet.pids) - 1, 1)
+        return [devnet.metric("height"), devnet.committed(), sum(map(cpu_seconds, devnet.pids)) / len(devnet.pids), received]
+
+    with Sandbox() as sandbox:
+        devnet = start(sandbox, program, options)
+        capacity, rate = offered_rate(devnet, options)
+        # A first run funds the accounts, which must not count.
+        Bench(devnet, 10, 1, "--accounts", options.accounts, "--mix", options.mix).result()
+        before = counters()
+        result = offer(devnet, options, rate).result()
+        count, committed, cpu, received = (new - old for new, old in zip(counters(), before))
+        return {
+            "cpu_ms_per_block": 1000 * cpu / count,
+            "cpu_us_per_transaction": 1e6 * cpu / committed,
+            "transactions_per_block": committed / count,
+            "link_bytes_per_block": received / count,
+            "link_bytes_per_s": received / options.seconds,
+            "capacity_per_s": capacity,
+            **{name: result[name] for name in ("p50_ms", "p99_ms")},
+        }
