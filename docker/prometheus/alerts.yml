@@ -99,6 +99,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The mempool of {{ $labels.instance }} is about 80 % full. When it is full, the node rejects or evicts transactions."
+      - alert: Overloaded
+        expr: rate(quorate_overload_rejections_total[2m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} rejects transactions, because more are submitted than the network can commit."
       - alert: SlowDisk
         expr: |
           histogram_quantile(0.99, rate(quorate_stage_seconds_bucket{stage="Persist"}[5m])) > 0.1

@@ -57,6 +57,7 @@ tests:
       - { eval_time: 60m, alertname: DiskFillsUp }
       - { eval_time: 60m, alertname: MemoryOverBudget }
       - { eval_time: 60m, alertname: MempoolFull }
+      - { eval_time: 60m, alertname: Overloaded }
       - { eval_time: 60m, alertname: SlowDisk }
       - { eval_time: 60m, alertname: ValidatorNotVoting }
       - { eval_time: 60m, alertname: ValidatorDuplicated }
@@ -122,6 +123,7 @@ tests:
       - { series: 'quorate_disk_free_bytes{instance="a"}', values: "1073741824x120" }
       - { series: 'quorate_disk_reserve_bytes{instance="a"}', values: "536870912x120" }
       - { series: 'quorate_mempool_transactions{instance="a"}', values: "90000x120" }
+      - { series: 'quorate_overload_rejections_total{instance="a"}', values: "0+500x120" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="0.1"}', values: "0+50x120" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="0.2"}', values: "0+100x120" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="+Inf"}', values: "0+100x120" }
@@ -156,6 +158,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "The mempool of a is about 80 % full. When it is full, the node rejects or evicts transactions." }
+      - eval_time: 15m
+        alertname: Overloaded
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a rejects transactions, because more are submitted than the network can commit." }
       - eval_time: 15m
         alertname: SlowDisk
         exp_alerts:

@@ -203,6 +203,11 @@ pub struct ConfigFile {
     ///
     /// Default: `true`.
     pub keep_pool: Option<bool>,
+    /// The longest time in milliseconds for which an overloaded network should leave a transaction waiting. The node
+    /// rejects further submissions with `pool_full`. With 0, it accepts them until the mempool is full.
+    ///
+    /// Default: `750`.
+    pub mempool_wait_ms: Option<u32>,
     /// The log filter: `error`, `warn`, `info`, `debug`, `trace` or `off`, optionally per module, as in
     /// `info,quorate=debug`. The node reloads it from `config.toml` on SIGUSR1.
     ///
@@ -287,6 +292,7 @@ impl ConfigFile {
             checkpoint_blocks: over.checkpoint_blocks.or(self.checkpoint_blocks),
             disk_reserve_bytes: over.disk_reserve_bytes.or(self.disk_reserve_bytes),
             keep_pool: over.keep_pool.or(self.keep_pool),
+            mempool_wait_ms: over.mempool_wait_ms.or(self.mempool_wait_ms),
             log: over.log.or(self.log),
             log_json: over.log_json.or(self.log_json),
             vault: over.vault.or(self.vault),

@@ -22,9 +22,13 @@ use quorate_webhooks::Target;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// The default address for peer connections.
 const P2P_LISTEN: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::UNSPECIFIED), 26601);
+
+/// The default of `mempool_wait_ms`.
+const MEMPOOL_WAIT_MS: u32 = 750;
 
 /// The validated configuration from which a node starts.
 #[derive(Debug)]
@@ -65,6 +69,8 @@ pub struct NodeConfig {
     pub disk_reserve_bytes: u64,
     /// Whether the mempool is kept across a restart.
     pub keep_pool: bool,
+    /// The longest wait in an overloaded mempool for which submissions are accepted. Zero allows any.
+    pub mempool_wait: Duration,
     /// Whether the node indexes historical state and transactions.
     pub history: bool,
     /// The number of threads that verify signatures, at least 1.
@@ -148,6 +154,7 @@ impl NodeConfig {
             history: settings.has_history(),
             workers: workers(settings.workers)?,
             keep_pool: settings.keep_pool.unwrap_or(true),
+            mempool_wait: Duration::from_millis(settings.mempool_wait_ms.unwrap_or(MEMPOOL_WAIT_MS).into()),
             configured: configured(settings)?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),
             token_watcher,

@@ -17,8 +17,14 @@ use tokio::process::{Child, ChildStdin, Command};
 const LOG_TAIL_BYTES: u64 = 1500;
 /// The environment variables that validators inherit from the devnet. Other `QUORATE_…` variables are meant
 /// for a single node, and are removed.
-const SHARED_ENVIRONMENT: [&str; 5] =
-    ["QUORATE_COMPACT_JOURNAL", "QUORATE_HISTORY", "QUORATE_LOG", "QUORATE_LOG_JSON", "QUORATE_WORKERS"];
+const SHARED_ENVIRONMENT: [&str; 6] = [
+    "QUORATE_COMPACT_JOURNAL",
+    "QUORATE_HISTORY",
+    "QUORATE_LOG",
+    "QUORATE_LOG_JSON",
+    "QUORATE_MEMPOOL_WAIT_MS",
+    "QUORATE_WORKERS",
+];
 
 /// The environment variable that controls whether the allocator uses huge pages.
 const HUGE_PAGES: &str = "MIMALLOC_ALLOW_THP";

@@ -43,6 +43,10 @@ pub(crate) enum Mistake {
     MempoolLags,
     /// `worker_pool.rs`: verified transactions enter the mempool as their workers finish (R63).
     ResultsOutOfOrder,
+    /// `key_tables.rs`: a signature whose R has small order is accepted, although no client would accept it (R74).
+    SmallOrderVotes,
+    /// `overload.rs`: an overloaded node rejects all submissions, and not only those that would wait long (R75).
+    ShedsEverybody,
 }
 
 /// Checks whether this bug is injected into the current process.
@@ -52,14 +56,16 @@ pub(crate) fn makes(mistake: Mistake) -> bool {
     made.as_ref().is_some_and(|made| *made == format!("{mistake:?}"))
 }
 
-/// Runs the test of each threading rule in a process into which a violation of that rule is injected, and
-/// expects it to fail.
+/// Runs the test of each rule in a process into which a violation of that rule is injected, and expects it to fail.
 #[test]
 fn the_bugs_of_the_threads_are_found() {
-    use Mistake::{MempoolLags, ResultsOutOfOrder, StoredBeforeSync};
-    for (mistake, test) in
-        [(StoredBeforeSync, "r61_a_body"), (MempoolLags, "r62_a_job"), (ResultsOutOfOrder, "r63_tasks")]
-    {
+    for (mistake, test) in [
+        (Mistake::StoredBeforeSync, "r61_a_body"),
+        (Mistake::MempoolLags, "r62_a_job"),
+        (Mistake::ResultsOutOfOrder, "r63_tasks"),
+        (Mistake::SmallOrderVotes, "r74_points"),
+        (Mistake::ShedsEverybody, "r75_a_flood"),
+    ] {
         let mut command = std::process::Command::new(std::env::current_exe().unwrap());
         let output = command.arg(test).env("QUORATE_MISTAKE", format!("{mistake:?}")).output().unwrap();
         let printed = String::from_utf8_lossy(&output.stdout);

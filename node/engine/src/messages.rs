@@ -8,6 +8,7 @@ pub(crate) use validator_keys::ValidatorKeys;
 
 use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
 use quorate_ledger::{BlockState, CommittedBlock, Ledger};
+use quorate_mempool::Backlog;
 use quorate_p2p::NetworkKey;
 use quorate_rpc::Rejection;
 use quorate_types::{
@@ -130,6 +131,9 @@ pub(crate) struct Progress {
     pub(crate) height: Height,
     /// The number of transactions in the mempool.
     pub(crate) waiting: usize,
+    pub(crate) backlog: Backlog,
+    /// The number of transactions that were committed since the node started.
+    pub(crate) committed_transactions: u64,
     /// Whether the next block could hold any of the mempool's transactions.
     pub(crate) is_any_ready: bool,
     /// A valid transaction that has waited too long (R41).

@@ -5,6 +5,7 @@
 
 use super::compact_proposals::ProposalAssembler;
 use super::core_queue::hand_over;
+use super::key_tables;
 use crate::error::EngineError;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
@@ -18,7 +19,7 @@ use crate::runtime::fair_queue::{Lanes, Load};
 use crate::telemetry::metrics::{Metrics, Stage};
 use bytes::Bytes;
 use quorate_consensus::Message;
-use quorate_consensus::message::{CompactProposal, EpochContext, Invalid, verify};
+use quorate_consensus::message::{CompactProposal, EpochContext, Invalid, verify_by};
 use quorate_p2p::{Network, NetworkKey, PEER_BYTES_MAX};
 use quorate_types::codec::decode;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -97,7 +98,7 @@ impl Judge {
         if makes(Mistake::UnsignedVotes) {
             return Ok(PeerNews::Message(quorate_consensus::Verified::vouched(message)));
         }
-        match verify(message, &context) {
+        match verify_by(message, &context, key_tables::strict) {
             Ok(verified) => {
                 self.metrics.stage(Stage::Frame, began);
                 Ok(PeerNews::Message(verified))

@@ -26,6 +26,7 @@ use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Forwarder;
 use crate::mempool::intake::{Intake, IntakeHandle};
 use crate::mempool::limits::budgeted_limits;
+use crate::mempool::overload::Overload;
 use crate::mempool::service::{self, Ends, MempoolService};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::mempool::{intake, mempool_store, regossip};
@@ -164,6 +165,7 @@ impl Tasks {
             disk_low: disk_low.clone(),
             known: known.clone(),
             tempo: tempo.clone(),
+            overload: Overload::new(progress.clone(), config.mempool_wait),
             metrics: metrics.clone(),
         };
         let (looking, looks) = mpsc::channel(1);

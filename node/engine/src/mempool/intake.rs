@@ -6,6 +6,8 @@
 use super::forwarding::Forwarder;
 use super::held_submissions::Held;
 use super::limits::{check_for_mempool, pool_limits, with_true_retry_time};
+use super::overload::{Limit, Overload};
+use super::service::claim_in;
 use super::transaction_cache::{Delivery, VerifiedTransactions};
 use super::verification::{Verification, VerificationGroup};
 use crate::error::EngineError;
@@ -56,6 +58,9 @@ const ON_WORKERS_FROM: usize = if cfg!(test) { 2 } else { 16 };
 /// The interval at which the intake thread rechecks the network links for room while clients' submissions are
 /// held back, and its queues while the signature workers are busy.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
+
+/// The parameters and the protocol version of the next block.
+type LaidDown = (Result<Parameters, StateError>, Result<&'static Rules, StateError>);
 
 /// The handle through which peers' transactions reach the intake thread, which validates them for the
 /// mempool.
@@ -109,6 +114,7 @@ pub(crate) struct Intake {
     pub(crate) disk_low: watch::Receiver<DiskLow>,
     pub(crate) known: VerifiedTransactions,
     pub(crate) tempo: CommitLatency,
+    pub(crate) overload: Overload,
     pub(crate) metrics: Metrics,
 }
 
@@ -192,7 +198,7 @@ impl Intake {
 
     /// Validates incoming transactions until every sender is gone.
     fn run(
-        self,
+        mut self,
         mut workers: WorkerPool,
         incoming: mpsc::Receiver<Incoming>,
         clients: mpsc::Receiver<Submission>,
@@ -226,14 +232,15 @@ impl Intake {
             if together.candidates.is_empty() {
                 continue;
             }
-            self.verify(self.check_all(together), &verification, &mut workers);
+            let limit = self.overload.limit(self.known.unverified(), self.tempo.in_transit(), Instant::now());
+            self.verify(self.check_all(together, limit), &verification, &mut workers);
             last = Some(Instant::now());
         }
     }
 
     fn verification(&self) -> Verification {
         Verification {
-            chain: self.reader.chain(),
+            reader: self.reader.clone(),
             courier: Arc::clone(&self.courier),
             mempool: self.mempool.clone(),
             inserting: self.inserting.clone(),
@@ -300,8 +307,8 @@ impl Intake {
         together
     }
 
-    /// Rejects the transactions that fail a check against the state, and returns the others.
-    fn check_all(&self, mut together: VerificationGroup) -> VerificationGroup {
+    /// Rejects the transactions that fail a check against the state or exceed the limit, and returns the others.
+    fn check_all(&self, mut together: VerificationGroup, mut limit: Option<Limit>) -> VerificationGroup {
         let height = self.reader.tip().height.next();
         let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
         if !laid_down.1.as_ref().is_ok_and(|rules| rules.version >= 3) {
@@ -316,9 +323,9 @@ impl Intake {
             match self.check(&candidate.transaction, height, &laid_down) {
                 // A peer may be ahead of this node, so it is not blamed for that.
                 Ok(next) if candidate.client.is_some() => {
-                    match pool_limits().check_nonce(next, candidate.transaction.body().nonce) {
-                        Ok(_) => checked.push(candidate),
-                        Err(refused) => candidate.refuse(refused.into()),
+                    match self.check_room(&candidate.transaction, next, limit.as_mut(), &laid_down) {
+                        Ok(()) => checked.push(candidate),
+                        Err(refused) => candidate.refuse(refused),
                     }
                 }
                 Ok(_) => checked.push(candidate),
@@ -334,11 +341,34 @@ impl Intake {
         VerificationGroup { candidates: checked, signatures, deliveries }
     }
 
+    /// Checks that the mempool has room for a client's transaction, whose account has the nonce `next`.
+    fn check_room(
+        &self,
+        transaction: &Transaction,
+        next: Nonce,
+        limit: Option<&mut Limit>,
+        laid_down: &LaidDown,
+    ) -> Result<(), Rejection> {
+        let nonce = transaction.body().nonce;
+        pool_limits().check_nonce(next, nonce)?;
+        let (Some(limit), (Ok(parameters), Ok(rules))) = (limit, laid_down) else { return Ok(()) };
+        // A client that repeats a pending transaction must learn that it is pending.
+        if limit.take_room() || transaction.is_decision() || self.known.has(transaction) {
+            return Ok(());
+        }
+        let earlier = (nonce.0 - next.0) as usize;
+        if limit.would_overtake(&claim_in(&self.reader, parameters, rules, transaction)?, earlier) {
+            return Ok(());
+        }
+        self.metrics.overloaded.inc();
+        Err(Rejection::PoolFull)
+    }
+
     fn check(
         &self,
         transaction: &Transaction,
         height: quorate_types::Height,
-        (parameters, rules): &(Result<Parameters, StateError>, Result<&'static Rules, StateError>),
+        (parameters, rules): &LaidDown,
     ) -> Result<Nonce, InvalidTransaction> {
         check_form(transaction, self.reader.chain(), height)?;
         let parameters = parameters.as_ref().map_err(StateError::clone)?;

@@ -35,6 +35,7 @@ use std::time::{Duration, Instant};
 use submission_gate::SubmissionGate;
 use write_throttle::{LOOK_AGAIN, WriteThrottle};
 
+pub(super) use block_space::claim_in;
 #[cfg(test)]
 pub(crate) use links::INSERTS_WAITING_MAX;
 pub(crate) use links::{Ends, Links};
@@ -51,6 +52,8 @@ pub(crate) struct MempoolService {
     tip: BlockState,
     reader: Reader,
     commits: Receiver<Committed>,
+    /// The number of transactions in all commits since the node started.
+    committed_transactions: u64,
     /// The governance proposals in the mempool.
     decisions: GovernanceQueue,
     /// When the mempool was last examined, if a transaction in it was then about to become valid for a block
@@ -88,6 +91,7 @@ impl MempoolService {
             tip: ledger.tip_state(),
             reader: ledger.reader(),
             commits,
+            committed_transactions: 0,
             decisions: GovernanceQueue::default(),
             early_since: None,
             pace: WriteThrottle::new(),

@@ -75,7 +75,8 @@ struct Inner {
     verified: Verified,
     /// The transactions that a thread is currently verifying.
     verifying: HashSet<TransactionId>,
-    proposed: VecDeque<(BlockHash, Arc<Block>)>,
+    /// The proposals that this node has sent in compact form, each with its memory in bytes.
+    proposed: VecDeque<(BlockHash, Arc<Block>, u64)>,
     /// When this node last got a transaction that was not gossiped.
     untold_at: Option<Instant>,
 }
@@ -110,6 +111,16 @@ impl VerifiedTransactions {
     ) -> Vec<Verdict> {
         let brought: Vec<_> = transactions.iter().map(|transaction| (*transaction, None)).collect();
         self.verify_brought(chain, &brought, metrics)
+    }
+
+    /// Returns whether a transaction is in the cache of verified ones.
+    pub(crate) fn has(&self, transaction: &Transaction) -> bool {
+        self.inner().verified.has(transaction)
+    }
+
+    /// Returns the number of peers' transactions that wait for verification or are being verified.
+    pub(crate) fn unverified(&self) -> usize {
+        self.waiting().len()
     }
 
     /// Returns the transactions that are not in the cache of verified ones.
@@ -294,30 +305,31 @@ impl VerifiedTransactions {
 
     /// Keeps a proposal that this node sends in compact form.
     pub(crate) fn proposed(&self, hash: BlockHash, block: &Arc<Block>) {
+        let bytes = block.transactions.iter().map(Transaction::footprint).sum::<usize>() as u64;
         let mut inner = self.inner();
-        inner.proposed.retain(|(other, _)| *other != hash);
+        inner.proposed.retain(|(other, ..)| *other != hash);
         if inner.proposed.len() >= PROPOSED_MAX {
             inner.proposed.pop_front();
         }
-        inner.proposed.push_back((hash, Arc::clone(block)));
+        inner.proposed.push_back((hash, Arc::clone(block), bytes));
     }
 
     /// Discards the oldest kept proposals up to the height `committed` that exceed `bytes_max`, and returns
     /// the memory of the remaining ones up to that height. A validator that still needs a discarded one
     /// fetches the committed block. Uncommitted proposals always stay.
     pub(crate) fn trim_proposals(&self, committed: Height, bytes_max: u64) -> u64 {
-        // The copy keeps the weighing and the freeing outside the lock.
+        // The copy keeps the freeing outside the lock.
         let proposed = self.inner().proposed.clone();
         let (mut kept, mut discarded) = (0, Vec::new());
-        for (hash, block) in proposed.iter().rev().filter(|(_, block)| block.header.height <= committed) {
-            let bytes = block.transactions.iter().map(Transaction::footprint).sum::<usize>() as u64;
+        for (hash, _, bytes) in proposed.iter().rev().filter(|(_, block, _)| block.header.height <= committed)
+        {
             if kept + bytes <= bytes_max {
                 kept += bytes;
             } else {
                 discarded.push(*hash);
             }
         }
-        self.inner().proposed.retain(|(hash, _)| !discarded.contains(hash));
+        self.inner().proposed.retain(|(hash, ..)| !discarded.contains(hash));
         kept
     }
 
@@ -326,7 +338,7 @@ impl VerifiedTransactions {
     /// is out of range.
     pub(crate) fn of_proposal(&self, hash: BlockHash, places: &[u16]) -> Option<Vec<Transaction>> {
         let inner = self.inner();
-        let (_, block) = inner.proposed.iter().rev().find(|(proposed, _)| *proposed == hash)?;
+        let (_, block, _) = inner.proposed.iter().rev().find(|(proposed, ..)| *proposed == hash)?;
         places.iter().map(|place| block.transactions.get(usize::from(*place)).cloned()).collect()
     }
 }

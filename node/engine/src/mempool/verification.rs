@@ -2,14 +2,16 @@
 
 use super::forwarding::{Forwarder, Reservation};
 use super::limits::signature_weight;
+use super::prefetch::prefetch;
 use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
 use crate::messages::{Insertion, MempoolJob};
 use crate::runtime::mailbox::Mailbox;
 use crate::telemetry::metrics::{Metrics, Outcome};
 use crate::telemetry::transaction_trace;
+use quorate_ledger::Reader;
 use quorate_rpc::Rejection;
+use quorate_types::Transaction;
 use quorate_types::execution::InvalidTransaction;
-use quorate_types::{ChainId, Transaction};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 
@@ -92,7 +94,7 @@ impl VerificationGroup {
 
 /// The handles that a thread needs to verify a group of transactions and to pass it to the mempool.
 pub(super) struct Verification {
-    pub(super) chain: ChainId,
+    pub(super) reader: Reader,
     pub(super) courier: Arc<Forwarder>,
     pub(super) mempool: Mailbox<MempoolJob>,
     /// A bounded channel that applies back-pressure. Sending blocks while the mempool has enough batches to
@@ -103,13 +105,15 @@ pub(super) struct Verification {
 }
 
 impl Verification {
-    /// Verifies the signatures of a group of transactions. Several threads can do so at once.
+    /// Verifies the signatures of a group of transactions, and fetches what they will change. Several threads can do so at once.
     pub(super) fn verify(&self, together: &VerificationGroup) -> Vec<Verdict> {
         let by = |candidate: &Candidate| Some(together.deliveries.get(candidate.delivery?)?.delivery.from);
         let brought: Vec<_> =
             together.candidates.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
-        let verdicts = self.known.verify_brought(self.chain, &brought, &self.metrics);
-        self.known.checked(brought.into_iter().map(|(transaction, _)| transaction));
+        let verdicts = self.known.verify_brought(self.reader.chain(), &brought, &self.metrics);
+        self.known.checked(brought.iter().map(|(transaction, _)| *transaction));
+        let new = brought.iter().zip(&verdicts).filter(|(_, verdict)| **verdict == Verdict::New);
+        new.for_each(|((transaction, _), _)| prefetch(&self.reader, transaction));
         verdicts
     }
 

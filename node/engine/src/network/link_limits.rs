@@ -11,6 +11,8 @@ pub(crate) const DISTANT: Duration = Duration::from_millis(4);
 pub(crate) const SMALL_BLOCK_BYTES: usize = 256 * 1024;
 /// The longest wait for transactions that are probably on their way.
 const GRACE_AT_MOST: Duration = Duration::from_millis(400);
+/// The factor by which gossip may be faster than the windows carry, so that they can grow. With 1.4, bursts return.
+const PACE_GAIN: f64 = 1.25;
 
 /// This node's links to the other validators. A link that is stalled or not measured is left out.
 pub(crate) struct ValidatorLinks {
@@ -64,6 +66,15 @@ impl ValidatorLinks {
             .of_best(self.needed.saturating_sub(self.unmeasured), half_left)
             .map_or(u64::MAX, |worst| worst.0);
         usize::try_from(in_all.max(in_quorum)).unwrap_or(usize::MAX)
+    }
+
+    /// Returns the bytes per second at which clients' transactions may be gossiped, if the validators are distant. It is a little
+    /// more than the windows of a quorum's links carry.
+    pub(crate) fn pace(&self) -> Option<f64> {
+        let rate = |link: &Link| link.window_bytes as f64 / link.round_trip.max(DISTANT).as_secs_f64();
+        let needed = self.needed.saturating_sub(self.unmeasured);
+        let slowest = self.of_best(needed, |link| std::cmp::Reverse(rate(link) as u64))?;
+        (self.round_trip() >= DISTANT).then_some(slowest.0.max(1) as f64 * PACE_GAIN)
     }
 
     /// Returns the size above which a primary cuts its block, because backups that lack the transactions
@@ -124,6 +135,16 @@ mod tests {
     fn a_full_link_holds_nothing_back_if_older_releases_complete_the_quorum() {
         let room = |unmeasured| ValidatorLinks { unmeasured, ..links(&[(50, 100), (50, 9_000)]) }.room();
         assert_eq!([room(0), room(1), room(2)], [0, 400, usize::MAX]);
+    }
+
+    #[test]
+    fn only_distant_links_are_paced_and_a_slow_one_does_not_set_the_pace() {
+        let pace = |round_trips: [u64; 3]| {
+            let mut all = links(&round_trips.map(|ms| (ms, 0)));
+            all.links.iter_mut().for_each(|link| link.round_trip = link.base_round_trip);
+            all.pace()
+        };
+        assert_eq!([pace([125, 250, 4_000]), pace([1, 1, 250])], [Some(5_000.0), None]);
     }
 
     #[test]

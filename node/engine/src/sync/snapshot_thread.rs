@@ -108,7 +108,7 @@ impl SnapshotService {
                 && self.reader.journal_damage().set_aside_up_to.is_none(),
             with: self,
             rest,
-            pacer: Pacer::new(config.workers),
+            pacer: Pacer::new(config.workers, getrandom::u32().unwrap_or_default() as u8),
             retention: config.retention,
             scrub_interval,
             behind: None,

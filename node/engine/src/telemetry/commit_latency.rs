@@ -50,6 +50,11 @@ impl CommitLatency {
         Duration::from_millis(self.0.distance_ms.load(Ordering::Relaxed))
     }
 
+    /// Returns the time that a transaction spends on the network between distant validators until it is committed.
+    pub(crate) fn in_transit(&self) -> Duration {
+        2 * self.distance()
+    }
+
     pub(crate) fn is_distant(&self) -> bool {
         !self.distance().is_zero()
     }

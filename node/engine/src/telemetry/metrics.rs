@@ -109,6 +109,8 @@ pub(crate) struct Metrics {
     pub(crate) held: Gauge,
     /// Client submissions that were rejected because the network links to the validators had no room.
     pub(crate) busy: Counter,
+    /// Client submissions that were rejected because they would have waited too long.
+    pub(crate) overloaded: Counter,
     verify_batch: Histogram,
     block: Histogram,
     /// Transactions in committed blocks.
@@ -166,6 +168,7 @@ impl Metrics {
             pulled: Counter::default(),
             held: Gauge::default(),
             busy: Counter::default(),
+            overloaded: Counter::default(),
             verify_batch: counts(),
             block: counts(),
             committed: Counter::default(),
@@ -264,6 +267,9 @@ impl Metrics {
         registry.register("held_submissions", held, self.held.clone());
         let busy = "Clients' transactions that were rejected as busy because the links had no room for them";
         registry.register("congestion_rejections", busy, self.busy.clone());
+        let overloaded =
+            "Clients' transactions that were rejected as pool_full because they would have waited too long";
+        registry.register("overload_rejections", overloaded, self.overloaded.clone());
     }
 
     /// Records the duration of a stage that started at `began` and has just ended.

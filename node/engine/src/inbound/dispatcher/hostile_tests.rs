@@ -58,6 +58,10 @@ impl Node {
             )
             .into(),
             tempo: CommitLatency::default(),
+            overload: crate::mempool::overload::Overload::new(
+                watch::Sender::default().subscribe(),
+                std::time::Duration::ZERO,
+            ),
             mempool: mempool.clone(),
             workers: 4,
             inserting,

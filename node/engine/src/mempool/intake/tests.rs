@@ -34,6 +34,7 @@ impl Bench {
                 .into();
         let ingest = Intake {
             tempo: CommitLatency::default(),
+            overload: Overload::new(watch::Sender::default().subscribe(), Duration::ZERO),
             reader,
             runtime: Handle::current(),
             courier,
@@ -270,7 +271,26 @@ async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_befo
         });
     }
     assert_eq!(together.signatures, 4 + 1, "a secp256k1 signature weighs four Ed25519 signatures");
-    let checked = bench.ingest.check_all(together).deliveries;
+    let checked = bench.ingest.check_all(together, None).deliveries;
     let verdicts: Vec<_> = checked.iter().map(|checked| (checked.sound, checked.is_premature)).collect();
     assert_eq!(verdicts, [(true, true), (true, false)]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn r75_an_overloaded_node_rejects_clients_unverified_but_neither_peers_nor_repetitions() {
+    use crate::mempool::overload::tests::{backlog, without_room};
+    let (bench, pending) = (Bench::start().await, transaction(1, 1));
+    let Intake { known, reader, metrics, .. } = &bench.ingest;
+    known.verify(reader.chain(), &[&pending], metrics);
+    let (mut together, (answer, mut verdict)) = (VerificationGroup::default(), oneshot::channel());
+    together.add(forged(0), Some(answer), None);
+    together.add(pending, Some(oneshot::channel().0), None);
+    together.add(transaction(2, 1), None, None);
+
+    let passed = bench.ingest.check_all(together, Some(without_room(backlog(&[(0, 0..100, 1)]))));
+    assert_eq!(
+        passed.candidates.iter().map(|one| one.transaction.body().nonce.0).collect::<Vec<_>>(),
+        [1, 2]
+    );
+    assert_eq!((verdict.try_recv(), metrics.overloaded.get()), (Ok(Err(Rejection::PoolFull)), 1));
 }

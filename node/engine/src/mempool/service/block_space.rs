@@ -50,17 +50,27 @@ impl BlockSpace {
 
 /// Returns a transaction's claim on the block space of its payer and of the payer's organisation.
 pub(super) fn claim(state: &BlockState, transaction: &Transaction) -> Result<Claim, InvalidTransaction> {
-    let (body, parameters) = (transaction.body(), state.chain_parameters());
+    claim_in(state, state.chain_parameters(), state.rules()?, transaction)
+}
+
+/// Returns a transaction's [`claim`] in any state, which must have these parameters and rules.
+pub(crate) fn claim_in(
+    state: &impl StateReader,
+    parameters: &Parameters,
+    rules: &Rules,
+    transaction: &Transaction,
+) -> Result<Claim, InvalidTransaction> {
+    let body = transaction.body();
     let id = body.sponsor.unwrap_or(body.account);
     let mut payer = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
-    if payer.organisation.is_some() && state.rules()?.version >= 4 && is_independent(state, id, &payer)? {
+    if payer.organisation.is_some() && rules.version >= 4 && is_independent(state, id, &payer)? {
         // An admin without an organisation would get a chain admin's priority for its freezes.
         payer.roles = Roles::MEMBER;
         payer.organisation = None;
     }
     // With a high `block_work_max`, gas limits fill a block before work does.
     let by_gas = transaction.gas_limit().saturating_mul(parameters.block_work_max) / GAS_PROPOSED;
-    Ok(Claim::new(transaction, &payer, state.rules()?.work(transaction).max(by_gas), parameters))
+    Ok(Claim::new(transaction, &payer, rules.work(transaction).max(by_gas), parameters))
 }
 
 /// Checks whether gas limits take so much of a block that it may be full although it is short.

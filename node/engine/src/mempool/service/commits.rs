@@ -24,6 +24,7 @@ impl MempoolService {
     fn committed(&mut self, Committed { block: committed, state, written }: Committed) {
         self.tip = state;
         let (block, height) = (&committed.block, self.height());
+        self.committed_transactions += block.transactions.len() as u64;
         self.pool.committed(height, &block.transactions);
         self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
         self.pace.committed(block, written);

@@ -124,7 +124,16 @@ impl MempoolService {
         let (height, waiting) = (self.height(), self.pool.len());
         let proposals = self.decisions.describe(&self.pool, &self.tip);
         let overdue = self.overdue(pool_time());
-        self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any, overdue, proposals });
+        let (backlog, committed_transactions) = (self.pool.backlog(), self.committed_transactions);
+        self.links.progress.send_replace(Progress {
+            height,
+            waiting,
+            backlog,
+            committed_transactions,
+            is_any_ready: any,
+            overdue,
+            proposals,
+        });
     }
 
     /// Inserts transactions into the mempool, and returns the accepted ones that came from local clients.

@@ -56,6 +56,10 @@ impl Arrived {
         self.lanes.has_room(from, 1)
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.by_id.len()
+    }
+
     pub(super) fn bytes(&self) -> usize {
         self.lanes.bytes()
     }

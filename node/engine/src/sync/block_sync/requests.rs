@@ -1,12 +1,13 @@
 //! Requests a range of blocks or one body from peers, and verifies the response.
 
 use super::scheduler::{Answer, Ask, Fault, LATE_AFTER};
+use crate::consensus::key_tables;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::network::wire_format::{Blocks, Body, Request};
 use bytes::Bytes;
 use quorate_consensus::SealedBlock;
-use quorate_consensus::fetched::{self, Certified, certified};
+use quorate_consensus::fetched::{self, Certified, certified_by};
 use quorate_consensus::message::EpochContext;
 use quorate_p2p::{Error, Network, NetworkKey};
 use quorate_types::codec::{decode, encode};
@@ -186,7 +187,8 @@ fn verified(
         return Ok((taken.map(vouched).collect(), false));
     }
     let claimed = blocks.into_iter().map(|one| (one.block, one.path, one.certificate));
-    let blocks = certified(claimed, ask.from, context).map_err(|error| error.to_string())?;
+    let blocks =
+        certified_by(claimed, ask.from, context, key_tables::strict).map_err(|error| error.to_string())?;
     let later_epoch = blocks.len() < count;
     if verify_all {
         blocks.iter().try_for_each(|(block, _)| audit(block, context))?;

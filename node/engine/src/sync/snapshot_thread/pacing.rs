@@ -19,23 +19,33 @@ pub(super) struct Pacer {
     /// Whether the last state snapshot was overdue (far behind the journal), so that the next one probably is
     /// too.
     was_overdue: bool,
+    /// The part of a snapshot's work, in 256ths, by which the journal may grow before this node hurries.
+    head_start: u8,
 }
 
 impl Pacer {
     /// Creates a pacer for a node with this many workers. With one worker, the snapshots share a core with consensus.
-    pub(super) const fn new(workers: usize) -> Self {
+    ///
+    /// `chance` is a random number, which makes the validators hurry at different times.
+    pub(super) const fn new(workers: usize, chance: u8) -> Self {
         let overdue_share = if workers > 1 { CoreShare::Whole } else { CoreShare::Quarter };
-        Self { overdue_share, largest_task: (Height::ZERO, 0), was_overdue: false }
+        Self {
+            overdue_share,
+            largest_task: (Height::ZERO, 0),
+            was_overdue: false,
+            head_start: 64 + chance / 2,
+        }
     }
 
     pub(super) fn share(&mut self, reader: &Reader) -> CoreShare {
-        match reader.shelf().status().work {
+        let share = match reader.shelf().status().work {
             Some(work) => {
                 let grown = reader.bytes_since(work.height).unwrap_or(0);
                 self.snapshot_share(work.height, grown, work.done, work.total)
             }
             None => self.pruning_share(),
-        }
+        };
+        if reader.is_idle() { share.max(self.overdue_share.min(CoreShare::Half)) } else { share }
     }
 
     /// Records that no snapshot is due and nothing is left to prune.
@@ -53,7 +63,7 @@ impl Pacer {
     /// snapshot, and `done` of its `total` work is done, all in bytes.
     ///
     /// A snapshot has time until the next one is due, at about twice its work. It hurries only while it is behind that schedule,
-    /// because all validators hurry together. An eighth of a core cannot keep up with a node that has several cores for its
+    /// because all validators create it together. An eighth of a core cannot keep up with a node that has several cores for its
     /// transactions. Pruning waits for snapshots, so the journal would then grow without a bound unless the limit is raised.
     fn snapshot_share(&mut self, height: Height, grown: u64, done: u64, total: u64) -> CoreShare {
         let largest = if self.largest_task.0 == height { self.largest_task.1.max(total) } else { total };
@@ -61,7 +71,7 @@ impl Pacer {
         self.was_overdue = grown > largest.saturating_mul(OVERDUE_FACTOR).max(OVERDUE_FROM_BYTES);
         if self.was_overdue {
             self.overdue_share
-        } else if grown > total / 2 + done + done / 2 {
+        } else if grown > total * u64::from(self.head_start) / 256 + done + done / 2 {
             CoreShare::Eighth
         } else {
             CoreShare::ThirtySecond
@@ -78,17 +88,23 @@ mod tests {
     #[test]
     fn a_snapshot_earns_time_by_its_work_and_is_done_when_the_next_is_due() {
         for (done, allowed) in [(0, 50), (50, 125), (100, 200)] {
-            let shares =
-                [allowed, allowed + 1].map(|grown| Pacer::new(2).snapshot_share(Height(1), grown, done, 100));
+            let shares = [allowed, allowed + 1]
+                .map(|grown| Pacer::new(2, 128).snapshot_share(Height(1), grown, done, 100));
             assert_eq!(shares, [CoreShare::ThirtySecond, CoreShare::Eighth], "{done}");
         }
+    }
+
+    #[test]
+    fn validators_hurry_at_different_times() {
+        let share = |chance| Pacer::new(2, chance).snapshot_share(Height(1), 50, 0, 100);
+        assert_eq!([0, u8::MAX].map(share), [CoreShare::Eighth, CoreShare::ThirtySecond]);
     }
 
     #[test]
     fn an_overdue_snapshot_is_limited_only_on_a_single_core() {
         for (total, allowed) in [(100, OVERDUE_FROM_BYTES), (GIB, 4 * GIB)] {
             for (workers, overdue) in [(1, CoreShare::Quarter), (2, CoreShare::Whole)] {
-                let share = |grown| Pacer::new(workers).snapshot_share(Height(1), grown, total, total);
+                let share = |grown| Pacer::new(workers, 128).snapshot_share(Height(1), grown, total, total);
                 assert_eq!(
                     [allowed, allowed + 1].map(share),
                     [CoreShare::Eighth, overdue],
@@ -100,7 +116,7 @@ mod tests {
 
     #[test]
     fn reading_a_snapshot_back_does_not_make_it_overdue() {
-        let mut pacer = Pacer::new(2);
+        let mut pacer = Pacer::new(2, 128);
         assert_eq!(pacer.snapshot_share(Height(1), 5 * GIB, 2 * GIB, 2 * GIB), CoreShare::Eighth);
         assert_eq!(pacer.snapshot_share(Height(1), 5 * GIB, 0, GIB), CoreShare::Eighth);
         assert_eq!(pacer.snapshot_share(Height(2), 5 * GIB, 0, GIB), CoreShare::Whole);
@@ -109,7 +125,7 @@ mod tests {
     #[test]
     fn pruning_hurries_after_an_overdue_snapshot_but_always_rests() {
         for (workers, hurried) in [(1, CoreShare::Quarter), (2, CoreShare::Half)] {
-            let mut pacer = Pacer::new(workers);
+            let mut pacer = Pacer::new(workers, 128);
             pacer.snapshot_share(Height(1), GIB, 0, 100);
             assert_eq!(pacer.pruning_share(), hurried);
             pacer.caught_up();

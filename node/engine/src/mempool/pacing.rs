@@ -1,0 +1,59 @@
+//! Spreads the gossip of clients' transactions evenly over time.
+//!
+//! Acknowledgements wait behind the data of the opposite direction, and then arrive together. A window alone answers them with a
+//! burst, which delays the peer's acknowledgements in turn, and the link is idle between the bursts.
+
+use std::time::Instant;
+
+/// The bytes that may be sent at once after a pause, at least.
+const BURST_BYTES: f64 = 16.0 * 1024.0;
+/// The seconds for which an unused rate is saved up.
+const BURST_SECONDS: f64 = 0.025;
+
+/// A token bucket whose rate changes.
+#[derive(Debug, Default)]
+pub(super) struct Pacer {
+    /// The bytes that were sent ahead of the rate.
+    ahead: f64,
+    looked_at: Option<Instant>,
+}
+
+impl Pacer {
+    /// Returns the bytes that may be sent now at a rate in bytes per second. Without a rate, there is no limit.
+    pub(super) fn room(&mut self, rate: Option<f64>, now: Instant) -> usize {
+        let passed = now - self.looked_at.replace(now).unwrap_or(now);
+        let Some(rate) = rate else {
+            self.ahead = 0.0;
+            return usize::MAX;
+        };
+        self.ahead = (self.ahead - rate * passed.as_secs_f64()).max(0.0);
+        (BURST_BYTES.max(rate * BURST_SECONDS) - self.ahead) as usize
+    }
+
+    pub(super) fn spend(&mut self, bytes: usize) {
+        self.ahead += bytes as f64;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn a_greedy_sender_keeps_the_rate_and_a_pause_earns_only_a_small_burst() {
+        let (mut pacer, began, mut sent) = (Pacer::default(), Instant::now(), 0);
+        for ms in 0..1_000 {
+            while pacer.room(Some(1e6), began + Duration::from_millis(ms)) > 0 {
+                pacer.spend(10_000);
+                sent += 10_000;
+            }
+        }
+        assert_eq!(sent, 1_030_000);
+        let later = began + Duration::from_mins(1);
+        assert_eq!(
+            [Some(1e6), Some(1e3), None].map(|rate| pacer.room(rate, later)),
+            [25_000, 16_384, usize::MAX]
+        );
+    }
+}

@@ -1,0 +1,64 @@
+//! Reads the state entries that a verified transaction will change, so that the executor finds them in the cache.
+//!
+//! The sender's account is read when the transaction is checked. A contract's storage is not known before it runs.
+
+use quorate_types::state::{StateKey, StateReader};
+use quorate_types::{AssetId, Instruction, Transaction};
+
+/// The steps for which entries are read. The mempool may still refuse the transaction, which then costs its sender nothing.
+const STEPS: usize = 4;
+
+pub(super) fn prefetch(state: &impl StateReader, transaction: &Transaction) {
+    let body = transaction.body();
+    // A failed read stops the ledger, which reports it.
+    let read = |key: StateKey| drop(state.get(&key));
+    for step in body.instructions.iter().take(STEPS) {
+        match &step.instruction {
+            Instruction::Transfer { to, asset, .. } => {
+                read(StateKey::Account(*to));
+                if *asset != AssetId::NATIVE {
+                    read(StateKey::Balance(body.actor(step), *asset));
+                    read(StateKey::Balance(*to, *asset));
+                }
+            }
+            Instruction::Mint { to, asset, .. } => {
+                read(StateKey::Account(*to));
+                read(StateKey::Balance(*to, *asset));
+            }
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::CHAIN;
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::state::{StateError, StateValue};
+    use quorate_types::{AccountId, Amount, Nonce, TransactionBody};
+    use std::cell::RefCell;
+
+    #[derive(Default)]
+    struct Recorder(RefCell<Vec<StateKey>>);
+
+    impl StateReader for Recorder {
+        fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+            self.0.borrow_mut().push(key.clone());
+            Ok(None)
+        }
+    }
+
+    #[test]
+    fn a_payment_fetches_its_receiver_and_the_balances_of_an_issued_asset() {
+        let (key, to, issued) = (SecretKey::from_seed(&[1; 32]), AccountId([2; 32]), AssetId([3; 32]));
+        let (from, state) = (key.public().into(), Recorder::default());
+        let pay = |asset| Instruction::Transfer { to, asset, amount: Amount(1), memo: Default::default() };
+        let body =
+            TransactionBody::new(CHAIN, from, Nonce::ZERO, vec![pay(AssetId::NATIVE), pay(issued)]).unwrap();
+        prefetch(&state, &Transaction::sign(body, CHAIN, &[&key]).unwrap());
+        let [receiver, debited, credited] =
+            [StateKey::Account(to), StateKey::Balance(from, issued), StateKey::Balance(to, issued)];
+        assert_eq!(state.0.into_inner(), [receiver.clone(), receiver, debited, credited]);
+    }
+}
