@@ -2,6 +2,7 @@
 
 mod auditor;
 mod contracts;
+mod large_state;
 mod multisig;
 mod nonces;
 pub mod payments;
@@ -31,6 +32,7 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<webhook::Webhook>(),
     Kind::of::<saved_mempool::SavedMempool>(),
     Kind::of::<nonces::Nonces>(),
+    Kind::of::<large_state::LargeState>(),
     Kind::of::<version4::Version4>(),
     Kind::of::<swaps::Swaps>(),
     Kind::of::<service::Service>(),
