@@ -173,7 +173,7 @@ macro_rules! map_key {
         impl Ord for $name {
             #[inline]
             fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-                $crate::ids::halves(&self.0).cmp(&$crate::ids::halves(&other.0))
+                Ord::cmp(&$crate::ids::halves(&self.0), &$crate::ids::halves(&other.0))
             }
         }
 
@@ -194,6 +194,13 @@ macro_rules! map_key {
 }
 pub(crate) use map_key;
 
+/// WebAssembly cannot swap bytes in one instruction, so integers would only make its modules larger.
+#[cfg(target_family = "wasm")]
+pub(crate) const fn halves(bytes: &[u8; 32]) -> &[u8; 32] {
+    bytes
+}
+
+#[cfg(not(target_family = "wasm"))]
 #[inline]
 pub(crate) const fn halves(bytes: &[u8; 32]) -> (u128, u128) {
     let (halves, _) = bytes.as_chunks();
