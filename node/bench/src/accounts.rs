@@ -2,13 +2,12 @@
 //! key, so later runs reuse them.
 
 use crate::error::BenchError;
-use crate::funding::native_balance;
 use crate::setup::{patiently, stopped};
 use crate::target_network::{Network, Node};
 use quorate_rpc_client::types::state::AccountView;
 use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
-use quorate_types::{AccountId, Nonce};
+use quorate_types::{AccountId, AssetId, Nonce};
 use serde::Deserialize;
 use serde_json::json;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -129,6 +128,11 @@ fn query_together(accounts: &[Account], node: &Node) -> Option<Vec<AccountView>>
     let (_, body) = node.client.post("/", "application/json", &request).ok()?;
     let responses: Vec<Response> = serde_json::from_slice(&body).ok()?;
     Some(responses.into_iter().map(|response| response.result).collect())
+}
+
+pub(crate) fn native_balance(account: &AccountView) -> u128 {
+    let native = account.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
+    native.map_or(0, |balance| balance.amount.0)
 }
 
 #[cfg(test)]

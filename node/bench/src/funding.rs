@@ -1,11 +1,10 @@
 //! Gives the sending accounts the native asset.
 
-use crate::accounts::Accounts;
+use crate::accounts::{Accounts, native_balance};
 use crate::error::BenchError;
 use crate::setup::{commit, commit_steps, funding_account};
 use crate::target_network::{Network, Node};
 use quorate_platform::output::Output;
-use quorate_rpc_client::types::state::AccountView;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::crypto::{Domain, signed_bytes};
@@ -45,11 +44,6 @@ pub(crate) fn fund(
     let amount = Amount(share(held, count, low)?);
     output.progress(&format!("funding {count} sending accounts with {amount} units each"));
     commit_steps(network, poor().map(|account| transfer(account.address, amount)), stop)
-}
-
-pub(crate) fn native_balance(account: &AccountView) -> u128 {
-    let native = account.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
-    native.map_or(0, |balance| balance.amount.0)
 }
 
 fn transfer(to: AccountId, amount: Amount) -> Instruction {

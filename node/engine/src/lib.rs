@@ -45,6 +45,7 @@ mod health;
 mod inbound;
 #[cfg(test)]
 mod injected_bugs;
+mod key_tables;
 mod lifecycle;
 mod memory;
 mod mempool;

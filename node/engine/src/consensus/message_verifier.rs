@@ -5,10 +5,10 @@
 
 use super::compact_proposals::ProposalAssembler;
 use super::core_queue::hand_over;
-use super::key_tables;
 use crate::error::EngineError;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
+use crate::key_tables;
 use crate::mempool::announcements::{Puller, Urgency};
 use crate::mempool::intake::IntakeHandle;
 use crate::messages::Incoming;

@@ -7,7 +7,6 @@ pub(crate) mod compact_proposals;
 pub(crate) mod core_queue;
 pub(crate) mod driver;
 pub(crate) mod evidence_store;
-pub(crate) mod key_tables;
 pub(crate) mod message_verifier;
 pub(crate) mod network_key_rotation;
 pub(crate) mod vote_log_writer;

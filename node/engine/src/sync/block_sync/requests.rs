@@ -1,9 +1,9 @@
 //! Requests a range of blocks or one body from peers, and verifies the response.
 
 use super::scheduler::{Answer, Ask, Fault, LATE_AFTER};
-use crate::consensus::key_tables;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
+use crate::key_tables;
 use crate::network::wire_format::{Blocks, Body, Request};
 use bytes::Bytes;
 use quorate_consensus::SealedBlock;
