@@ -40,8 +40,8 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     verdict.map(|()| hash).map_err(|rejection| explain(&rejection, sender))
 }
 
-/// Returns the mempool's verdict. While the node is busy or overloaded, this retries for [`MEMPOOL_TIME`], because Ethereum
-/// libraries do not.
+/// Returns the mempool's verdict. Ethereum libraries do not retry, so this does: for [`MEMPOOL_TIME`] while the node is busy,
+/// and for half of it while the mempool has no room.
 async fn submit(
     mempool: &mpsc::Sender<Submission>,
     transaction: Transaction,

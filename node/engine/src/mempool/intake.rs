@@ -352,7 +352,7 @@ impl Intake {
         let nonce = transaction.body().nonce;
         pool_limits().check_nonce(next, nonce)?;
         let (Some(limit), (Ok(parameters), Ok(rules))) = (limit, laid_down) else { return Ok(()) };
-        // A client that repeats a pending transaction must learn that it is pending.
+        // A repeated transaction passes while it is in the signature cache, so that its client learns that it is pending.
         if limit.take_room() || transaction.is_decision() || self.known.has(transaction) {
             return Ok(());
         }

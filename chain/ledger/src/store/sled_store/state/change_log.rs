@@ -15,7 +15,7 @@ const CHANGE_BYTES: u64 = 128;
 /// The number of obsolete rows that are removed for each new one.
 const TRIMMED_PER_ROW: u64 = 2;
 
-/// What has happened to an entry.
+/// A change of one state entry, as the log records it.
 #[derive(BorshSerialize, BorshDeserialize)]
 pub(super) enum Logged<V> {
     Removed,
