@@ -9,6 +9,7 @@ use quorate_types::codec::decode;
 use quorate_types::mistakes::{Mistake, make};
 use quorate_types::{Epoch, Height};
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
@@ -316,4 +317,25 @@ fn so_many_asks_are_under_way_however_many_offer() {
         (0..40).filter_map(|hour| transfer.next(Instant::now() + Duration::from_hours(hour))).count(),
         32
     );
+}
+
+#[test]
+fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
+    let machine = at(110, Some(1));
+    for (mut source, is_honest) in [(machine.source(), true), (Lie::Table.told_by(machine.source()), false)] {
+        let (shelf, now) = (at(0, None).shelf(), Instant::now());
+        let offers = BTreeMap::from([(0_usize, decode(&source(Ask::Offer).unwrap()).unwrap())]);
+        let choice = choose(&shelf, Need::Stuck(Height(0)), &offers, 2).remove(0);
+        let height = choice.id.height;
+        let mut transfer = Transfer::new(&shelf, choice, None, 0);
+        let asks: Vec<_> = std::iter::from_fn(|| transfer.next(now)).map(|(_, ask)| ask).collect();
+        assert_eq!(asks, [Ask::Ends(Epoch::ZERO), Ask::Note(height), Ask::Table(height, 0)]);
+        for ask in asks.into_iter().rev() {
+            assert_eq!(transfer.next(now), None, "no part is requested twice");
+            assert_eq!(transfer.received_bytes(), 0, "an unverified part is no progress");
+            transfer.answered((0, ask), source(ask).as_deref(), now, &mut go_on).unwrap();
+        }
+        assert_eq!(transfer.next(now), is_honest.then_some((0, Ask::Range(height, 0))));
+        assert_eq!(shelf.status().blamed.is_empty(), is_honest);
+    }
 }

@@ -38,6 +38,9 @@ struct Source {
     /// the state snapshot.
     tried: bool,
     asked: BTreeMap<Ask, Instant>,
+    /// The parts of the proof that wait for an earlier part before they can be verified. There is at most one
+    /// for each of [`SnapshotVerifier::known_requests`].
+    unverified: BTreeMap<Ask, Vec<u8>>,
     /// Number of outstanding requests that this peer may have in addition to the first.
     credit: usize,
     silences: u32,
@@ -111,8 +114,12 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             source.verifier = Some(SnapshotVerifier::new(self.shelf, self.choice.id, self.trust));
             (source.tried, self.turn) = (true, Some(now));
         }
-        let mut idle = self.sources.iter().filter(|(_, source)| source.asked.is_empty());
-        idle.find_map(|(peer, source)| Some((*peer, source.verifier.as_ref()?.wants()?)))
+        self.sources.iter().find_map(|(peer, source)| {
+            let mut asks = source.verifier.as_ref()?.known_requests().into_iter().flatten();
+            let ask =
+                asks.find(|ask| !source.asked.contains_key(ask) && !source.unverified.contains_key(ask))?;
+            Some((*peer, ask))
+        })
     }
 
     fn next_range(&self, now: Instant) -> Option<(P, Ask)> {
@@ -164,16 +171,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             }
             (Some(bytes), Ask::Range(_, index), Some(chunk_writer)) => chunk_writer.take(index, bytes)?,
             (Some(bytes), _, None) => {
-                match source.verifier.take().map(|verifier| verifier.take(bytes)).transpose() {
-                    Ok(Some(proven)) if proven.wants().is_none() => {
-                        self.chunk_writer =
-                            Some(ChunkWriter::begin(self.shelf, proven, self.reserve_bytes, pace)?);
-                        Ok(())
-                    }
-                    further => {
-                        further.map(|verifier| source.verifier = verifier).map_err(|why| why.to_string())
-                    }
-                }
+                source.unverified.insert(ask, bytes.to_vec());
+                return self.verify_proof(peer, pace);
             }
             _ => Ok(()),
         };
@@ -181,6 +180,29 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             Ok(()) => self.received_bytes += answer.map_or(0, <[u8]>::len) as u64,
             Err(why) => self.blame(peer, why),
         }
+        Ok(())
+    }
+
+    /// Verifies a peer's proof in order, up to the first part that has not arrived. A complete proof starts the
+    /// download of the ranges.
+    fn verify_proof(&mut self, peer: P, pace: Pace<'_>) -> Result<(), LedgerError> {
+        let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
+        let Some(mut verifier) = source.verifier.take() else { return Ok(()) };
+        while let Some(ask) = verifier.wants() {
+            let Some(bytes) = source.unverified.remove(&ask) else {
+                source.verifier = Some(verifier);
+                return Ok(());
+            };
+            verifier = match verifier.take(&bytes) {
+                Ok(further) => further,
+                Err(why) => {
+                    self.blame(peer, why.to_string());
+                    return Ok(());
+                }
+            };
+            self.received_bytes += bytes.len() as u64;
+        }
+        self.chunk_writer = Some(ChunkWriter::begin(self.shelf, verifier, self.reserve_bytes, pace)?);
         Ok(())
     }
 

@@ -68,6 +68,13 @@ impl SnapshotVerifier {
         }
     }
 
+    /// Returns the next request, and the later ones that depend on no response and can therefore be sent with it.
+    pub(super) fn known_requests(&self) -> [Option<Ask>; 3] {
+        let note = self.note.is_none().then_some(Ask::Note(self.id.height));
+        let table = self.rows.is_empty().then_some(Ask::Table(self.id.height, 0));
+        [self.wants(), note, table]
+    }
+
     /// Verifies and applies the response to the request that [wants](Self::wants) returned.
     pub(crate) fn take(mut self, answer: &[u8]) -> Result<Self, Refusal> {
         match self.wants() {
