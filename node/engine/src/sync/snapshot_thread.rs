@@ -31,6 +31,11 @@ use tokio::sync::watch;
 
 /// The interval at which the snapshot thread checks for work.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// The shorter interval at which the snapshot thread checks for work while a node that has just started finds out
+/// whether it needs state sync.
+const LOOK_AT_START_EVERY: Duration = Duration::from_millis(25);
+/// The time for which [`LOOK_AT_START_EVERY`] applies. It covers a handshake and a request on a long link.
+const STARTING_FOR: Duration = Duration::from_secs(2);
 /// The interval between two requests for the lists of state snapshots that peers offer.
 pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
 /// The pause before a failed snapshot operation is retried.
@@ -63,6 +68,7 @@ struct Thread {
     with: SnapshotService,
     sources: Sources,
     rest: Rest,
+    started_at: Instant,
     pacer: Pacer,
     retention: Retention,
     /// Whether the node started with an empty ledger, which damage had not caused, and has not caught up since.
@@ -71,6 +77,8 @@ struct Thread {
     /// The current tip, and the time since which it has not advanced although peers are ahead.
     behind: Option<(Height, Instant)>,
     missing: MissingBlock,
+    /// The time since which enough peers have been connected to vouch for a snapshot.
+    witnesses_since: Option<Instant>,
     /// The earliest time for the next attempt at state transfer. The following fields are the next times to
     /// repair, create and scrub snapshots.
     transfer_at: Instant,
@@ -108,11 +116,13 @@ impl SnapshotService {
                 && self.reader.journal_damage().set_aside_up_to.is_none(),
             with: self,
             rest,
+            started_at: now,
             pacer: Pacer::new(config.workers, getrandom::u32().unwrap_or_default() as u8),
             retention: config.retention,
             scrub_interval,
             behind: None,
             missing: MissingBlock::default(),
+            witnesses_since: None,
             transfer_at: now,
             repair_at: now,
             make_at: now,
@@ -175,7 +185,12 @@ impl Thread {
     }
 
     fn pause(&mut self, is_busy: bool) -> ControlFlow<()> {
-        if is_busy { self.rest.share(|| CoreShare::ThirtySecond) } else { self.rest.sleep(LOOK_EVERY) }
+        if is_busy {
+            return self.rest.share(|| CoreShare::ThirtySecond);
+        }
+        // The first pause is a long one, so that a nearby archive node can connect before any decision.
+        let is_starting = (LOOK_EVERY..STARTING_FOR).contains(&self.started_at.elapsed());
+        self.rest.sleep(if is_starting { LOOK_AT_START_EVERY } else { LOOK_EVERY })
     }
 
     /// Repairs damaged snapshots from peers. A snapshot that no peer can repair is rebuilt from the previous

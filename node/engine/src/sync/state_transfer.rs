@@ -63,6 +63,33 @@ impl Witnesses {
         self.count(choice.sources.iter()) >= self.enough
     }
 
+    /// Checks whether enough peers are connected to choose a snapshot while blocks can still be fetched.
+    ///
+    /// Among only f + 1 witnesses, a Byzantine one could force the older snapshot. So unless 2f + 1 are connected, the
+    /// others get [`GRACE`] to connect. `enough_since` keeps the time since which f + 1 have been connected.
+    pub(crate) fn are_connected(
+        &self,
+        peers: &[NetworkKey],
+        enough_since: &mut Option<Instant>,
+        now: Instant,
+    ) -> bool {
+        let count = self.count(peers.iter());
+        *enough_since = (count >= self.enough).then_some(enough_since.unwrap_or(now));
+        count >= 2 * self.enough - 1 || enough_since.is_some_and(|since| now >= since + GRACE)
+    }
+
+    /// Reviews a running download, and spends a round trip on `fresh_offers` only if they can change the result.
+    /// Offers can replace a snapshot that too few peers vouch for. Otherwise they can only permit more, by showing
+    /// that the node is stranded.
+    pub(crate) fn review(
+        &self,
+        choice: &Choice,
+        fresh_offers: impl FnOnce() -> Offers,
+        is_wanted: impl Fn(&Offers) -> bool,
+    ) -> bool {
+        self.vouch_for(choice) && is_wanted(&Offers::new()) || is_wanted(&fresh_offers())
+    }
+
     /// Checks whether the block after `tip` cannot be obtained. An archive node may not have connected yet, so a node that has
     /// blocks to lose also needs `is_stuck`, which means that no block has arrived for a long time.
     pub(crate) fn is_stranded(&self, offers: &Offers, tip: Height, is_stuck: bool) -> bool {
@@ -217,7 +244,7 @@ impl Sources {
         let ((answers, answered), pace) = (channel(), &mut || rest.none());
         let (mut meter, mut reviewed_at, mut was_proven) = (RateMeter::default(), Instant::now(), false);
         while pace().is_continue() {
-            // The requests go first, because the review takes a round trip.
+            // The requests go first, because the review may take a round trip.
             while let Some(asked) = transfer.next(Instant::now()) {
                 self.ask(asked, &answers);
             }
@@ -327,6 +354,36 @@ mod tests {
             witnesses.choices(chain.reader.shelf(), Need::Behind(Height::ZERO), &offers(peers)).len()
         };
         assert_eq!((chosen(&[(1, 400), (8, 400), (9, 400)]), chosen(&[(1, 400), (2, 400)])), (0, 1));
+    }
+
+    #[test]
+    fn a_node_that_is_behind_asks_for_offers_once_enough_validators_are_connected() {
+        let (start, mut enough_since) = (Instant::now(), None);
+        let mut are_connected = |peers: &[u8], after: Duration| {
+            let peers: Vec<_> = peers.iter().map(|peer| NetworkKey([*peer; 32])).collect();
+            witnesses(true).are_connected(&peers, &mut enough_since, start + after)
+        };
+        assert!(!are_connected(&[1, 8, 9], Duration::ZERO), "observers do not count");
+        assert!(!are_connected(&[1, 2], GRACE), "one of the two may offer only an old snapshot");
+        assert!(are_connected(&[1, 2, 3], GRACE), "two of the three are honest");
+        assert!(are_connected(&[1, 2], 2 * GRACE), "the third may be down");
+        assert!(!are_connected(&[1], 3 * GRACE));
+    }
+
+    #[test]
+    fn a_review_requests_offers_only_if_they_can_change_its_result() {
+        let (chain, tip) = (Chain::open(), Height::ZERO);
+        let (one, two) = (offers(&[(1, 400)]), offers(&[(1, 400), (2, 400)]));
+        let with_archive = offers(&[(1, 400), (2, 400), (9, 1)]);
+        for witnesses in [witnesses(true), witnesses(false)] {
+            let choose = |offers: &Offers| witnesses.choices(chain.reader.shelf(), Need::Stuck(tip), offers);
+            let (unvouched, vouched) = (choose(&one).remove(0), choose(&two).remove(0));
+            assert!(witnesses.review(&vouched, || panic!("a needless round trip"), |_| true));
+            let is_stranded = |offers: &Offers| witnesses.is_stranded(offers, tip, false);
+            assert!(witnesses.review(&vouched, || two.clone(), is_stranded));
+            assert!(!witnesses.review(&vouched, || with_archive.clone(), is_stranded));
+            assert!(!witnesses.review(&unvouched, || two.clone(), Offers::is_empty), "it may be outdone");
+        }
     }
 
     #[test]

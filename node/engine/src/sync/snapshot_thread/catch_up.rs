@@ -75,11 +75,16 @@ impl Thread {
     pub(super) fn catch_up(&mut self) -> bool {
         let tip = self.with.reader.tip();
         self.is_joining &= self.reached(&tip).is_none_or(|reached| reached > tip.height);
-        let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.transfer_at, ASK_EVERY)) else {
-            return false;
-        };
+        let Some(need) = self.need(tip.height) else { return false };
         let known = (tip.epoch, &*tip.validators);
         let witnesses = self.sources.witnesses(known);
+        // A round that cannot succeed would delay the next one by `ASK_EVERY`.
+        let peers = self.with.network.connected();
+        let is_too_early = need == Need::Behind(tip.height)
+            && !witnesses.are_connected(&peers, &mut self.witnesses_since, Instant::now());
+        if is_too_early || !is_due(&mut self.transfer_at, ASK_EVERY) {
+            return false;
+        }
         let mut offers = self.sources.offers(&witnesses, &self.rest);
         let is_lost = self.is_next_block_lost(need, &offers, &witnesses);
         let consumers = self.consumers_to_wait_for(need, &offers, &witnesses);
@@ -154,14 +159,16 @@ impl Thread {
         need: Need,
         witnesses: &Witnesses,
     ) -> bool {
-        let offers = self.sources.offers(witnesses, &self.rest);
-        let choices = witnesses.choices(self.with.reader.shelf(), need, &offers);
-        let is_outdone = !witnesses.vouch_for(choice)
-            && choices.iter().any(|other| other.id != choice.id && witnesses.vouch_for(other));
-        let consumers = self.consumers_to_wait_for(need, &offers, witnesses);
-        !is_outdone
-            && consumers.iter().all(|consumer| choice.id.height < consumer.next)
-            && self.may_transfer(choice, header, (need, &offers, witnesses))
+        let is_wanted = |offers: &Offers| {
+            let choices = witnesses.choices(self.with.reader.shelf(), need, offers);
+            let is_outdone = !witnesses.vouch_for(choice)
+                && choices.iter().any(|other| other.id != choice.id && witnesses.vouch_for(other));
+            let consumers = self.consumers_to_wait_for(need, offers, witnesses);
+            !is_outdone
+                && consumers.iter().all(|consumer| choice.id.height < consumer.next)
+                && self.may_transfer(choice, header, (need, offers, witnesses))
+        };
+        witnesses.review(choice, || self.sources.offers(witnesses, &self.rest), is_wanted)
     }
 
     /// Checks whether the node may give up its blocks for a snapshot. Until `header` is proven, the check assumes that the
