@@ -16,6 +16,9 @@ mod domain;
 pub mod ecdsa;
 #[cfg(feature = "v0_5")]
 mod key_names;
+#[cfg(feature = "key-tables")]
+#[doc(hidden)]
+pub mod key_table;
 mod keys;
 #[cfg(feature = "random")]
 mod points;
