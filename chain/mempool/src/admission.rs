@@ -47,7 +47,9 @@ pub enum Refused {
         found: Nonce,
     },
     /// The mempool is full, or the account or its organisation has used up its share of it.
-    #[error("the mempool is full. Try again after more blocks have been committed")]
+    #[error(
+        "the mempool is full or the network is overloaded. Try again after more blocks have been committed"
+    )]
     Full,
 }
 

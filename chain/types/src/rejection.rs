@@ -94,8 +94,10 @@ pub enum Rejection {
     /// The transaction is already in the mempool.
     #[error("the transaction is already in the mempool")]
     Duplicate,
-    /// The mempool is full, or the account has reached its share of it.
-    #[error("the mempool is full. Try again after more blocks have been committed")]
+    /// The mempool is full, the account has reached its share of it, or the network is overloaded.
+    #[error(
+        "the mempool is full or the network is overloaded. Try again after more blocks have been committed"
+    )]
     PoolFull,
     /// The node is overloaded and has not checked the transaction.
     #[error("the node is too busy to check the transaction. Try again shortly")]

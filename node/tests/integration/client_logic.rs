@@ -4,6 +4,7 @@ use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
 use serde_json::{Value, json};
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 const VERIFIED: [&str; 3] = ["--wait", "--genesis", "genesis.json"];
 
@@ -53,6 +54,16 @@ fn a_false_rejection_does_not_pay_twice() {
     for reason in ["nonce_taken", "wrong_nonce"] {
         assert_eq!(pay(Script::FalseRejection(reason), &VERIFIED), [0], "{reason}");
         assert_eq!(pay(Script::FalseRejection(reason), &[]), [0], "{reason}");
+    }
+}
+
+#[test]
+fn an_overloaded_node_gets_the_payment_again_after_the_time_that_it_names() {
+    let nonce = FIRST_NONCE.to_string();
+    for options in [&VERIFIED[..], &[], &["--nonce", nonce.as_str()]] {
+        let began = Instant::now();
+        assert_eq!(pay(Script::Overloaded(1), options), [0], "{options:?}");
+        assert!(began.elapsed() >= Duration::from_secs(1), "{options:?}");
     }
 }
 

@@ -82,7 +82,7 @@ error_kinds! {
     Expired => (2010, UNPROCESSABLE_ENTITY, "expired", "valid_until, height", "The chain has passed the transaction's `valid_until` height, so it can never be committed."),
     Duplicate => (2011, CONFLICT, "duplicate", "", "The transaction is already in the mempool."),
     AlreadyCommitted => (2012, CONFLICT, "already_committed", "id, height, index", "The transaction was already committed, at position `index` of block `height`."),
-    PoolFull => (2013, SERVICE_UNAVAILABLE, "pool_full", "retry_after", "The mempool is full, so retry after `retry_after` seconds."),
+    PoolFull => (2013, SERVICE_UNAVAILABLE, "pool_full", "retry_after", "The mempool is full or the network is overloaded, so retry after `retry_after` seconds."),
     CommitTimeout => (2014, GATEWAY_TIMEOUT, "commit_timeout", "id, known, proof", "The transaction was not committed in time, and `known` is `pending` (still in the mempool), `unseen` (dropped, so send it again) or `never` (its nonce is used, as `proof` shows)."),
     NoRole => (2015, UNPROCESSABLE_ENTITY, "no_role", "account", "The account has no role that permits sending transactions."),
     QuotaSpent => (2016, TOO_MANY_REQUESTS, "quota_spent", "account, retry_after_ms", "The account or its organisation has used up its work quota, so retry after `retry_after_ms` milliseconds."),

@@ -39,6 +39,8 @@ pub enum Script {
     OldAndPruned(&'static str),
     /// The node names another chain in every `status` response but the first.
     SwitchesChain,
+    /// The node rejects this number of submissions with `pool_full`, and asks for a retry after a second.
+    Overloaded(usize),
 }
 
 /// A method's result, or the reason of its error.
@@ -159,6 +161,10 @@ impl Api {
         if body.chain != self.chain.into() {
             return Err("wrong_chain");
         }
+        if let Script::Overloaded(left @ 1..) = self.script {
+            self.script = Script::Overloaded(left - 1);
+            return Err("pool_full");
+        }
         // A real node would keep it in its mempool, and the test would have to wait for a timeout.
         if body.nonce > self.nonce() {
             return Err("nonce_gap");
@@ -228,5 +234,9 @@ impl Api {
 }
 
 fn error(reason: &str) -> Value {
-    json!({ "code": 1, "message": reason, "data": { "reason": reason, "known": "never" } })
+    let mut data = json!({ "reason": reason, "known": "never" });
+    if reason == "pool_full" {
+        data["retry_after"] = json!(1);
+    }
+    json!({ "code": 1, "message": reason, "data": data })
 }

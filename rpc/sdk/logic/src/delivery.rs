@@ -101,6 +101,7 @@ impl Delivery {
     }
 
     /// Sets whether the first rejection ends the delivery even if it is temporary, and a node's own time limit too.
+    /// `pool_full` is still retried, because it is the ordinary response of a network under load.
     #[must_use]
     pub fn fail_fast(self, fail_fast: bool) -> Self {
         Self { fail_fast, ..self }
@@ -152,8 +153,8 @@ impl Delivery {
                         transport.leave(node, &error);
                         node = (node + 1) % nodes;
                     }
-                    if !self.may_exist
-                        && (self.fail_fast || is_hopeless || wait >= deadline.saturating_sub(now))
+                    let is_reported = self.fail_fast && !has_reason(&error, "pool_full");
+                    if !self.may_exist && (is_reported || is_hopeless || wait >= deadline.saturating_sub(now))
                     {
                         break (Fate::Rejected, error);
                     }

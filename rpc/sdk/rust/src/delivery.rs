@@ -22,6 +22,8 @@ pub struct Sending {
     /// Whether the first rejection ends the call even if it is temporary, as suits an interactive program. One node then
     /// waits for the commit, and its `commit_timeout` ends the call too, so choose a longer request timeout. A client
     /// that trusts its node accepts its receipt even if it can read no status. The receipt's timestamp is then 0.
+    ///
+    /// The rejection `pool_full` is an exception. It is retried until the client's timeout.
     pub fail_fast: bool,
 }
 

@@ -95,6 +95,26 @@ async fn the_receipt_of_a_trusted_node_needs_no_status() {
 }
 
 #[tokio::test]
+async fn failing_fast_retries_only_pool_full_and_reports_it_at_the_timeout() {
+    for (script, reason, expected) in [
+        (Script::Overloaded(usize::MAX), "pool_full", 2..=3),
+        (Script::FalseRejection("disk_low"), "disk_low", 1..=1),
+    ] {
+        let node = ScriptedNode::start(script);
+        let client = Client::builder([&node.url]).timeout(Duration::from_secs(3)).build().unwrap();
+        let mut body = client.account(Arc::new(payer())).empty_body().await.unwrap();
+        body.nonce = Nonce(FIRST_NONCE);
+        let transaction = Transaction::sign(body, client.chain_id().await.unwrap(), &[&payer()]).unwrap();
+        let mut sending = Sending::default();
+        sending.fail_fast = true;
+        let error = client.send_signed(&transaction, sending).await.unwrap_err();
+        assert_eq!(error.reason(), Some(reason), "{error}");
+        let submissions = node.take_calls().iter().filter(|method| *method == "broadcast_tx_commit").count();
+        assert!(expected.contains(&submissions), "{reason}: {submissions}");
+    }
+}
+
+#[tokio::test]
 async fn a_repeated_payment_reads_its_record_once() {
     let node = ScriptedNode::start(Script::Honest);
     let pay = || send(verifying(&node, Duration::from_secs(60)), SendOptions::idempotent("INV-7").unwrap());
