@@ -4,7 +4,8 @@
 use crate::error::BenchError;
 use crate::setup::{patiently, stopped};
 use crate::target_network::{Network, Node};
-use quorate_rpc_client::types::state::AccountView;
+use quorate_rpc_client::types::Call;
+use quorate_rpc_client::types::state::{Account as AccountCall, AccountView};
 use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::{AccountId, AssetId, Nonce};
@@ -123,7 +124,10 @@ fn query_together(accounts: &[Account], node: &Node) -> Option<Vec<AccountView>>
     struct Response {
         result: AccountView,
     }
-    let call = |(id, account): (usize, &Account)| json!({ "jsonrpc": "2.0", "id": id, "method": "account", "params": { "address": account.address } });
+    let call = |(id, account): (usize, &Account)| {
+        let params = AccountCall::new(account.address);
+        json!({ "jsonrpc": "2.0", "id": id, "method": AccountCall::METHOD, "params": params })
+    };
     let request = serde_json::to_vec(&accounts.iter().enumerate().map(call).collect::<Vec<_>>()).ok()?;
     let (_, body) = node.client.post("/", "application/json", &request).ok()?;
     let responses: Vec<Response> = serde_json::from_slice(&body).ok()?;
@@ -138,7 +142,22 @@ pub(crate) fn native_balance(account: &AccountView) -> u128 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_rpc_client::Client;
+    use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, payer};
     use std::collections::BTreeSet;
+
+    #[test]
+    fn existing_accounts_are_fetched_with_one_batch_and_no_single_call() {
+        let scripted = ScriptedNode::start(Script::Honest);
+        let node = Node { name: String::new(), client: Client::new(&scripted.url).unwrap(), process: None };
+        // The scripted node has only this account.
+        let address = payer().public().into();
+        let mut accounts =
+            [0, 1].map(|number| Account { address, ..Account::derive(&payer(), number, false) });
+        refresh(&mut accounts, &node, &AtomicBool::new(false)).unwrap();
+        assert_eq!(accounts.map(|account| account.nonce), [Nonce(FIRST_NONCE); 2]);
+        assert_eq!(scripted.take_calls(), ["json_rpc_batch", "account", "account"]);
+    }
 
     #[test]
     fn a_funder_always_has_the_same_senders_and_no_two_are_one() {

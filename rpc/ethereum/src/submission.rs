@@ -205,18 +205,34 @@ mod tests {
     use quorate_types::crypto::SecretKey;
     use quorate_types::{ChainId, Height, Instruction, Nonce, TransactionBody};
 
-    #[tokio::test]
-    async fn a_busy_node_gets_the_transaction_again() {
+    fn transaction() -> Transaction {
         let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([2; 32]));
         let step = Instruction::RequireHeightBelow { height: Height(9) };
         let body = TransactionBody::new(chain, key.public().into(), Nonce(0), vec![step]).unwrap();
-        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
+        Transaction::sign(body, chain, &[&key]).unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_busy_node_gets_the_transaction_again() {
         let (mempool, mut submissions) = mpsc::channel::<Submission>(1);
         tokio::spawn(async move {
             for verdict in [Rejection::Busy, Rejection::PoolFull, Rejection::Duplicate] {
                 submissions.recv().await.unwrap().answer.send(Err(verdict)).unwrap();
             }
         });
-        assert_eq!(submit(&mempool, transaction).await, Ok(Err(Rejection::Duplicate)));
+        assert_eq!(submit(&mempool, transaction()).await, Ok(Err(Rejection::Duplicate)));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_mempool_that_stays_full_is_reported_when_the_retries_end() {
+        let (mempool, mut submissions) = mpsc::channel::<Submission>(1);
+        tokio::spawn(async move {
+            while let Some(submission) = submissions.recv().await {
+                submission.answer.send(Err(Rejection::PoolFull)).unwrap();
+            }
+        });
+        let began = tokio::time::Instant::now();
+        assert_eq!(submit(&mempool, transaction()).await, Ok(Err(Rejection::PoolFull)));
+        assert!(began.elapsed() >= MEMPOOL_TIME / 2);
     }
 }

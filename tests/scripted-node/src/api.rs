@@ -83,6 +83,12 @@ impl Api {
 
     pub(crate) fn call(&mut self, request: &[u8]) -> Value {
         let request: Value = serde_json::from_slice(request).unwrap();
+        let Some(calls) = request.as_array() else { return self.respond(&request) };
+        self.calls.push("json_rpc_batch".to_owned());
+        calls.iter().map(|call| self.respond(call)).collect()
+    }
+
+    fn respond(&mut self, request: &Value) -> Value {
         let method = request["method"].as_str().unwrap();
         self.calls.push(method.to_owned());
         match self.answer(method, &request["params"]) {
