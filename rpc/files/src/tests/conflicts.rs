@@ -250,3 +250,30 @@ fn a_stop_fails_if_a_conflict_leaves_no_copy() {
     assert!(own.flush().unwrap_err().to_string().contains("could not be stored"));
     assert_eq!(other.list(ROOT).unwrap().len(), 1);
 }
+
+#[test]
+fn of_two_who_change_one_version_the_second_is_refused_and_gets_a_conflict_copy() {
+    for (length, at) in [(10, 0), (5 * CHUNK_BYTES, 0), (5 * CHUNK_BYTES, 3)] {
+        for is_there in [false, true] {
+            let store = empty();
+            is_there.then(|| put(&relay(&store), ROOT, "f", b"old").unwrap());
+            let second = overtaken(&store, at, |first| put(first, ROOT, "f", b"first").unwrap());
+            assert_eq!(put(&second, ROOT, "f", &noise(1, length)), Err(FileError::Conflict));
+            assert_eq!(get(&second, ROOT, "f").unwrap(), b"first");
+            assert!(copies(&second, ROOT) == [noise(1, length)]);
+            assert_eq!(second.folder().check(|_| ()).unwrap().unfinished, 0);
+            assert_sound(&store);
+        }
+    }
+}
+
+#[test]
+fn a_reader_gets_one_version_or_is_told() {
+    let (store, old) = (empty(), noise(1, 3 * CHUNK_BYTES));
+    let (writer, reader) = (relay(&store), relay(&store));
+    put(&writer, ROOT, "f", &old).unwrap();
+    let handle = reader.open(reader.walk(&[name("f")]).unwrap(), Access::Read).unwrap();
+    assert_eq!(handle.read(5, 9).unwrap(), old[5..14]);
+    put(&writer, ROOT, "f", &noise(2, 3 * CHUNK_BYTES)).unwrap();
+    assert_eq!(handle.read(20_000, 9), Err(FileError::Conflict));
+}
