@@ -57,6 +57,7 @@
 //!   variants of the released enums. Without it, data of those versions fails to decode. Enable it on every Quorate crate that
 //!   your program depends on.
 //! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
+//! - `key-tables` is internal to Quorate's engine and SDKs, and adds nothing to the public API.
 //! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
 
 pub mod block;
