@@ -223,10 +223,9 @@ SLOW_STEPS = {
         "python3 -B tests/speed/overload.py {optimised}",
         lanes=("scripts", "hosts"),
     ),
-    # Even `go vet` must compile CometBFT first, which takes minutes.
     "comparison": Step(
         "all",
-        "go vet and the tests of the CometBFT application, and short runs of compare.py and erc20.py",
+        "the tests of the CometBFT application, and short runs of compare.py and erc20.py",
         "tests/speed/check.sh {optimised}",
         lanes=("scripts", "clusters"),
         packages="python3-venv",

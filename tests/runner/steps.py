@@ -162,7 +162,8 @@ FULL_STEPS = {
         packages="python3-venv shellcheck",
         nice=5,
     ),
-    "gofmt": Step("full", "formatting of the speed comparison's Go code", "tests/speed/check.sh --format", lanes=("tests",)),
+    # With an empty Go cache, `go vet` first downloads and compiles CometBFT, which takes minutes.
+    "go-lint": Step("full", "gofmt and go vet on the speed comparison's Go code", "tests/speed/check.sh --lint", lanes=("checks",), nice=5),
     # The deadline allows for compiling mdBook and lychee where they cannot be installed from conda-forge.
     "manual": Step(
         "full",

@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
 # Tests the programs of the speed comparison. It judges no speed.
 #
-#   tests/speed/check.sh --format   checks the formatting of the Go code, and compiles nothing
-#   tests/speed/check.sh PROGRAM    runs go vet, the Go tests, and short runs of compare.py and erc20.py
+#   tests/speed/check.sh --lint     runs gofmt and go vet on the Go code
+#   tests/speed/check.sh PROGRAM    runs the Go tests, and short runs of compare.py and erc20.py
 #
 # PROGRAM is the binary `quorate`. The runs use 12 ports from $QUORATE_TEST_PORT (default 21000). Exits with 77 if a tool
 # is not available.
 set -euo pipefail
 skip() { echo "skipped: $1"; exit 77; }
-[ $# = 1 ] || { echo "usage: $0 --format | PROGRAM" >&2; exit 2; }
+[ $# = 1 ] || { echo "usage: $0 --lint | PROGRAM" >&2; exit 2; }
 command -v go >/dev/null 2>&1 || skip "Go 1.26 or later is needed"
 here=$(realpath "$(dirname "$0")")
 
-if [ "$1" = --format ]; then
+if [ "$1" = --lint ]; then
     differences=$(gofmt -d "$here/cometbft") || { echo "$differences"; exit 1; }
     [ -z "$differences" ] || { echo "$differences"; exit 1; }
-    exit 0
+    exec go vet -C "$here/cometbft" -tags pebbledb .
 fi
 
 export QUORATE_PROGRAM COMETBFT_PROGRAM
@@ -23,7 +23,6 @@ QUORATE_PROGRAM=$(realpath "$1")
 cd "$here/../.."
 tools=$(realpath --canonicalize-missing "${CARGO_TARGET_DIR:-target}/speed-check")
 COMETBFT_PROGRAM=$tools/cometbft
-go vet -C "$here/cometbft" -tags pebbledb .
 go test -C "$here/cometbft" -tags pebbledb .
 go build -C "$here/cometbft" -tags pebbledb -o "$COMETBFT_PROGRAM" .
 

@@ -87,6 +87,8 @@ def report(figures: Figures, in_flight: int) -> str:
         lines.append("Some blocks were full, so the block gas limit may have limited the peak.")
     elif figures["largest_block"] > 0.9 * in_flight:
         lines.append("A block held nearly all transfers in flight, so a higher --in-flight may raise the peak.")
+    if figures["rejections"]:
+        lines.append(f"A full pool rejected {figures['rejections']:,.0f} submissions, which were sent again.")
     return "\n".join(lines)
 
 
@@ -111,6 +113,7 @@ def main() -> None:
     transfers = holders.transfers(load)
     print(f"keeping {options.in_flight:,} transfers in flight for {options.seconds} s, then reading their receipts", file=sys.stderr)
     figures.update(network.peak(transfers, options.seconds))
+    figures["rejections"] = network.rejections()
     print(json.dumps(figures) if options.json else report(figures, options.in_flight))
 
 

@@ -23,6 +23,10 @@ T = TypeVar("T")
 BATCH = 100
 #: The pause between two requests for a receipt is a hundredth of the time waited so far, and at least this long.
 RECEIPT_POLL_SECONDS = 0.0005
+#: These words mark a rejection that passes. The whole message of Quorate and geth is "txpool is full".
+POOL_FULL = "pool is full"
+#: The pause before transactions that a full pool has rejected are sent again.
+RETRY_SECONDS = 0.1
 
 
 class Signed(NamedTuple):
@@ -52,6 +56,8 @@ class Rpc:
         self.path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
         #: Messages name the node without its path, which may contain an access token.
         self.name = f"{parts.scheme}://{parts.netloc}"
+        #: The number of submissions that the node has rejected because its pool was full.
+        self.rejections = 0
 
     def post(self, body: bytes) -> tuple[int, bytes]:
         """Returns the HTTP status and the body of the response. It reconnects if the node has closed an idle connection."""
@@ -66,8 +72,11 @@ class Rpc:
                 return self.post(body)
             raise Failed(f"{self.name} does not respond: {error}. Check that the node serves JSON-RPC there") from error
 
-    def batch(self, name: str, parameters: Sequence[Sequence[object]]) -> list[Any]:
-        """Calls a method once for each list of parameters, and returns the results in that order."""
+    def batch(self, name: str, parameters: Sequence[Sequence[object]], tolerated: str = "") -> list[Any]:
+        """Calls a method once for each list of parameters, and returns the results in that order.
+
+        An error fails the run, unless its message contains `tolerated`. The result is then None.
+        """
         results = []
         for chunk in chunks(parameters, BATCH):
             calls = [{"jsonrpc": "2.0", "id": index, "method": name, "params": one} for index, one in enumerate(chunk)]
@@ -75,9 +84,12 @@ class Rpc:
             try:
                 responses = {response["id"]: response for response in json.loads(body)}
                 for response in (responses[call["id"]] for call in calls):
-                    if response.get("error"):
-                        raise Failed(f"{self.name} has rejected {name}: {response['error']['message']}")
-                    results.append(response["result"])
+                    if not (error := response.get("error")):
+                        results.append(response["result"])
+                    elif tolerated and tolerated in error["message"]:
+                        results.append(None)
+                    else:
+                        raise Failed(f"{self.name} has rejected {name}: {error['message']}")
             except (ValueError, TypeError, KeyError):
                 raise Failed(
                     f"{self.name} has not answered a batch of {len(calls)} {name} (HTTP {status}: {body[:200]!r}). "
@@ -94,8 +106,20 @@ class Rpc:
         return int(self.call(name, *parameters), 16)
 
     def submit(self, transactions: Sequence[Signed]) -> None:
-        """Sends transactions, and fails if one is rejected."""
-        self.batch("eth_sendRawTransaction", [[one.raw] for one in transactions])
+        """Sends transactions, and repeats those for which the node's pool has no room. Fails on any other rejection."""
+        accepted_at = time.monotonic()
+        while True:
+            hashes = self.batch("eth_sendRawTransaction", [[one.raw] for one in transactions], POOL_FULL)
+            rejected = [one for one, result in zip(transactions, hashes) if result is None]
+            if not rejected:
+                return
+            self.rejections += len(rejected)
+            if len(rejected) < len(transactions):
+                accepted_at = time.monotonic()
+            elif time.monotonic() >= accepted_at + method.STALL_SECONDS:
+                raise Failed(f"the pool of {self.name} has been full for {method.STALL_SECONDS} s. Check that the network makes blocks")
+            transactions = rejected
+            time.sleep(RETRY_SECONDS)
 
 
 class Blocks:
@@ -141,6 +165,10 @@ class Network:
         if len(set(chain_ids.values())) > 1:
             raise Failed(f"the nodes belong to different chains. Their chain ids are {chain_ids}")
         self.chain_id = chain_ids[self.first.name]
+
+    def rejections(self) -> int:
+        """Returns the number of submissions so far that were repeated because a pool was full."""
+        return sum(one.rejections for one in [*self.nodes, *self.connections])
 
     def start(self, connections: Sequence[Rpc], transactions: Sequence[Signed], blocks: Blocks) -> ClosedLoop:
         """Starts a closed loop in which the connections take turns."""

@@ -28,6 +28,7 @@ class Node:
         self.pool: list[str] = []
         self.blocks: list[list[str]] = [[]]
         self.failing: set[str] = set()
+        self.rejection = "txpool is full"
         self.pool_limit, self.batch_limit, self.gas_price, self.is_mining = 10**6, BATCH, 0, True
 
     def post(self, body: bytes) -> tuple[int, bytes]:
@@ -42,7 +43,7 @@ class Node:
     def respond(self, name: str, parameters: list[Any]) -> dict[str, object]:
         if name == "eth_sendRawTransaction":
             if len(self.pool) == self.pool_limit:
-                return {"error": {"message": "txpool is full"}}
+                return {"error": {"message": self.rejection}}
             self.pool.append(parameters[0])
             return {"result": parameters[0]}
         if name == "eth_blockNumber":
@@ -92,9 +93,21 @@ class Load(unittest.TestCase):
         self.assertEqual(set(self.network.latency(singles)), {"p50_ms", "p99_ms"})
         self.assertEqual(self.node.pool, [one.raw for one in singles])
 
-    def test_a_rejection_is_reported_in_the_nodes_words(self) -> None:
-        self.node.pool_limit = 5
-        with self.assertRaisesRegex(Failed, "rejected eth_sendRawTransaction: txpool is full"):
+    def test_a_full_pool_gets_only_the_rejected_transactions_again_and_they_are_counted(self) -> None:
+        self.node.pool_limit = 2
+        with patch("time.sleep", lambda _: self.node.respond("eth_blockNumber", [])):
+            self.network.first.submit(signed(5))
+        self.assertEqual([block[:-1] for block in self.node.blocks[1:]], [["0x0", "0x1"], ["0x2", "0x3"]])
+        self.assertEqual((self.node.pool, self.network.rejections()), (["0x4"], 3 + 1))
+
+    def test_a_pool_that_stays_full_fails_the_run(self) -> None:
+        self.node.pool_limit = 0
+        with patch("method.STALL_SECONDS", 0), self.assertRaisesRegex(Failed, "has been full for 0 s"):
+            self.network.first.submit(signed(1))
+
+    def test_another_rejection_is_reported_in_the_nodes_words(self) -> None:
+        self.node.pool_limit, self.node.rejection = 5, "nonce too low"
+        with self.assertRaisesRegex(Failed, "rejected eth_sendRawTransaction: nonce too low"):
             self.network.commit(signed(100))
         self.node.batch_limit = 2
         with self.assertRaisesRegex(Failed, "batch too large.*allows batches"):
