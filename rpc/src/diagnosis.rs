@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Diagnosis {
     /// Whether the node started so recently that peers may not have connected yet.
     pub is_starting: bool,
+    /// Whether the node has lately rejected submissions because the network is overloaded.
+    pub is_overloaded: bool,
     /// The validators that are reachable but do not vote, with the cause.
     pub not_voting: BTreeMap<ValidatorIndex, NotVoting>,
     /// The validators that this node is not connected to, but that other validators report as voting.

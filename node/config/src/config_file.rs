@@ -204,7 +204,8 @@ pub struct ConfigFile {
     /// Default: `true`.
     pub keep_pool: Option<bool>,
     /// The longest time in milliseconds for which an overloaded network should leave a transaction waiting. The node
-    /// rejects further submissions with `pool_full`. With 0, it accepts them until the mempool is full.
+    /// rejects further submissions with `pool_full`. With 0, it accepts them until the mempool is full. A backlog of
+    /// 2,048 transactions is always allowed, and so is the first second of a burst.
     ///
     /// Default: `750`.
     pub mempool_wait_ms: Option<u32>,

@@ -132,7 +132,7 @@ pub(crate) struct Progress {
     /// The number of transactions in the mempool.
     pub(crate) waiting: usize,
     pub(crate) backlog: Backlog,
-    /// The number of transactions that were committed since the node started.
+    /// The number of transactions that were committed since the node started. Unlike the metric, it changes together with `backlog`.
     pub(crate) committed_transactions: u64,
     /// Whether the next block could hold any of the mempool's transactions.
     pub(crate) is_any_ready: bool,

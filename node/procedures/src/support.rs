@@ -66,6 +66,7 @@ pub fn describe_health(health: &Health) -> String {
     let Health { status, reason, height, quorum, present, absent, notes, .. } = health;
     let total = *present as usize + absent.len();
     let mut lines = vec![match (status, reason) {
+        (HealthStatus::Ok, _) if !notes.is_empty() => "Nothing is missing: the chain is healthy.".to_owned(),
         (HealthStatus::Ok, _) | (_, None) => {
             "Nothing is missing: the chain is healthy, and commits transactions as they arrive.".to_owned()
         }

@@ -10,6 +10,7 @@ use crate::network::peer_status::{self, PeerStatuses, Received};
 use crate::network::wire_format::{Report, Role};
 use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
+use prometheus_client::metrics::counter::Counter;
 use quorate_p2p::{Link, Network, NetworkKey, OTHER_KEY};
 use quorate_rpc::{Diagnosis, NodeStatus, NotVoting, PeerInfo, PeerSaid, Presence};
 use quorate_rpc_client::types::links::LinkView;
@@ -32,6 +33,8 @@ const STALLED_AFTER: Duration = Duration::from_secs(5);
 const STUCK_AFTER: Duration = Duration::from_secs(2);
 /// A governance proposal is reported once it has waited this long, so that one that commits at once is not.
 const PENDING_AFTER: Duration = Duration::from_secs(1);
+/// The time after a rejection for overload during which the node reports that it is overloaded.
+const OVERLOADED_FOR: Duration = Duration::from_secs(10);
 
 /// The inputs of the task that collects the node's status and health diagnosis.
 pub(crate) struct StatusTask {
@@ -44,6 +47,7 @@ pub(crate) struct StatusTask {
     pub(crate) tracker: VoteTracker,
     pub(crate) dial_failures: watch::Receiver<DialFailures>,
     pub(crate) findings: watch::Receiver<Findings>,
+    pub(crate) overload_rejections: Counter,
     /// The epoch of the trusted checkpoint (`--trust`), which the node must reach to count as caught up.
     pub(crate) trusted: Option<Epoch>,
     pub(crate) started: Instant,
@@ -78,6 +82,19 @@ impl Lag {
     fn is_stuck(&mut self, height: Height, highest: Height, now: Instant) -> bool {
         self.0 = (highest > height).then(|| self.0.filter(|(at, _)| *at == height).unwrap_or((height, now)));
         self.0.is_some_and(|(_, since)| now.saturating_duration_since(since) >= STUCK_AFTER)
+    }
+}
+
+/// Tracks the number of rejections for overload, and when it last rose.
+#[derive(Default)]
+struct Rejections(u64, Option<Instant>);
+
+impl Rejections {
+    fn are_recent(&mut self, count: u64, now: Instant) -> bool {
+        if count != self.0 {
+            *self = Self(count, Some(now));
+        }
+        self.1.is_some_and(|at| now < at + OVERLOADED_FOR)
     }
 }
 
@@ -142,10 +159,11 @@ impl StatusTask {
     ) {
         let mut renew = tokio::time::interval(STATUS_EVERY);
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let (mut stall, mut lag) = (Stall::default(), Lag::default());
+        let (mut stall, mut lag, mut rejections) = (Stall::default(), Lag::default(), Rejections::default());
         loop {
             let stalled_since = stall.look(&self.progress.borrow());
-            let (current, diagnosed, own) = self.gather(stalled_since, &mut lag);
+            let (current, mut diagnosed, own) = self.gather(stalled_since, &mut lag);
+            diagnosed.is_overloaded = rejections.are_recent(self.overload_rejections.get(), Instant::now());
             log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
             report.send_replace(Some(own));
             status.send_if_modified(|shown| {
@@ -343,6 +361,11 @@ fn link_view(key: NetworkKey, validator: Option<ValidatorIndex>, link: Link) -> 
 
 /// Logs each problem in the node's health diagnosis when it first appears.
 fn log_changes(before: &Diagnosis, after: &Diagnosis) {
+    if after.is_overloaded && !before.is_overloaded {
+        tracing::warn!(
+            "the network is offered more than it can commit, so this node rejects submissions with `pool_full`"
+        );
+    }
     for validator in after.duplicated.difference(&before.duplicated) {
         tracing::error!(
             %validator,
@@ -397,10 +420,22 @@ mod tests {
             tracker: VoteTracker::new(&context(), 500),
             dial_failures: constant(),
             findings: constant(),
+            overload_rejections: Counter::default(),
             trusted: None,
             started: Instant::now(),
             instance: 1,
         }
+    }
+
+    #[test]
+    fn a_node_reports_an_overload_for_a_while_after_each_rejection() {
+        let (mut rejections, start) = (Rejections::default(), Instant::now());
+        let are_recent =
+            |(seconds, count)| rejections.are_recent(count, start + Duration::from_secs(seconds));
+        assert_eq!(
+            [(0, 0), (1, 5), (9, 6), (18, 6), (19, 6)].map(are_recent),
+            [false, true, true, true, false]
+        );
     }
 
     #[test]

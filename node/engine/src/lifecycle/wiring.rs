@@ -240,6 +240,7 @@ impl Tasks {
             tracker,
             dial_failures: checks.0.subscribe(),
             findings: checks.1.subscribe(),
+            overload_rejections: metrics.overloaded.clone(),
             trusted: config.trust.map(|pin| pin.epoch),
             started: Instant::now(),
             instance: getrandom::u64().map_err(|error| {

@@ -28,7 +28,7 @@ use quorate_p2p::NetworkKey;
 use quorate_rpc::{Rejection, Submission};
 use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form};
 use quorate_types::parameters::Parameters;
-use quorate_types::state::{StateError, StateReader};
+use quorate_types::state::StateReader;
 use quorate_types::{Nonce, Transaction};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -58,9 +58,6 @@ const ON_WORKERS_FROM: usize = if cfg!(test) { 2 } else { 16 };
 /// The interval at which the intake thread rechecks the network links for room while clients' submissions are
 /// held back, and its queues while the signature workers are busy.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
-
-/// The parameters and the protocol version of the next block.
-type LaidDown = (Result<Parameters, StateError>, Result<&'static Rules, StateError>);
 
 /// The handle through which peers' transactions reach the intake thread, which validates them for the
 /// mempool.
@@ -198,7 +195,7 @@ impl Intake {
 
     /// Validates incoming transactions until every sender is gone.
     fn run(
-        mut self,
+        self,
         mut workers: WorkerPool,
         incoming: mpsc::Receiver<Incoming>,
         clients: mpsc::Receiver<Submission>,
@@ -206,7 +203,7 @@ impl Intake {
         let mut doors =
             Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: self.courier.room() };
         let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
-        let verification = Arc::new(self.verification());
+        let (verification, mut overload) = (Arc::new(self.verification()), self.overload.clone());
         loop {
             self.metrics.busy.inc_by(doors.hold() as u64);
             self.metrics.held.set(doors.held.len() as i64);
@@ -232,7 +229,7 @@ impl Intake {
             if together.candidates.is_empty() {
                 continue;
             }
-            let limit = self.overload.limit(self.known.unverified(), self.tempo.in_transit(), Instant::now());
+            let limit = overload.limit(self.known.unverified(), self.tempo.in_transit(), Instant::now());
             self.verify(self.check_all(together, limit), &verification, &mut workers);
             last = Some(Instant::now());
         }
@@ -308,10 +305,11 @@ impl Intake {
     }
 
     /// Rejects the transactions that fail a check against the state or exceed the limit, and returns the others.
-    fn check_all(&self, mut together: VerificationGroup, mut limit: Option<Limit>) -> VerificationGroup {
+    fn check_all(&self, mut together: VerificationGroup, mut limit: Option<Limit<'_>>) -> VerificationGroup {
         let height = self.reader.tip().height.next();
-        let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
-        if !laid_down.1.as_ref().is_ok_and(|rules| rules.version >= 3) {
+        let terms =
+            self.reader.parameters().and_then(|parameters| Ok((parameters, Rules::after(&self.reader)?)));
+        if !terms.as_ref().is_ok_and(|(_, rules)| rules.version >= 3) {
             together.mark_premature();
         }
         let VerificationGroup { candidates, mut deliveries, signatures } = together;
@@ -320,15 +318,21 @@ impl Intake {
         let (count, began) = (candidates.len(), Instant::now());
         let mut checked = Vec::with_capacity(candidates.len());
         for candidate in candidates {
-            match self.check(&candidate.transaction, height, &laid_down) {
+            let terms = terms.as_ref().map_err(|error| InvalidTransaction::from(error.clone()));
+            match terms.and_then(|terms| Ok((terms, self.check(&candidate.transaction, height, terms)?))) {
                 // A peer may be ahead of this node, so it is not blamed for that.
-                Ok(next) if candidate.client.is_some() => {
-                    match self.check_room(&candidate.transaction, next, limit.as_mut(), &laid_down) {
+                Ok((terms, next)) if candidate.client.is_some() => {
+                    match self.check_room(&candidate.transaction, next, limit.as_mut(), terms) {
                         Ok(()) => checked.push(candidate),
                         Err(refused) => candidate.refuse(refused),
                     }
                 }
-                Ok(_) => checked.push(candidate),
+                Ok(_) => {
+                    if let Some(limit) = &mut limit {
+                        limit.accepted_by_peer(&candidate.transaction);
+                    }
+                    checked.push(candidate);
+                }
                 Err(error) => {
                     VerificationGroup::blame(&mut deliveries, &candidate, &error);
                     self.known.checked([&candidate.transaction]);
@@ -346,18 +350,17 @@ impl Intake {
         &self,
         transaction: &Transaction,
         next: Nonce,
-        limit: Option<&mut Limit>,
-        laid_down: &LaidDown,
+        limit: Option<&mut Limit<'_>>,
+        (parameters, rules): &(Parameters, &'static Rules),
     ) -> Result<(), Rejection> {
-        let nonce = transaction.body().nonce;
-        pool_limits().check_nonce(next, nonce)?;
-        let (Some(limit), (Ok(parameters), Ok(rules))) = (limit, laid_down) else { return Ok(()) };
+        pool_limits().check_nonce(next, transaction.body().nonce)?;
+        let Some(limit) = limit else { return Ok(()) };
         // A repeated transaction passes while it is in the signature cache, so that its client learns that it is pending.
-        if limit.take_room() || transaction.is_decision() || self.known.has(transaction) {
-            return Ok(());
-        }
-        let earlier = (nonce.0 - next.0) as usize;
-        if limit.would_overtake(&claim_in(&self.reader, parameters, rules, transaction)?, earlier) {
+        let claim = || {
+            let must_pass = transaction.is_decision() || self.known.has(transaction);
+            (!must_pass).then(|| claim_in(&self.reader, parameters, rules, transaction)).transpose()
+        };
+        if limit.accepts(transaction, next, claim)? {
             return Ok(());
         }
         self.metrics.overloaded.inc();
@@ -368,11 +371,9 @@ impl Intake {
         &self,
         transaction: &Transaction,
         height: quorate_types::Height,
-        (parameters, rules): &LaidDown,
+        (parameters, rules): &(Parameters, &'static Rules),
     ) -> Result<Nonce, InvalidTransaction> {
         check_form(transaction, self.reader.chain(), height)?;
-        let parameters = parameters.as_ref().map_err(StateError::clone)?;
-        let rules = rules.as_ref().map_err(StateError::clone)?;
         let admission = Admission::new(&self.reader, parameters, now()).by(rules).on(self.reader.chain());
         let true_time = |error| with_true_retry_time(error, now().max(self.reader.tip().timestamp_ms));
         let expected = check_for_mempool(admission, &self.reader, transaction).map_err(true_time)?;

@@ -2,12 +2,17 @@
 //!
 //! While a backlog stands, the rate of commits is the network's capacity. The backlog may then hold as many transactions as
 //! that commits in the allowed wait (Little's law). Above it, a transaction is rejected only if it would wait behind at least half
-//! of the backlog. Blocks are shared fairly, so a flood does not shut out other organisations.
+//! of the backlog, or behind a rejected nonce. Blocks are shared fairly, so a flood does not shut out other organisations.
+
+mod nonce_gaps;
 
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::messages::Progress;
+use nonce_gaps::NonceGaps;
 use quorate_mempool::{Backlog, Claim};
+use quorate_types::execution::InvalidTransaction;
+use quorate_types::{Nonce, Transaction};
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
@@ -32,37 +37,56 @@ pub(crate) struct Overload {
     measuring: Option<(Instant, u64)>,
     /// When the capacity was last measured, and its value in transactions per second.
     capacity: Option<(Instant, f64)>,
+    gaps: NonceGaps,
 }
 
 /// A backlog that is at its limit, or near it.
-pub(super) struct Limit {
+pub(super) struct Limit<'a> {
     backlog: Backlog,
+    gaps: &'a mut NonceGaps,
     /// The number of transactions that may be added now.
     room: usize,
 }
 
 impl Overload {
-    pub(crate) const fn new(progress: watch::Receiver<Progress>, allowed_wait: Duration) -> Self {
-        Self { progress, allowed_wait, committed: 0, measuring: None, capacity: None }
+    pub(crate) fn new(progress: watch::Receiver<Progress>, allowed_wait: Duration) -> Self {
+        Self {
+            progress,
+            allowed_wait,
+            committed: 0,
+            measuring: None,
+            capacity: None,
+            gaps: NonceGaps::default(),
+        }
     }
 
     /// Returns the limit for the next submissions, if the capacity is known. `unverified` transactions from peers are
     /// on their way to the mempool, and a commit spends `in_transit` on the network.
-    pub(super) fn limit(&mut self, unverified: usize, in_transit: Duration, now: Instant) -> Option<Limit> {
-        let (backlog, committed) = {
+    pub(super) fn limit(
+        &mut self,
+        unverified: usize,
+        in_transit: Duration,
+        now: Instant,
+    ) -> Option<Limit<'_>> {
+        let (total, committed) = {
             let progress = self.progress.borrow();
-            (progress.backlog.clone(), progress.committed_transactions)
+            (progress.backlog.total(), progress.committed_transactions)
         };
-        let total = backlog.total();
         if std::mem::replace(&mut self.committed, committed) != committed {
             self.measure(total, now);
         }
-        let (_, per_second) =
-            self.capacity.filter(|(at, _)| now < *at + REMEMBERED_FOR && !self.allowed_wait.is_zero())?;
+        let Some(per_second) = self.capacity_at(now).filter(|_| !self.allowed_wait.is_zero()) else {
+            self.gaps = NonceGaps::default();
+            return None;
+        };
         let allowed = ((self.allowed_wait + in_transit).as_secs_f64() * per_second) as usize;
         // A peer can send any number of useless transactions, so they count for no more than the backlog itself.
         let room = allowed.max(ALWAYS_ALLOWED).saturating_sub(total + unverified.min(total));
-        Some(Limit { backlog, room })
+        Some(Limit { backlog: self.progress.borrow().backlog.clone(), gaps: &mut self.gaps, room })
+    }
+
+    fn capacity_at(&self, now: Instant) -> Option<f64> {
+        self.capacity.filter(|(at, _)| now < *at + REMEMBERED_FOR).map(|(_, per_second)| per_second)
     }
 
     /// Notes a commit that has left a backlog of `total` transactions.
@@ -74,26 +98,49 @@ impl Overload {
         let (since, before) = *self.measuring.get_or_insert((now, self.committed));
         if now >= since + MEASURED_OVER {
             let rate = (self.committed - before) as f64 / (now - since).as_secs_f64();
-            let last =
-                self.capacity.filter(|(at, _)| now < *at + REMEMBERED_FOR).map_or(rate, |(_, last)| last);
+            let last = self.capacity_at(now).unwrap_or(rate);
             (self.capacity, self.measuring) = (Some((now, last.midpoint(rate))), Some((now, self.committed)));
         }
     }
 }
 
-impl Limit {
-    /// Takes room for one transaction, and returns whether there was any.
-    pub(super) fn take_room(&mut self) -> bool {
-        self.room.checked_sub(1).inspect(|left| self.room = *left).is_some()
+impl Limit<'_> {
+    /// Decides whether a client's transaction is accepted. Its account has the nonce `next`. `claim` is computed only if
+    /// there is no room, and is `None` for a transaction that must pass.
+    pub(super) fn accepts(
+        &mut self,
+        transaction: &Transaction,
+        next: Nonce,
+        claim: impl FnOnce() -> Result<Option<Claim>, InvalidTransaction>,
+    ) -> Result<bool, InvalidTransaction> {
+        let (account, nonce) = (transaction.body().account, transaction.body().nonce);
+        let is_behind_gap = self.gaps.precedes(account, next, nonce);
+        let earlier = (nonce.0 - next.0) as usize;
+        let is_accepted = !is_behind_gap && self.room > 0
+            || claim()?.is_none_or(|claim| {
+                claim.is_freeze() || !is_behind_gap && self.would_overtake(&claim, earlier)
+            });
+        if is_accepted {
+            self.room = self.room.saturating_sub(1);
+            self.gaps.fill(account, nonce);
+        } else {
+            self.gaps.open(account, nonce);
+        }
+        Ok(is_accepted)
+    }
+
+    /// Notes a transaction that a peer has accepted.
+    pub(super) fn accepted_by_peer(&mut self, transaction: &Transaction) {
+        self.gaps.fill(transaction.body().account, transaction.body().nonce);
     }
 
     /// Returns whether a transaction would overtake most of the backlog. It follows `earlier` pending ones of its account.
-    pub(super) fn would_overtake(&self, claim: &Claim, earlier: usize) -> bool {
+    fn would_overtake(&self, claim: &Claim, earlier: usize) -> bool {
         #[cfg(test)]
         if makes(Mistake::ShedsEverybody) {
             return false;
         }
-        claim.is_freeze() || 2 * self.backlog.ahead_of(claim, earlier) < self.backlog.total()
+        2 * self.backlog.ahead_of(claim, earlier) < self.backlog.total()
     }
 }
 

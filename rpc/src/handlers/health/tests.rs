@@ -151,6 +151,13 @@ fn transactions_that_wait_are_noted() {
 }
 
 #[test]
+fn an_overload_is_noted_but_leaves_the_node_healthy() {
+    let (status, text) =
+        diagnosed(&hearing([true; 4]), &Diagnosis { is_overloaded: true, ..Diagnosis::default() });
+    assert!(status == HealthStatus::Ok && text.contains("`pool_full`"), "{text}");
+}
+
+#[test]
 fn a_validator_that_is_connected_but_does_not_vote_is_named_with_the_cause() {
     let mut diagnosis = Diagnosis::default();
     diagnosis.not_voting.insert(ValidatorIndex(2), NotVoting::VoteLogLost);

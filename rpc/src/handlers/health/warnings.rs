@@ -37,7 +37,7 @@ pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<
     copies.chain(certificates).collect()
 }
 
-/// Returns the health report's notes that leave the status unchanged, about addresses, peers, memory and
+/// Returns the health report's notes that leave the status unchanged, about overload, addresses, peers, memory and
 /// pending governance proposals.
 pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> Vec<String> {
     let addresses = diagnosis.undialable.iter().map(|(index, failure)| {
@@ -64,7 +64,12 @@ pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> V
         )
     });
     let worded = diagnosis.memory.iter().chain(&diagnosis.proposals).cloned();
-    addresses.chain(peers).chain(indirect).chain(worded).collect()
+    let overload = diagnosis.is_overloaded.then(|| {
+        "The network is offered more than it can commit, so this node rejects some submissions with `pool_full`. Clients \
+         can safely send them again."
+            .to_owned()
+    });
+    overload.into_iter().chain(addresses).chain(peers).chain(indirect).chain(worded).collect()
 }
 
 /// Returns the health report's notes about saturated and stalled connections to validators.

@@ -43,8 +43,8 @@ pub(crate) fn backlog(senders: &[(u8, Range<u32>, u64)]) -> Backlog {
     pool.backlog()
 }
 
-pub(crate) const fn without_room(backlog: Backlog) -> Limit {
-    Limit { backlog, room: 0 }
+pub(crate) fn without_room(backlog: Backlog) -> Limit<'static> {
+    Limit { backlog, gaps: Box::leak(Box::default()), room: 0 }
 }
 
 /// A mempool's reports, and the node that watches them.
@@ -105,8 +105,9 @@ fn nothing_is_limited_at_a_light_load_during_an_outage_or_if_the_operator_says_s
 
 #[test]
 fn r75_a_flood_shuts_out_only_those_who_would_wait_behind_it() {
-    let passes =
-        |limit: &Limit, organisation, earlier| limit.would_overtake(&payment(organisation, 0, 0).1, earlier);
+    let passes = |limit: &Limit<'_>, organisation, earlier| {
+        limit.would_overtake(&payment(organisation, 0, 0).1, earlier)
+    };
     let many_accounts = without_room(backlog(&[(1, 0..3_000, 1), (2, 0..100, 1)]));
     assert_eq!(
         [1, 2, 3, 0].map(|organisation| passes(&many_accounts, organisation, 0)),
@@ -118,4 +119,19 @@ fn r75_a_flood_shuts_out_only_those_who_would_wait_behind_it() {
 
     let costly = without_room(backlog(&[(COSTLY, 1..3_000, 1)]));
     assert!(passes(&costly, COSTLY, 0) && !costly.would_overtake(&payment(COSTLY, 1, 0).1, 0));
+}
+
+#[test]
+fn r75_no_transaction_is_accepted_behind_a_rejected_nonce() {
+    let accepts = |limit: &mut Limit<'_>, nonce| {
+        let (transaction, claim) = payment(1, 0, nonce);
+        limit.accepts(&transaction, Nonce::ZERO, || Ok(Some(claim))).unwrap()
+    };
+    let mut limit = without_room(backlog(&[(1, 0..3_000, 1)]));
+    assert!(!accepts(&mut limit, 0));
+    limit.room = 100;
+    assert_eq!([1, 0, 2, 1].map(|nonce| accepts(&mut limit, nonce)), [false, true, false, true]);
+    limit.accepted_by_peer(&payment(1, 0, 2).0);
+    assert!(accepts(&mut limit, 4), "nonce 3 was never rejected, and may be on its way");
+    assert_eq!(limit.room, 97);
 }

@@ -71,8 +71,8 @@ impl SubmissionGate {
             return Ok(Charge { allowance, payer, bytes });
         }
         self.rejected += 1;
-        // Logged only at powers of two, so that a flood does not fill the log.
-        if self.rejected.is_power_of_two() {
+        // Logged only at powers of 16, so that a flood does not fill the log.
+        if self.rejected == 16_u64.pow(self.rejected.ilog(16)) {
             tracing::warn!(
                 rejected = self.rejected,
                 "this node is above its memory budget, so it rejects most submissions as busy. Clients can \
