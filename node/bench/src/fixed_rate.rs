@@ -219,7 +219,7 @@ impl Run<'_> {
             }
             let settle = self.bench.options.settle;
             let still = moved.elapsed() >= stopped.map_or(settle, |short| short.min(settle));
-            if sent && (still || self.tally.is_settled()) {
+            if sent && (still || self.tally.pending() == 0) {
                 seconds.push(self.tally.submitted() - before);
                 return (seconds, processes.usages());
             }
@@ -238,7 +238,7 @@ impl Run<'_> {
             last.committed,
             last.p50_ms,
             last.p99_ms,
-            submitted.saturating_sub(committed),
+            self.tally.pending(),
         ));
     }
 }

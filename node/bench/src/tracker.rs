@@ -17,6 +17,7 @@ pub(crate) struct Tally {
     scheduled_as: Vec<AtomicUsize>,
     submitted: AtomicU64,
     committed: AtomicU64,
+    pending: AtomicU64,
     retried: AtomicU64,
     moved: AtomicU64,
 }
@@ -59,6 +60,7 @@ impl Tally {
             scheduled_as: (0..count).map(AtomicUsize::new).collect(),
             submitted: AtomicU64::new(0),
             committed: AtomicU64::new(0),
+            pending: AtomicU64::new(0),
             retried: AtomicU64::new(0),
             moved: AtomicU64::new(0),
         }
@@ -76,15 +78,21 @@ impl Tally {
 
     /// Records that a transaction is being submitted, for the first time or as a retry.
     pub(crate) fn send(&self, number: usize) {
-        match self.advance(number, WAITING, SENT) {
-            true => self.submitted.fetch_add(1, Ordering::Relaxed),
-            false => self.retried.fetch_add(1, Ordering::Relaxed),
-        };
+        // It is counted first, because another thread may see its commit at once.
+        self.pending.fetch_add(1, Ordering::Relaxed);
+        if self.advance(number, WAITING, SENT) {
+            self.submitted.fetch_add(1, Ordering::Relaxed);
+        } else {
+            self.pending.fetch_sub(1, Ordering::Relaxed);
+            self.retried.fetch_add(1, Ordering::Relaxed);
+        }
     }
 
     /// Records that a transaction was rejected and will not be sent again.
     pub(crate) fn refuse(&self, number: usize) {
-        self.advance(number, SENT, REFUSED);
+        if self.advance(number, SENT, REFUSED) {
+            self.pending.fetch_sub(1, Ordering::Relaxed);
+        }
     }
 
     /// Records that a transaction is in a block, and returns whether this is the first time that it is seen
@@ -92,6 +100,9 @@ impl Tally {
     pub(crate) fn commit(&self, number: usize, succeeded: bool) -> bool {
         let Some(state) = self.states.get(number) else { return false };
         let state = state.swap(if succeeded { COMMITTED } else { FAILED }, Ordering::Relaxed);
+        if state == SENT {
+            self.pending.fetch_sub(1, Ordering::Relaxed);
+        }
         let first = !matches!(state, COMMITTED | FAILED);
         if first {
             self.committed.fetch_add(1, Ordering::Relaxed);
@@ -119,9 +130,9 @@ impl Tally {
         self.committed.load(Ordering::Relaxed)
     }
 
-    /// Checks whether every submitted transaction has a final outcome.
-    pub(crate) fn is_settled(&self) -> bool {
-        self.submitted() == self.committed() || !(0..self.states.len()).any(|number| self.is_open(number))
+    /// Returns the number of submitted transactions that have no final outcome yet.
+    pub(crate) fn pending(&self) -> u64 {
+        self.pending.load(Ordering::Relaxed)
     }
 
     fn advance(&self, number: usize, from: u8, to: u8) -> bool {
@@ -173,7 +184,7 @@ mod tests {
         tally.refuse(3);
         tally.refuse(0);
         assert!(tally.commit(3, true), "refused once, and committed all the same");
-        assert!(!tally.is_settled());
+        assert_eq!(tally.pending(), 2);
         let reasons = BTreeMap::from([(2, "expired".to_owned()), (3, "busy".to_owned())]);
         let account = tally.close(&reasons);
         let expected = Account {
@@ -190,7 +201,7 @@ mod tests {
         assert_eq!(account.submitted, account.committed + account.rejected() + account.lost);
         assert_eq!((tally.submitted(), tally.committed()), (6, 3));
         (4..6).for_each(|number| assert!(tally.commit(number, true)));
-        assert!(tally.is_settled());
+        assert_eq!(tally.pending(), 0);
     }
 
     /// A transaction that an earlier run left in a mempool may be committed before this run submits it.
