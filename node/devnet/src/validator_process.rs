@@ -17,11 +17,12 @@ use tokio::process::{Child, ChildStdin, Command};
 const LOG_TAIL_BYTES: u64 = 1500;
 /// The environment variables that validators inherit from the devnet. Other `QUORATE_…` variables are meant
 /// for a single node, and are removed.
-const SHARED_ENVIRONMENT: [&str; 6] = [
+const SHARED_ENVIRONMENT: [&str; 7] = [
     "QUORATE_COMPACT_JOURNAL",
     "QUORATE_HISTORY",
     "QUORATE_LOG",
     "QUORATE_LOG_JSON",
+    "QUORATE_MEMORY_BYTES",
     "QUORATE_MEMPOOL_WAIT_MS",
     "QUORATE_WORKERS",
 ];
