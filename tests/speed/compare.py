@@ -131,7 +131,8 @@ def progress(label: str, outcome: object = "") -> None:
 
 def quorate(options: argparse.Namespace) -> System:
     """Returns Quorate with a node's default memory budget and indexes, which exclude the history that a devnet turns on."""
-    node_settings = {"history": False, **quorate_devnet.DEFAULT_BUDGET}
+    # The load bounds the backlog itself, and would pause for a second after each rejection.
+    node_settings = {"history": False, "mempool_wait_ms": 0, **quorate_devnet.DEFAULT_BUDGET}
 
     def start(sandbox: Sandbox) -> quorate_devnet.Devnet:
         return quorate_devnet.Devnet(sandbox, options.quorate, options.quorate, options.port, 4, node_settings)

@@ -24,10 +24,10 @@ ATTEMPTS = 4
 BLOCK_TOLERANCE = 0.15
 
 
-def start(sandbox: Sandbox, program: Path, options: argparse.Namespace, *devnet_options: object) -> Devnet:
+def start(sandbox: Sandbox, program: Path, options: argparse.Namespace, *devnet_options: object, **more_settings: object) -> Devnet:
     """Starts a devnet of the program with the settings of the command line. The client is always the new program."""
     names = ("history", "workers", "memory_bytes", "retain_blocks")
-    settings = {name: value for name in names if (value := getattr(options, name)) is not None}
+    settings = {name: value for name in names if (value := getattr(options, name)) is not None} | more_settings
     return Devnet(sandbox, program, options.program, options.port, options.validators, settings, *devnet_options)
 
 

@@ -18,29 +18,25 @@ CAPACITY_SECONDS = 60
 RECEIVED = ("p2p_frames_received_bytes_total", "p2p_gossip_received_bytes_total", "p2p_requests_received_bytes_total")
 
 
-def measure_capacity(devnet: Devnet, options: argparse.Namespace, seconds: float) -> Figures:
-    """Keeps the devnet saturated for at least `seconds`, and until every account has sent a transaction."""
-    signed_seconds = max(seconds, 1.05 * options.accounts / options.ceiling)
-    bench = quorate_devnet.saturate(
-        devnet, options.ceiling, signed_seconds, options.in_flight, "--mix", options.mix, accounts=options.accounts
-    )
-    figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid], at_least=options.accounts)
-    quorate_devnet.check_ceiling(figures, options.ceiling)
-    return figures
-
-
 def capacity(program: Path, options: argparse.Namespace) -> Figures:
-    """Reports the capacity, and the peak memory of the largest validator."""
+    """Saturates a devnet until every account has sent a transaction, and reports the largest validator's peak memory too."""
+    signed_seconds = max(options.seconds, 1.05 * options.accounts / options.ceiling)
     with Sandbox() as sandbox:
-        devnet = start(sandbox, program, options)
-        figures = measure_capacity(devnet, options, options.seconds)
+        # The load bounds the backlog itself, and would pause for a second after each rejection.
+        devnet = start(sandbox, program, options, mempool_wait_ms=0)
+        bench = quorate_devnet.saturate(
+            devnet, options.ceiling, signed_seconds, options.in_flight, "--mix", options.mix, accounts=options.accounts
+        )
+        figures = method.peak(bench, options.seconds, devnet.pids, [bench.process.pid], at_least=options.accounts)
+        quorate_devnet.check_ceiling(figures, options.ceiling)
         return {**figures, "memory_peak_mib": max(memory_bytes(pid, "VmHWM") for pid in devnet.pids) / MIB}
 
 
-def offered_rate(devnet: Devnet, options: argparse.Namespace) -> tuple[float, int]:
+def offered_rate(program: Path, options: argparse.Namespace) -> tuple[float, int]:
     """Returns the capacity, which is measured unless the command line names it, and the wanted fraction of it."""
-    capacity = options.capacity or measure_capacity(devnet, options, CAPACITY_SECONDS)["peak_per_s"]
-    return capacity, round(capacity * options.fraction)
+    for_a_minute = argparse.Namespace(**{**vars(options), "seconds": CAPACITY_SECONDS})
+    peak = options.capacity or capacity(program, for_a_minute)["peak_per_s"]
+    return peak, round(peak * options.fraction)
 
 
 def offer(devnet: Devnet, options: argparse.Namespace, rate: int, *more: object) -> Bench:
@@ -50,13 +46,13 @@ def offer(devnet: Devnet, options: argparse.Namespace, rate: int, *more: object)
 
 def overload(program: Path, options: argparse.Namespace) -> Figures:
     """Offers a multiple of the capacity. The latencies are those of the accepted transactions."""
+    peak, rate = offered_rate(program, options)
     with Sandbox() as sandbox:
         devnet = start(sandbox, program, options)
-        capacity, rate = offered_rate(devnet, options)
         result = offer(devnet, options, rate, "--no-retry").result(("failed",))
         return {
-            "capacity_per_s": capacity,
-            "committed_over_capacity": result["committed_per_s"] / capacity,
+            "capacity_per_s": peak,
+            "committed_over_capacity": result["committed_per_s"] / peak,
             **{name: result[name] for name in ("p50_ms", "p99_ms", "max_ms", "committed", "rejected", "lost", "unsent")},
         }
 
@@ -68,9 +64,9 @@ def blocks(program: Path, options: argparse.Namespace) -> Figures:
         received = sum(map(devnet.metric, RECEIVED)) / max(len(devnet.pids) - 1, 1)
         return [devnet.metric("height"), devnet.committed(), sum(map(cpu_seconds, devnet.pids)) / len(devnet.pids), received]
 
+    peak, rate = offered_rate(program, options)
     with Sandbox() as sandbox:
         devnet = start(sandbox, program, options)
-        capacity, rate = offered_rate(devnet, options)
         # A first run funds the accounts, which must not count.
         Bench(devnet, 10, 1, "--accounts", options.accounts, "--mix", options.mix).result()
         before = counters()
@@ -82,6 +78,6 @@ def blocks(program: Path, options: argparse.Namespace) -> Figures:
             "transactions_per_block": committed / count,
             "link_bytes_per_block": received / count,
             "link_bytes_per_s": received / options.seconds,
-            "capacity_per_s": capacity,
+            "capacity_per_s": peak,
             **{name: result[name] for name in ("p50_ms", "p99_ms")},
         }

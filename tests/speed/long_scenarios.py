@@ -37,9 +37,9 @@ def save_samples(options: argparse.Namespace, program: Path, **series: Sequence[
 
 def sustained(program: Path, options: argparse.Namespace) -> Figures:
     """Offers a fraction of the capacity at a fixed rate."""
+    peak, rate = offered_rate(program, options)
     with Sandbox() as sandbox:
         devnet = start(sandbox, program, options)
-        capacity, rate = offered_rate(devnet, options)
         bench = offer(devnet, options, rate)
         sampler = Sampler(devnet, devnet.committed)
         sampler.sample_while(bench.is_running)
@@ -49,8 +49,8 @@ def sustained(program: Path, options: argparse.Namespace) -> Figures:
         missing = result["unsent"] + result["rejected"] + result["lost"]
         return {
             "is_sustained": not missing and result["p99_ms"] < SUSTAINED_P99_MS,
-            "capacity_per_s": capacity,
-            "committed_over_capacity": result["committed_per_s"] / capacity,
+            "capacity_per_s": peak,
+            "committed_over_capacity": result["committed_per_s"] / peak,
             **{name: result[name] for name in ("committed", "p50_ms", "p99_ms", "max_ms", "pause_ms", "generator_cpu_us")},
             "not_committed": missing,
             "seconds_with_slow_p99": sum(second["p99_ms"] >= SUSTAINED_P99_MS for second in result["seconds"]),

@@ -154,7 +154,7 @@ def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options:
 def check_ceiling(figures: Figures, ceiling: int) -> None:
     """Fails if the client may have limited a peak."""
     if figures["peak_per_s"] > 0.9 * ceiling:
-        raise Failed(f"the client's limit of {ceiling} transfers a second was nearly reached. Raise --ceiling")
+        raise Failed(f"the client's limit of {ceiling} transfers a second was nearly reached. Try --ceiling {2 * ceiling}")
 
 
 def latency(devnet: Devnet, count: int) -> Figures:
