@@ -165,7 +165,6 @@ impl Tasks {
             disk_low: disk_low.clone(),
             known: known.clone(),
             tempo: tempo.clone(),
-            overload: Overload::new(progress.clone(), config.mempool_wait),
             metrics: metrics.clone(),
         };
         let (looking, looks) = mpsc::channel(1);
@@ -186,7 +185,9 @@ impl Tasks {
             Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);
         let server =
             server.sending(config.retention.transfer_bytes_per_second).telling(recovery.heard.clone());
-        let (submit, message_queue) = start_intake(server, ingest, kept, &fetcher, &outlet, events, fatal)?;
+        let overload = Overload::new(progress.clone(), config.mempool_wait);
+        let (submit, message_queue) =
+            start_intake(server, (ingest, overload), kept, &fetcher, &outlet, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
         let configured = crate::network::allowlist::named_by_operator(config).into_iter();
@@ -361,7 +362,7 @@ impl Tasks {
 /// the consensus core's queue of peer messages.
 fn start_intake(
     server: Server,
-    ingest: Intake,
+    (ingest, overload): (Intake, Overload),
     kept: Vec<quorate_types::Transaction>,
     fetcher: &Fetcher,
     outlet: &TransactionSender,
@@ -381,7 +382,7 @@ fn start_intake(
     let filler = ProposalAssembler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
     let (reader, mempool) = (reader.clone(), mempool.clone());
     tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), outlet.clone())));
-    let ingest = ingest.start(submitted, fatal)?;
+    let ingest = ingest.start(overload, submitted, fatal)?;
     tokio::spawn(mempool_store::bring(kept, ingest.clone()));
     let context = fetcher.context.clone();
     let inlet = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };

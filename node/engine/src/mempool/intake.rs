@@ -111,7 +111,6 @@ pub(crate) struct Intake {
     pub(crate) disk_low: watch::Receiver<DiskLow>,
     pub(crate) known: VerifiedTransactions,
     pub(crate) tempo: CommitLatency,
-    pub(crate) overload: Overload,
     pub(crate) metrics: Metrics,
 }
 
@@ -184,18 +183,20 @@ impl Intake {
     /// Starts the intake thread, and returns the handle through which peers' transactions reach it.
     pub(crate) fn start(
         self,
+        overload: Overload,
         clients: mpsc::Receiver<Submission>,
         fatal: &Fatal,
     ) -> Result<mpsc::Sender<Incoming>, EngineError> {
         let (incoming, queue) = mpsc::channel(WAITING_MAX);
         let workers = WorkerPool::start("signatures", self.workers, fatal)?;
-        fatal.thread("tx-intake", move || self.run(workers, queue, clients))?;
+        fatal.thread("tx-intake", move || self.run(overload, workers, queue, clients))?;
         Ok(incoming)
     }
 
     /// Validates incoming transactions until every sender is gone.
     fn run(
         self,
+        mut overload: Overload,
         mut workers: WorkerPool,
         incoming: mpsc::Receiver<Incoming>,
         clients: mpsc::Receiver<Submission>,
@@ -203,7 +204,7 @@ impl Intake {
         let mut doors =
             Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: self.courier.room() };
         let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
-        let (verification, mut overload) = (Arc::new(self.verification()), self.overload.clone());
+        let verification = Arc::new(self.verification());
         loop {
             self.metrics.busy.inc_by(doors.hold() as u64);
             self.metrics.held.set(doors.held.len() as i64);
@@ -229,7 +230,9 @@ impl Intake {
             if together.candidates.is_empty() {
                 continue;
             }
-            let limit = overload.limit(self.known.unverified(), self.tempo.in_transit(), Instant::now());
+            let submissions = together.candidates.iter().filter(|one| one.client.is_some()).count();
+            let limit =
+                overload.limit(submissions, self.known.unverified(), self.tempo.in_transit(), Instant::now());
             self.verify(self.check_all(together, limit), &verification, &mut workers);
             last = Some(Instant::now());
         }

@@ -9,7 +9,7 @@ mod nonce_gaps;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::messages::Progress;
-use nonce_gaps::NonceGaps;
+use nonce_gaps::{NonceGaps, sender_of};
 use quorate_mempool::{Backlog, Claim};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::{Nonce, Transaction};
@@ -24,9 +24,11 @@ const STANDING_FROM: usize = ALWAYS_ALLOWED / 4;
 const MEASURED_OVER: Duration = Duration::from_secs(1);
 /// A measurement of the capacity is forgotten after this time.
 const REMEMBERED_FOR: Duration = Duration::from_secs(10);
+/// Rejected nonces are forgotten once there has been room for this long, in which their clients have retried. A steady
+/// sender would otherwise stay one retry behind for good.
+const GAPS_KEPT_FOR: Duration = Duration::from_secs(2);
 
 /// Watches the mempool's backlog and the rate of commits.
-#[derive(Clone)]
 pub(crate) struct Overload {
     progress: watch::Receiver<Progress>,
     /// The longest wait that the backlog may cause. Zero allows any.
@@ -38,6 +40,8 @@ pub(crate) struct Overload {
     /// When the capacity was last measured, and its value in transactions per second.
     capacity: Option<(Instant, f64)>,
     gaps: NonceGaps,
+    /// When there was last too little room for a group of submissions.
+    short_of_room_at: Option<Instant>,
 }
 
 /// A backlog that is at its limit, or near it.
@@ -57,13 +61,15 @@ impl Overload {
             measuring: None,
             capacity: None,
             gaps: NonceGaps::default(),
+            short_of_room_at: None,
         }
     }
 
-    /// Returns the limit for the next submissions, if the capacity is known. `unverified` transactions from peers are
+    /// Returns the limit for a number of submissions, if the capacity is known. `unverified` transactions from peers are
     /// on their way to the mempool, and a commit spends `in_transit` on the network.
     pub(super) fn limit(
         &mut self,
+        submissions: usize,
         unverified: usize,
         in_transit: Duration,
         now: Instant,
@@ -75,13 +81,16 @@ impl Overload {
         if std::mem::replace(&mut self.committed, committed) != committed {
             self.measure(total, now);
         }
-        let Some(per_second) = self.capacity_at(now).filter(|_| !self.allowed_wait.is_zero()) else {
+        if self.short_of_room_at.take_if(|at| now >= *at + GAPS_KEPT_FOR).is_some() {
             self.gaps = NonceGaps::default();
-            return None;
-        };
+        }
+        let per_second = self.capacity_at(now).filter(|_| !self.allowed_wait.is_zero())?;
         let allowed = ((self.allowed_wait + in_transit).as_secs_f64() * per_second) as usize;
         // A peer can send any number of useless transactions, so they count for no more than the backlog itself.
         let room = allowed.max(ALWAYS_ALLOWED).saturating_sub(total + unverified.min(total));
+        if room < submissions {
+            self.short_of_room_at = Some(now);
+        }
         Some(Limit { backlog: self.progress.borrow().backlog.clone(), gaps: &mut self.gaps, room })
     }
 
@@ -113,8 +122,8 @@ impl Limit<'_> {
         next: Nonce,
         claim: impl FnOnce() -> Result<Option<Claim>, InvalidTransaction>,
     ) -> Result<bool, InvalidTransaction> {
-        let (account, nonce) = (transaction.body().account, transaction.body().nonce);
-        let is_behind_gap = self.gaps.precedes(account, next, nonce);
+        let (sender, nonce) = (sender_of(transaction), transaction.body().nonce);
+        let is_behind_gap = self.gaps.precedes(sender, next, nonce);
         let earlier = (nonce.0 - next.0) as usize;
         let is_accepted = !is_behind_gap && self.room > 0
             || claim()?.is_none_or(|claim| {
@@ -122,16 +131,16 @@ impl Limit<'_> {
             });
         if is_accepted {
             self.room = self.room.saturating_sub(1);
-            self.gaps.fill(account, nonce);
+            self.gaps.fill(sender, nonce);
         } else {
-            self.gaps.open(account, nonce);
+            self.gaps.open(sender, nonce);
         }
         Ok(is_accepted)
     }
 
     /// Notes a transaction that a peer has accepted.
     pub(super) fn accepted_by_peer(&mut self, transaction: &Transaction) {
-        self.gaps.fill(transaction.body().account, transaction.body().nonce);
+        self.gaps.fill(sender_of(transaction), transaction.body().nonce);
     }
 
     /// Returns whether a transaction would overtake most of the backlog. It follows `earlier` pending ones of its account.
@@ -145,4 +154,4 @@ impl Limit<'_> {
 }
 
 #[cfg(test)]
-pub(super) mod tests;
+pub(crate) mod tests;

@@ -6,6 +6,7 @@ use crate::consensus::core_queue::MESSAGES_WAITING_MAX;
 use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Forwarder;
 use crate::mempool::intake::{Intake, SUBMISSIONS_WAITING_MAX};
+use crate::mempool::overload::tests::unlimited;
 use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::messages::DiskLow;
 use crate::messages::MempoolJob;
@@ -58,10 +59,6 @@ impl Node {
             )
             .into(),
             tempo: CommitLatency::default(),
-            overload: crate::mempool::overload::Overload::new(
-                watch::Sender::default().subscribe(),
-                std::time::Duration::ZERO,
-            ),
             mempool: mempool.clone(),
             workers: 4,
             inserting,
@@ -70,7 +67,7 @@ impl Node {
             metrics: metrics.clone(),
         };
         let (clients, submitted) = mpsc::channel(SUBMISSIONS_WAITING_MAX);
-        let ingest = ingest.start(submitted, &fatal).unwrap();
+        let ingest = ingest.start(unlimited(), submitted, &fatal).unwrap();
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
         let (of, sources) = (metrics.clone(), (known.clone(), network.clone()));
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };

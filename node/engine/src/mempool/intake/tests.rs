@@ -1,6 +1,7 @@
 //! Tests of batching, back-pressure and priorities in transaction intake.
 
 use super::*;
+use crate::mempool::overload::tests::{backlog, unlimited, without_room};
 use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::test_support::{
     Chain, PATIENCE, Wire, ethereum, forged, lone, outlet, primary, transaction, transactions, until,
@@ -34,7 +35,6 @@ impl Bench {
                 .into();
         let ingest = Intake {
             tempo: CommitLatency::default(),
-            overload: Overload::new(watch::Sender::default().subscribe(), Duration::ZERO),
             reader,
             runtime: Handle::current(),
             courier,
@@ -80,7 +80,7 @@ impl Bench {
     /// Runs the intake until all queued input is processed.
     fn check(&self, others: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
         let ingest = self.ingest.clone();
-        let checking = std::thread::spawn(move || ingest.run(workers(), others, clients));
+        let checking = std::thread::spawn(move || ingest.run(unlimited(), workers(), others, clients));
         while !checking.is_finished() {
             let _ = self.taken.recv_timeout(Duration::from_millis(1));
         }
@@ -178,7 +178,7 @@ async fn clients_are_refused_while_the_disk_is_nearly_full() {
 async fn so_many_insertions_wait_and_then_the_checks_do() {
     let Bench { ingest, jobs, places, taken, low: _low, wire: _wire, _chain } = Bench::start().await;
     let (clients, queue, others) = clients();
-    let checking = std::thread::spawn(move || ingest.run(workers(), others, queue));
+    let checking = std::thread::spawn(move || ingest.run(unlimited(), workers(), others, queue));
     for nonce in 0..INSERTS_WAITING_MAX as u64 {
         assert!(clients.try_send(submitted(nonce)).is_ok());
         assert_eq!(inserted(&jobs), [nonce]);
@@ -278,7 +278,6 @@ async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_befo
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn r75_an_overloaded_node_rejects_clients_unverified_but_neither_peers_nor_repetitions() {
-    use crate::mempool::overload::tests::{backlog, without_room};
     let (bench, pending) = (Bench::start().await, transaction(1, 1));
     let Intake { known, reader, metrics, .. } = &bench.ingest;
     known.verify(reader.chain(), &[&pending], metrics);

@@ -43,7 +43,11 @@ pub(crate) fn backlog(senders: &[(u8, Range<u32>, u64)]) -> Backlog {
     pool.backlog()
 }
 
-pub(crate) fn without_room(backlog: Backlog) -> Limit<'static> {
+pub(crate) fn unlimited() -> Overload {
+    Overload::new(watch::Sender::default().subscribe(), Duration::ZERO)
+}
+
+pub(in crate::mempool) fn without_room(backlog: Backlog) -> Limit<'static> {
     Limit { backlog, gaps: Box::leak(Box::default()), room: 0 }
 }
 
@@ -69,7 +73,7 @@ impl Watched {
     }
 
     fn room(&mut self, unverified: usize, in_transit: Duration) -> Option<usize> {
-        self.overload.limit(unverified, in_transit, self.now).map(|limit| limit.room)
+        self.overload.limit(1, unverified, in_transit, self.now).map(|limit| limit.room)
     }
 }
 
@@ -134,4 +138,18 @@ fn r75_no_transaction_is_accepted_behind_a_rejected_nonce() {
     limit.accepted_by_peer(&payment(1, 0, 2).0);
     assert!(accepts(&mut limit, 4), "nonce 3 was never rejected, and may be on its way");
     assert_eq!(limit.room, 97);
+}
+
+#[test]
+fn a_rejected_nonce_is_forgotten_after_the_overload() {
+    let mut node = Watched::new(WAIT, 3_000);
+    assert_eq!([(); 2].map(|()| node.commit(SECOND, 100)), [None, Some(0)]);
+    let accepts = |node: &mut Watched, after, nonce| {
+        let (transaction, claim) = payment(0, 0, nonce);
+        let mut limit = node.overload.limit(1, 0, Duration::ZERO, node.now + after).unwrap();
+        limit.accepts(&transaction, Nonce::ZERO, || Ok(Some(claim))).unwrap()
+    };
+    assert!(!accepts(&mut node, Duration::ZERO, 0));
+    node.progress.send_modify(|progress| progress.backlog = Backlog::default());
+    assert_eq!([SECOND, GAPS_KEPT_FOR].map(|after| accepts(&mut node, after, 1)), [false, true]);
 }
