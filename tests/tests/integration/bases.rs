@@ -330,6 +330,10 @@ fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
         let mut transfer = Transfer::new(&shelf, choice, None, 0);
         let asks: Vec<_> = std::iter::from_fn(|| transfer.next(now)).map(|(_, ask)| ask).collect();
         assert_eq!(asks, [Ask::Ends(Epoch::ZERO), Ask::Note(height), Ask::Table(height, 0)]);
+        for ask in &asks {
+            transfer.answered((0, *ask), None, now, &mut go_on).unwrap();
+        }
+        assert_eq!(std::iter::from_fn(|| transfer.next(now)).count(), 3, "a dropped connection is forgiven");
         for ask in asks.into_iter().rev() {
             assert_eq!(transfer.next(now), None, "no part is requested twice");
             assert_eq!(transfer.received_bytes(), 0, "an unverified part is no progress");

@@ -158,8 +158,10 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             self.range_time = now - asked;
         }
         source.silences = if answer.is_some() { 0 } else { source.silences + 1 };
+        // One dropped connection fails all three parts of the proof.
+        let silences_max = if matches!(ask, Ask::Range(..)) { SILENCES } else { 3 * SILENCES };
         let verdict = match (answer, ask, &mut self.chunk_writer) {
-            (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),
+            (None, ..) if source.silences >= silences_max => Err("the peer does not answer".to_owned()),
             (Some([]), ..) => {
                 source.verifier = None;
                 source.lacks.insert(ask);

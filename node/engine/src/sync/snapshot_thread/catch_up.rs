@@ -75,7 +75,10 @@ impl Thread {
     pub(super) fn catch_up(&mut self) -> bool {
         let tip = self.with.reader.tip();
         self.is_joining &= self.reached(&tip).is_none_or(|reached| reached > tip.height);
-        let Some(need) = self.need(tip.height) else { return false };
+        let Some(need) = self.need(tip.height) else {
+            self.witnesses_since = None;
+            return false;
+        };
         let known = (tip.epoch, &*tip.validators);
         let witnesses = self.sources.witnesses(known);
         // A round that cannot succeed would delay the next one by `ASK_EVERY`.
