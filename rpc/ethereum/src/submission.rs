@@ -15,6 +15,8 @@ use tokio::sync::{mpsc, oneshot};
 
 /// The time after which a transaction is submitted again if the node was too busy to check it.
 const BUSY_PAUSE: Duration = Duration::from_millis(100);
+/// The pause after `pool_full` doubles up to this, so that the retries do not add to an overload.
+const FULL_PAUSE_MAX: Duration = Duration::from_millis(800);
 
 /// Puts a raw transaction into the mempool, and returns its hash.
 pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
@@ -48,6 +50,7 @@ async fn submit(
 ) -> Result<std::result::Result<(), Rejection>> {
     let last_retry = tokio::time::Instant::now() + MEMPOOL_TIME / 2;
     let submitted = async {
+        let mut pause = BUSY_PAUSE;
         loop {
             let (answer, verdict) = oneshot::channel();
             mempool.send(Submission { transaction: transaction.clone(), answer }).await.ok()?;
@@ -55,7 +58,8 @@ async fn submit(
                 Err(Rejection::Busy) => tokio::time::sleep(BUSY_PAUSE).await,
                 // This ends early, so that the client gets the verdict instead of a timeout.
                 Err(Rejection::PoolFull) if tokio::time::Instant::now() < last_retry => {
-                    tokio::time::sleep(BUSY_PAUSE).await;
+                    tokio::time::sleep(pause).await;
+                    pause = (2 * pause).min(FULL_PAUSE_MAX);
                 }
                 verdict => return Some(verdict),
             }
