@@ -49,7 +49,8 @@ def overload(program: Path, options: argparse.Namespace) -> Figures:
     peak, rate = offered_rate(program, options)
     with Sandbox() as sandbox:
         devnet = start(sandbox, program, options)
-        result = offer(devnet, options, rate, "--no-retry").result(("failed",))
+        # A connection has one request under way, so the default two per node could not keep the schedule.
+        result = offer(devnet, options, rate, "--no-retry", "--clients", 4 * options.validators).result(("failed",))
         return {
             "capacity_per_s": peak,
             "committed_over_capacity": result["committed_per_s"] / peak,

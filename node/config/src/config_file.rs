@@ -207,7 +207,7 @@ pub struct ConfigFile {
     /// rejects further submissions with `pool_full`. With 0, it accepts them until the mempool is full. A backlog of
     /// 2,048 transactions is always allowed, and so is the first second of a burst.
     ///
-    /// Default: `750`.
+    /// Default: `500`.
     pub mempool_wait_ms: Option<u32>,
     /// The log filter: `error`, `warn`, `info`, `debug`, `trace` or `off`, optionally per module, as in
     /// `info,quorate=debug`. The node reloads it from `config.toml` on SIGUSR1.

@@ -28,7 +28,7 @@ use std::time::Duration;
 const P2P_LISTEN: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::UNSPECIFIED), 26601);
 
 /// The default of `mempool_wait_ms`.
-const MEMPOOL_WAIT_MS: u32 = 750;
+const MEMPOOL_WAIT_MS: u32 = 500;
 
 /// The validated configuration from which a node starts.
 #[derive(Debug)]

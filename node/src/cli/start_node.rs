@@ -177,7 +177,7 @@ pub(crate) struct NodeArgs {
     #[arg(long, env = "QUORATE_KEEP_POOL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     #[arg(visible_alias = "keep-mempool")]
     keep_pool: Option<bool>,
-    /// Reject submissions that an overloaded network would leave waiting for longer than this, or never with 0 [default: 750].
+    /// Reject submissions that an overloaded network would leave waiting for longer than this, or never with 0 [default: 500].
     #[arg(long, env = "QUORATE_MEMPOOL_WAIT_MS", value_name = "MS")]
     mempool_wait_ms: Option<u32>,
     /// The log filter, such as `info,quorate=debug`. On SIGUSR1, the node reloads it from config.toml
