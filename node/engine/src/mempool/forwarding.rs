@@ -10,7 +10,7 @@
 //! The first path costs one message instead of n − 1, and backups verify the block's signatures in one batch. The second
 //! spreads the bytes over all links, and lets backups verify signatures before the block arrives.
 
-use super::pacing::Pacer;
+use super::token_bucket::TokenBucket;
 use super::transaction_cache::VerifiedTransactions;
 use crate::messages::CoreStatus;
 use crate::messages::Forward;
@@ -74,7 +74,7 @@ pub(crate) struct Forwarder {
     alone: mpsc::Sender<Alone>,
     /// The bytes of clients' transactions that are on their way to the mempool, and will be sent from there.
     reserved: Arc<AtomicUsize>,
-    pacer: Arc<Mutex<Pacer>>,
+    bucket: Arc<Mutex<TokenBucket>>,
 }
 
 /// Send capacity on the links to other validators, reserved for clients' transactions that are on their way
@@ -101,9 +101,9 @@ impl Forwarder {
         fatal: &Fatal,
     ) -> Self {
         let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
-        let (load, reserved, pacer) = Default::default();
+        let (load, reserved, bucket) = Default::default();
         let this =
-            Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load, alone, reserved, pacer };
+            Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load, alone, reserved, bucket };
         tokio::spawn(fatal.task("forwarder", async move {
             while let Some((until, transactions)) = sent.recv().await {
                 sleep_until(until).await;
@@ -121,11 +121,11 @@ impl Forwarder {
     pub(crate) fn room(&self) -> usize {
         let reserved = self.reserved.load(Ordering::Relaxed);
         let links = ValidatorLinks::of(self.network(), &self.core.borrow().seats);
-        links.room().min(self.pacer().room(links.pace(), Instant::now().into_std())).saturating_sub(reserved)
+        links.room().min(self.bucket().room(links.pace(), Instant::now().into_std())).saturating_sub(reserved)
     }
 
-    fn pacer(&self) -> MutexGuard<'_, Pacer> {
-        self.pacer.lock().unwrap_or_else(PoisonError::into_inner)
+    fn bucket(&self) -> MutexGuard<'_, TokenBucket> {
+        self.bucket.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn reserve(self: &Arc<Self>, bytes: usize) -> Reservation {
@@ -139,7 +139,7 @@ impl Forwarder {
             return;
         }
         let (bytes, now) = (transactions.iter().map(|one| one.bytes().len()).sum(), Instant::now());
-        self.pacer().spend(bytes);
+        self.bucket().spend(bytes);
         let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
         if is_little
             && let Some(alone_for) = self.tempo.alone_for()
@@ -235,8 +235,8 @@ mod tests {
     /// batches later.
     fn unwatched(own: &Wire) -> (Forwarder, mpsc::Receiver<Alone>) {
         let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
-        let (known, tempo, load, reserved, pacer) = Default::default();
-        (Forwarder { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved, pacer }, sent)
+        let (known, tempo, load, reserved, bucket) = Default::default();
+        (Forwarder { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved, bucket }, sent)
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -268,7 +268,7 @@ mod tests {
     async fn only_transactions_that_are_sent_use_up_the_pace() {
         let own = lone().await;
         let (courier, now) = (Arc::new(unwatched(&own).0), Instant::now().into_std());
-        let (room, sent) = (|| courier.pacer().room(Some(1.0), now), transaction(0, 1));
+        let (room, sent) = (|| courier.bucket().room(Some(1.0), now), transaction(0, 1));
         let before = room();
         drop(courier.reserve(5_000));
         courier.reserve(sent.bytes().len()).forward(vec![sent.clone()]);

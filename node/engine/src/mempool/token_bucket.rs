@@ -12,13 +12,13 @@ const BURST_SECONDS: f64 = 0.025;
 
 /// A token bucket whose rate changes.
 #[derive(Debug, Default)]
-pub(super) struct Pacer {
+pub(super) struct TokenBucket {
     /// The bytes that were sent ahead of the rate.
     ahead: f64,
     looked_at: Option<Instant>,
 }
 
-impl Pacer {
+impl TokenBucket {
     /// Returns the bytes that may be sent now at a rate in bytes per second. Without a rate, there is no limit.
     pub(super) fn room(&mut self, rate: Option<f64>, now: Instant) -> usize {
         let passed = now - self.looked_at.replace(now).unwrap_or(now);
@@ -42,17 +42,17 @@ mod tests {
 
     #[test]
     fn a_greedy_sender_keeps_the_rate_and_a_pause_earns_only_a_small_burst() {
-        let (mut pacer, began, mut sent) = (Pacer::default(), Instant::now(), 0);
+        let (mut bucket, began, mut sent) = (TokenBucket::default(), Instant::now(), 0);
         for ms in 0..1_000 {
-            while pacer.room(Some(1e6), began + Duration::from_millis(ms)) > 0 {
-                pacer.spend(10_000);
+            while bucket.room(Some(1e6), began + Duration::from_millis(ms)) > 0 {
+                bucket.spend(10_000);
                 sent += 10_000;
             }
         }
         assert_eq!(sent, 1_030_000);
         let later = began + Duration::from_mins(1);
         assert_eq!(
-            [Some(1e6), Some(1e3), None].map(|rate| pacer.room(rate, later)),
+            [Some(1e6), Some(1e3), None].map(|rate| bucket.room(rate, later)),
             [25_000, 16_384, usize::MAX]
         );
     }
