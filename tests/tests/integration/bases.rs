@@ -333,7 +333,7 @@ fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
         for ask in &asks {
             transfer.answered((0, *ask), None, now, &mut go_on).unwrap();
         }
-        assert_eq!(std::iter::from_fn(|| transfer.next(now)).count(), 3, "a dropped connection is forgiven");
+        assert_eq!(std::iter::from_fn(|| transfer.next(now)).count(), 3, "one failed round is forgiven");
         for ask in asks.into_iter().rev() {
             assert_eq!(transfer.next(now), None, "no part is requested twice");
             assert_eq!(transfer.received_bytes(), 0, "an unverified part is no progress");

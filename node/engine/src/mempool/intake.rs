@@ -230,9 +230,7 @@ impl Intake {
             if together.candidates.is_empty() {
                 continue;
             }
-            let submissions = together.candidates.iter().filter(|one| one.client.is_some()).count();
-            let limit =
-                overload.limit(submissions, self.known.unverified(), self.tempo.in_transit(), Instant::now());
+            let limit = overload.limit(self.known.unverified(), self.tempo.in_transit(), Instant::now());
             self.verify(self.check_all(together, limit), &verification, &mut workers);
             last = Some(Instant::now());
         }

@@ -24,9 +24,6 @@ const STANDING_FROM: usize = ALWAYS_ALLOWED / 4;
 const MEASURED_OVER: Duration = Duration::from_secs(1);
 /// A measurement of the capacity is forgotten after this time.
 const REMEMBERED_FOR: Duration = Duration::from_secs(10);
-/// Rejected nonces are forgotten once there has been room for this long, in which their clients have retried. A steady
-/// sender would otherwise stay one retry behind for good.
-const GAPS_KEPT_FOR: Duration = Duration::from_secs(2);
 
 /// Watches the mempool's backlog and the rate of commits.
 pub(crate) struct Overload {
@@ -40,8 +37,6 @@ pub(crate) struct Overload {
     /// When the capacity was last measured, and its value in transactions per second.
     capacity: Option<(Instant, f64)>,
     gaps: NonceGaps,
-    /// When there was last too little room for a group of submissions.
-    short_of_room_at: Option<Instant>,
 }
 
 /// A backlog that is at its limit, or near it.
@@ -50,6 +45,7 @@ pub(super) struct Limit<'a> {
     gaps: &'a mut NonceGaps,
     /// The number of transactions that may be added now.
     room: usize,
+    now: Instant,
 }
 
 impl Overload {
@@ -61,15 +57,13 @@ impl Overload {
             measuring: None,
             capacity: None,
             gaps: NonceGaps::default(),
-            short_of_room_at: None,
         }
     }
 
-    /// Returns the limit for a number of submissions, if the capacity is known. `unverified` transactions from peers are
+    /// Returns the limit for the next submissions, if the capacity is known. `unverified` transactions from peers are
     /// on their way to the mempool, and a commit spends `in_transit` on the network.
     pub(super) fn limit(
         &mut self,
-        submissions: usize,
         unverified: usize,
         in_transit: Duration,
         now: Instant,
@@ -81,17 +75,11 @@ impl Overload {
         if std::mem::replace(&mut self.committed, committed) != committed {
             self.measure(total, now);
         }
-        if self.short_of_room_at.take_if(|at| now >= *at + GAPS_KEPT_FOR).is_some() {
-            self.gaps = NonceGaps::default();
-        }
         let per_second = self.capacity_at(now).filter(|_| !self.allowed_wait.is_zero())?;
         let allowed = ((self.allowed_wait + in_transit).as_secs_f64() * per_second) as usize;
         // A peer can send any number of useless transactions, so they count for no more than the backlog itself.
         let room = allowed.max(ALWAYS_ALLOWED).saturating_sub(total + unverified.min(total));
-        if room < submissions {
-            self.short_of_room_at = Some(now);
-        }
-        Some(Limit { backlog: self.progress.borrow().backlog.clone(), gaps: &mut self.gaps, room })
+        Some(Limit { backlog: self.progress.borrow().backlog.clone(), gaps: &mut self.gaps, room, now })
     }
 
     fn capacity_at(&self, now: Instant) -> Option<f64> {
@@ -115,7 +103,7 @@ impl Overload {
 
 impl Limit<'_> {
     /// Decides whether a client's transaction is accepted. Its account has the nonce `next`. `claim` is computed only if
-    /// there is no room, and is `None` for a transaction that must pass.
+    /// that is in doubt, and is `None` for a transaction that must pass.
     pub(super) fn accepts(
         &mut self,
         transaction: &Transaction,
@@ -123,19 +111,22 @@ impl Limit<'_> {
         claim: impl FnOnce() -> Result<Option<Claim>, InvalidTransaction>,
     ) -> Result<bool, InvalidTransaction> {
         let (sender, nonce) = (sender_of(transaction), transaction.body().nonce);
-        let is_behind_gap = self.gaps.precedes(sender, next, nonce);
-        let earlier = (nonce.0 - next.0) as usize;
-        let is_accepted = !is_behind_gap && self.room > 0
-            || claim()?.is_none_or(|claim| {
-                claim.is_freeze() || !is_behind_gap && self.would_overtake(&claim, earlier)
-            });
-        if is_accepted {
-            self.room = self.room.saturating_sub(1);
-            self.gaps.fill(sender, nonce);
-        } else {
-            self.gaps.open(sender, nonce);
+        let is_behind_gap = self.gaps.precedes(sender, next, nonce, self.now);
+        if (is_behind_gap || self.room == 0)
+            && let Some(claim) = claim()?.filter(|claim| !claim.is_freeze())
+        {
+            if self.room == 0 && !self.would_overtake(&claim, (nonce.0 - next.0) as usize) {
+                self.gaps.open(sender, nonce, self.now);
+                return Ok(false);
+            }
+            if is_behind_gap {
+                self.gaps.widen(sender, nonce);
+                return Ok(false);
+            }
         }
-        Ok(is_accepted)
+        self.room = self.room.saturating_sub(1);
+        self.gaps.fill(sender, nonce);
+        Ok(true)
     }
 
     /// Notes a transaction that a peer has accepted.

@@ -258,7 +258,7 @@ fn announce_wait(session: &Session, id: TransactionId) -> Result<mpsc::Sender<()
     let tell = move || {
         if waits.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
             user.progress(&format!(
-                "waiting for the commit of {id}. After Ctrl-C, it may or may not be committed, which `quorate tx status` shows"
+                "sending {id} and waiting for its commit. After Ctrl-C, it may or may not be committed"
             ));
         }
     };

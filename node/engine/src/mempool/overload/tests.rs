@@ -48,7 +48,7 @@ pub(crate) fn unlimited() -> Overload {
 }
 
 pub(in crate::mempool) fn without_room(backlog: Backlog) -> Limit<'static> {
-    Limit { backlog, gaps: Box::leak(Box::default()), room: 0 }
+    Limit { backlog, gaps: Box::leak(Box::default()), room: 0, now: Instant::now() }
 }
 
 /// A mempool's reports, and the node that watches them.
@@ -73,7 +73,7 @@ impl Watched {
     }
 
     fn room(&mut self, unverified: usize, in_transit: Duration) -> Option<usize> {
-        self.overload.limit(1, unverified, in_transit, self.now).map(|limit| limit.room)
+        self.overload.limit(unverified, in_transit, self.now).map(|limit| limit.room)
     }
 }
 
@@ -141,15 +141,16 @@ fn r75_no_transaction_is_accepted_behind_a_rejected_nonce() {
 }
 
 #[test]
-fn a_rejected_nonce_is_forgotten_after_the_overload() {
-    let mut node = Watched::new(WAIT, 3_000);
-    assert_eq!([(); 2].map(|()| node.commit(SECOND, 100)), [None, Some(0)]);
-    let accepts = |node: &mut Watched, after, nonce| {
-        let (transaction, claim) = payment(0, 0, nonce);
-        let mut limit = node.overload.limit(1, 0, Duration::ZERO, node.now + after).unwrap();
+fn a_steady_sender_within_its_fair_share_leaves_its_gap_although_another_flood_goes_on() {
+    let mut limit = without_room(backlog(&[(1, 0..3_000, 1)]));
+    let began = limit.now;
+    let accepts = |limit: &mut Limit<'_>, after, nonce| {
+        let (transaction, claim) = payment(1, 0, nonce);
+        limit.now = began + after;
         limit.accepts(&transaction, Nonce::ZERO, || Ok(Some(claim))).unwrap()
     };
-    assert!(!accepts(&mut node, Duration::ZERO, 0));
-    node.progress.send_modify(|progress| progress.backlog = Backlog::default());
-    assert_eq!([SECOND, GAPS_KEPT_FOR].map(|after| accepts(&mut node, after, 1)), [false, true]);
+    assert!(!accepts(&mut limit, Duration::ZERO, 0));
+    limit.backlog = backlog(&[(2, 0..3_000, 1)]);
+    assert!(!accepts(&mut limit, SECOND, 1));
+    assert!(accepts(&mut limit, nonce_gaps::KEPT_FOR, 2));
 }
