@@ -230,13 +230,17 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_mempool_that_stays_full_is_reported_when_the_retries_end() {
         let (mempool, mut submissions) = mpsc::channel::<Submission>(1);
-        tokio::spawn(async move {
+        let began = tokio::time::Instant::now();
+        let attempts = tokio::spawn(async move {
+            let mut attempts = Vec::new();
             while let Some(submission) = submissions.recv().await {
+                attempts.push(began.elapsed().as_millis());
                 submission.answer.send(Err(Rejection::PoolFull)).unwrap();
             }
+            attempts
         });
-        let began = tokio::time::Instant::now();
         assert_eq!(submit(&mempool, transaction()).await, Ok(Err(Rejection::PoolFull)));
-        assert!(began.elapsed() >= MEMPOOL_TIME / 2);
+        drop(mempool);
+        assert_eq!(attempts.await.unwrap(), [0, 100, 300, 700, 1_500, 2_300, 3_100, 3_900, 4_700, 5_500]);
     }
 }
