@@ -10,7 +10,8 @@ use std::io::Write;
 
 /// The virtual time that a system call and the work before it take.
 const CALL_TIME: Time = MICROSECOND;
-/// The number of system calls that ends a simulation in which a thread loops. They take some minutes.
+/// The number of system calls that ends a simulation in which a thread loops. They take some minutes. A simulation
+/// may make as many again for every twenty processes that it has had at once.
 const CALLS_LIMIT: u64 = 10_000_000;
 /// The probability that a thread which could go on has to compete with the other runnable threads.
 const PREEMPTION: f64 = 0.1;
@@ -20,6 +21,7 @@ const RESTART_ERRORS: std::ops::RangeInclusive<i64> = -516..=-512;
 impl Kernel {
     /// Runs until the first process ends, and returns its exit status.
     pub(super) fn run(&mut self, limit: Time) -> Result<u8, &'static str> {
+        let mut most_processes = 0;
         loop {
             if let (_, Some(status)) = self.first {
                 return Ok(status);
@@ -27,7 +29,8 @@ impl Kernel {
             if self.now > limit {
                 return Err("the time limit has passed");
             }
-            if self.calls > CALLS_LIMIT {
+            most_processes = most_processes.max(self.processes.len() as u64);
+            if self.calls > CALLS_LIMIT * (1 + most_processes / 20) {
                 return Err("there were too many system calls");
             }
             self.fire_timers();
