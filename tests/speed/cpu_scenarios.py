@@ -28,7 +28,10 @@ def start(sandbox: Sandbox, program: Path, options: argparse.Namespace, *devnet_
     """Starts a devnet of the program with the settings of the command line. The client is always the new program."""
     names = ("history", "workers", "memory_bytes", "retain_blocks")
     settings = {name: value for name in names if (value := getattr(options, name)) is not None} | more_settings
-    return Devnet(sandbox, program, options.program, options.port, options.validators, settings, *devnet_options)
+    devnet = Devnet(sandbox, program, options.program, options.port, options.validators, settings, *devnet_options)
+    if options.timeout_ms:
+        devnet.change_parameters({"timeout_base_ms": options.timeout_ms})
+    return devnet
 
 
 def shares(threads: Mapping[tuple[str, str], float], total: float) -> Figures:

@@ -20,15 +20,11 @@ RECEIVED = ("p2p_frames_received_bytes_total", "p2p_gossip_received_bytes_total"
 
 def capacity(program: Path, options: argparse.Namespace) -> Figures:
     """Saturates a devnet until every account has sent a transaction, and reports the largest validator's peak memory too."""
-    signed_seconds = max(options.seconds, 1.05 * options.accounts / options.ceiling)
     with Sandbox() as sandbox:
         # The load bounds the backlog itself, and would pause for a second after each rejection.
         devnet = start(sandbox, program, options, mempool_wait_ms=0)
-        bench = quorate_devnet.saturate(
-            devnet, options.ceiling, signed_seconds, options.in_flight, "--mix", options.mix, accounts=options.accounts
-        )
-        figures = method.peak(bench, options.seconds, devnet.pids, [bench.process.pid], at_least=options.accounts)
-        quorate_devnet.check_ceiling(figures, options.ceiling)
+        load = (options.ceiling, options.seconds, options.in_flight, "--mix", options.mix)
+        figures = quorate_devnet.peak(devnet, *load, accounts=options.accounts, at_least=options.accounts)
         return {**figures, "memory_peak_mib": max(memory_bytes(pid, "VmHWM") for pid in devnet.pids) / MIB}
 
 

@@ -72,6 +72,19 @@ class Devnet:
         """Stops the validators cleanly."""
         stop(self.process)
 
+    def change_parameters(self, changes: Mapping[str, object]) -> None:
+        """Changes parameters of the chain, with the approval of all validators."""
+        file = self.directory / "change.json"
+        file.write_text(json.dumps(changes))
+        proposal: list[object] = ["--parameters", file]
+        approvals: list[Path] = []
+        for identity in (self.directory / "identities").iterdir():
+            approvals.append(self.directory / f"{identity.stem}.yes")
+            signer = ["--identity", identity, "--out", approvals[-1]]
+            output_of(self.program, "validator", "approve", *proposal, *signer, "--rpc", self.urls[0])
+            proposal = [approvals[0]]
+        output_of(self.program, "validator", "apply", *approvals, "--key", self.key, "--rpc", self.urls[0])
+
     def metric(self, name: str) -> float:
         """Returns a metric without labels of the first validator."""
         lines = Http(urlsplit(self.urls[0]).port or 0).send("GET", "/metrics")[1].decode().splitlines()
@@ -112,7 +125,7 @@ class Bench:
         # After SIGINT the benchmark waits only two seconds for a commit, so a slow block may look lost.
         result = self.result(("failed",))
         # Transactions that were waiting for a retry count as rejected.
-        if set(result["rejected_by_reason"]) - {"pool_full"}:
+        if set(result["rejected_by_reason"]) - {"pool_full", "busy"}:
             raise Failed(f"transactions were rejected: {result['rejected_by_reason']}")
 
     def result(self, must_be_zero: tuple[str, ...] = ("failed", "rejected", "lost", "unsent")) -> Any:
@@ -143,18 +156,16 @@ def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *opti
     return bench
 
 
-def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS) -> Figures:
-    """Measures the peak rate of transfers. `options` go to `quorate bench`."""
-    bench = saturate(devnet, ceiling, seconds, in_flight, *options, accounts=accounts)
-    figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid])
-    check_ceiling(figures, ceiling)
-    return figures
-
-
-def check_ceiling(figures: Figures, ceiling: int) -> None:
-    """Fails if the client may have limited a peak."""
+def peak(
+    devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS, at_least: int = 0
+) -> Figures:
+    """Measures the peak rate of transfers, for longer than `seconds` if `at_least` of them take longer. `options` go to `quorate bench`."""
+    signed_seconds = max(seconds, 1.05 * at_least / ceiling)
+    bench = saturate(devnet, ceiling, signed_seconds, in_flight, *options, accounts=accounts)
+    figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid], at_least=at_least)
     if figures["peak_per_s"] > 0.9 * ceiling:
         raise Failed(f"the client's limit of {ceiling} transfers a second was nearly reached. Try --ceiling {2 * ceiling}")
+    return figures
 
 
 def latency(devnet: Devnet, count: int) -> Figures:

@@ -102,6 +102,7 @@ def arguments(words: Sequence[str]) -> argparse.Namespace:
     add("--workers", None, "the node setting `workers`")
     add("--memory-bytes", None, "the node setting `memory_bytes`")
     add("--retain-blocks", None, "the node setting `retain_blocks`")
+    add("--timeout-ms", None, "the chain's `timeout_base_ms`, for validators that get only a small part of a core")
     add("--port", 27800, "the first loopback port")
     parser.set_defaults(**SCENARIOS[parser.parse_args(words).scenario][1])
     return parser.parse_args(words)
