@@ -68,18 +68,22 @@ impl Overload {
         in_transit: Duration,
         now: Instant,
     ) -> Option<Limit<'_>> {
-        let (total, committed) = {
+        let (backlog, committed) = {
             let progress = self.progress.borrow();
-            (progress.backlog.total(), progress.committed_transactions)
+            (progress.backlog.clone(), progress.committed_transactions)
         };
+        let total = backlog.total();
         if std::mem::replace(&mut self.committed, committed) != committed {
             self.measure(total, now);
         }
-        let per_second = self.capacity_at(now).filter(|_| !self.allowed_wait.is_zero())?;
+        let Some(per_second) = self.capacity_at(now).filter(|_| !self.allowed_wait.is_zero()) else {
+            self.gaps = NonceGaps::default();
+            return None;
+        };
         let allowed = ((self.allowed_wait + in_transit).as_secs_f64() * per_second) as usize;
         // A peer can send any number of useless transactions, so they count for no more than the backlog itself.
         let room = allowed.max(ALWAYS_ALLOWED).saturating_sub(total + unverified.min(total));
-        Some(Limit { backlog: self.progress.borrow().backlog.clone(), gaps: &mut self.gaps, room, now })
+        Some(Limit { backlog, gaps: &mut self.gaps, room, now })
     }
 
     fn capacity_at(&self, now: Instant) -> Option<f64> {

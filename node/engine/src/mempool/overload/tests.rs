@@ -108,6 +108,19 @@ fn nothing_is_limited_at_a_light_load_during_an_outage_or_if_the_operator_says_s
 }
 
 #[test]
+fn the_gaps_of_senders_that_never_return_are_dropped_after_an_overload() {
+    let mut node = Watched::new(WAIT, 3_000);
+    let (sender, opened) = (sender_of(&payment(1, 0, 0).0), node.now);
+    let has_gap = |node: &Watched| node.overload.gaps.precedes(sender, Nonce::ZERO, Nonce(1), opened);
+    node.commit(SECOND, 100);
+    node.overload.gaps.open(sender, Nonce::ZERO, opened);
+    node.commit(SECOND, 100);
+    assert!(has_gap(&node));
+    node.commit(REMEMBERED_FOR, 0);
+    assert!(!has_gap(&node));
+}
+
+#[test]
 fn r75_a_flood_shuts_out_only_those_who_would_wait_behind_it() {
     let passes = |limit: &Limit<'_>, organisation, earlier| {
         limit.would_overtake(&payment(organisation, 0, 0).1, earlier)
