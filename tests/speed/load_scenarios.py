@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-import method
 import quorate_devnet
 from cpu_scenarios import start
 from method import Figures
