@@ -20,7 +20,8 @@ pub(crate) fn check(world: &World) -> Result {
     repair::check(world)?;
     let nodes = world.nodes_in_service();
     let whole: Vec<_> = nodes.iter().filter(|node| !recovery::has_lasting_damage(node)).collect();
-    nodes.iter().for_each(|node| node.stop());
+    // A primary hands over to the next validator, so the other order would cause a view change for each node.
+    nodes.iter().rev().for_each(|node| node.stop());
     check_accusations(world, &epochs)?;
     for node in whole {
         if let Some(report) = verify(node)? {
