@@ -70,7 +70,7 @@ impl KeySignature {
 
     fn secp256k1(&self, message: &[u8]) -> Result<Option<KeyWitness>, String> {
         let der = k256::ecdsa::Signature::from_der(&self.signature).ok();
-        let (r, s) = self.scalars(der.map(|signature| signature.to_bytes().to_vec()))?;
+        let (r, s) = scalars(&self.signature, der.map(|signature| signature.to_bytes().to_vec()))?;
         Ok(AccountId(self.key.0).wallet_address().and_then(|address| {
             let (r, s, parity) = normalise_secp256k1(address, wallet_message_hash(message), r, s)?;
             Some(KeyWitness::Secp256k1 { address, r, s, parity })
@@ -84,19 +84,7 @@ impl KeySignature {
         hash: Word,
         name_of: fn(&[u8; 33]) -> PublicKey,
     ) -> Result<Option<([u8; 33], Word, Word)>, String> {
-        let der = p256::ecdsa::Signature::from_der(&self.signature).ok();
-        let (r, s) = self.scalars(der.map(|signature| signature.to_bytes().to_vec()))?;
-        let Some((r, s)) = normalise_p256(r, s) else { return Ok(None) };
-        let recover = |id: u8| {
-            let signature = p256::ecdsa::Signature::from_scalars(r.0, s.0).ok()?;
-            let id = RecoveryId::from_byte(id)?;
-            let key = p256::ecdsa::VerifyingKey::recover_from_prehash(&hash.0, &signature, id).ok()?;
-            <[u8; 33]>::try_from(key.to_encoded_point(true).as_bytes()).ok()
-        };
-        Ok((0..=RecoveryId::MAX)
-            .filter_map(recover)
-            .find(|key| name_of(key) == self.key)
-            .map(|key| (key, r, s)))
+        Ok(p256_signers(&self.signature, hash)?.into_iter().find(|(key, ..)| name_of(key) == self.key))
     }
 
     fn passkey(&self, message: &[u8]) -> Result<Option<KeyWitness>, String> {
@@ -118,7 +106,7 @@ impl KeySignature {
                 "the authenticator did not verify the user. Set `userVerification` to `required`".to_owned()
             );
         }
-        let hash = signing_digest(&[authenticator_data, &signing_digest(client_data).0[..]].concat());
+        let hash = assertion_hash(authenticator_data, client_data);
         Ok(self.p256(hash, PublicKey::of_passkey)?.map(|(key, r, s)| KeyWitness::Passkey {
             key,
             r,
@@ -127,16 +115,51 @@ impl KeySignature {
             client_data: client_data.clone(),
         }))
     }
+}
 
-    /// Returns `r` and `s` from the decoded DER form, or else from the plain form. A wallet's `v` is not needed.
-    fn scalars(&self, from_der: Option<Vec<u8>>) -> Result<(Word, Word), String> {
-        match from_der.as_deref().unwrap_or(&self.signature).as_chunks() {
-            ([r, s], [] | [_]) => Ok((Word(*r), Word(*s))),
-            _ => Err(format!(
-                "an ECDSA signature must be in DER form or have 64 or 65 bytes, but this one has {} bytes",
-                self.signature.len()
-            )),
-        }
+/// Returns the names of the passkeys for which a WebAuthn assertion is valid. There are usually two.
+///
+/// An authenticator reveals a passkey's public key only when it creates it. To learn the name later, ask for two assertions.
+/// Only the real name is in both results.
+///
+/// # Errors
+/// Returns the reason why the signature is malformed.
+pub fn possible_passkeys(
+    signature: &[u8],
+    authenticator_data: &[u8],
+    client_data: &[u8],
+) -> Result<Vec<PublicKey>, String> {
+    let signers = p256_signers(signature, assertion_hash(authenticator_data, client_data))?;
+    Ok(signers.iter().map(|(key, ..)| PublicKey::of_passkey(key)).collect())
+}
+
+/// Returns the hash that an authenticator signs.
+fn assertion_hash(authenticator_data: &[u8], client_data: &[u8]) -> Word {
+    signing_digest(&[authenticator_data, &signing_digest(client_data).0[..]].concat())
+}
+
+/// Returns every compressed P-256 public key for which the signature of a hash is valid, with `r` and a low `s`.
+fn p256_signers(signature: &[u8], hash: Word) -> Result<Vec<([u8; 33], Word, Word)>, String> {
+    let der = p256::ecdsa::Signature::from_der(signature).ok();
+    let (r, s) = scalars(signature, der.map(|signature| signature.to_bytes().to_vec()))?;
+    let Some((r, s)) = normalise_p256(r, s) else { return Ok(Vec::new()) };
+    let recover = |id: u8| {
+        let signature = p256::ecdsa::Signature::from_scalars(r.0, s.0).ok()?;
+        let id = RecoveryId::from_byte(id)?;
+        let key = p256::ecdsa::VerifyingKey::recover_from_prehash(&hash.0, &signature, id).ok()?;
+        <[u8; 33]>::try_from(key.to_encoded_point(true).as_bytes()).ok()
+    };
+    Ok((0..=RecoveryId::MAX).filter_map(recover).map(|key| (key, r, s)).collect())
+}
+
+/// Returns `r` and `s` from the decoded DER form, or else from the plain form. A wallet's `v` is not needed.
+fn scalars(signature: &[u8], from_der: Option<Vec<u8>>) -> Result<(Word, Word), String> {
+    match from_der.as_deref().unwrap_or(signature).as_chunks() {
+        ([r, s], [] | [_]) => Ok((Word(*r), Word(*s))),
+        _ => Err(format!(
+            "an ECDSA signature must be in DER form or have 64 or 65 bytes, but this one has {} bytes",
+            signature.len()
+        )),
     }
 }
 
