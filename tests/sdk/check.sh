@@ -37,4 +37,12 @@ echo "== TypeScript package"
 )
 python rpc/sdk/reference.py --check
 
+echo "== Inbox page"
+(
+    tools=$PWD/rpc/sdk/typescript
+    cd rpc/inbox/page
+    "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .
+    "$tools/node_modules/.bin/tsc"
+)
+
 QUORATE_PROGRAM=$program QUORATE_SDK_WORK=$work pytest tests/sdk --quiet --durations 5 "$@"
