@@ -7,6 +7,7 @@ import os
 import shutil
 import subprocess
 import threading
+import urllib.error
 import urllib.request
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 
@@ -15,34 +16,61 @@ from network import free_ports, until
 AUTHENTICATOR = {"protocol": "ctap2", "transport": "internal", "hasResidentKey": True, "hasUserVerification": True, "isUserVerified": True}
 
 
-@contextlib.contextmanager
-def browser_with_passkeys(directory, profile):
-    """Opens a page on localhost that serves `directory`, and yields a function that runs an asynchronous script in it."""
-    port = free_ports()
+class Browser:
+    """A WebDriver session. `authenticator` is the path of its virtual authenticator."""
 
-    def call(path, body=None, method=None):
-        request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", body and json.dumps(body).encode(), method=method)
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=240) as response:
-            return json.load(response)["value"]
+    def __init__(self, url):
+        self.url, self.authenticator = url, None
+
+    def call(self, path, body=None, method=None):
+        request = urllib.request.Request(self.url + path, None if body is None else json.dumps(body).encode(), method=method)
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=240) as response:
+                return json.load(response)["value"]
+        except urllib.error.HTTPError as error:
+            raise AssertionError(f"{path}: {json.load(error)['value']['message']}") from None
+
+    def run(self, script, *arguments):
+        """Runs the body of a function in the page, and returns its result."""
+        return self.call("/execute/sync", {"script": script, "args": arguments})
+
+    def devtools(self, command, **params):
+        return self.call("/goog/cdp/execute", {"cmd": command, "params": params})
+
+
+@contextlib.contextmanager
+def chromium(profile):
+    """Yields a browser with a virtual authenticator that has no passkey yet."""
+    port = free_ports()
+    browser = Browser(f"http://127.0.0.1:{port}")
 
     def is_ready():
         with contextlib.suppress(OSError):
-            return call("/status")["ready"]
+            return browser.call("/status")["ready"]
 
     options = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking"]
-    options += ["--disable-component-update", "--disable-sync", f"--user-data-dir={profile}", f"--remote-debugging-port={port + 2}"]
+    options += ["--disable-component-update", "--disable-sync", f"--user-data-dir={profile}", f"--remote-debugging-port={port + 1}"]
     options += ["--no-sandbox"] * (os.geteuid() == 0)
     wanted = {"goog:chromeOptions": {"binary": shutil.which("chromium"), "args": options}, "timeouts": {"script": 180_000}}
+    wanted["goog:loggingPrefs"] = {"browser": "SEVERE"}
     with contextlib.ExitStack() as stack:
-        files = functools.partial(SimpleHTTPRequestHandler, directory=directory)
-        server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", port + 1), files))
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        stack.callback(server.shutdown)
         stack.callback(stack.enter_context(subprocess.Popen(["chromedriver", f"--port={port}"], stdout=subprocess.DEVNULL)).terminate)
         until(is_ready)
-        session = "/session/" + call("/session", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
-        stack.callback(call, session, method="DELETE")
-        # WebAuthn needs a domain, so the page cannot come from 127.0.0.1.
-        call(f"{session}/url", {"url": f"http://localhost:{port + 1}/"})
-        call(f"{session}/webauthn/authenticator", AUTHENTICATOR)
-        yield lambda script, *arguments: call(f"{session}/execute/async", {"script": script, "args": arguments})
+        browser.url += "/session/" + browser.call("/session", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]
+        stack.callback(browser.call, "", method="DELETE")
+        browser.authenticator = "/webauthn/authenticator/" + browser.call("/webauthn/authenticator", AUTHENTICATOR)
+        yield browser
+
+
+@contextlib.contextmanager
+def browser_with_passkeys(directory, profile):
+    """Opens a page on localhost that serves `directory`, and yields a function that runs an asynchronous script in it."""
+    files = functools.partial(SimpleHTTPRequestHandler, directory=directory)
+    with ThreadingHTTPServer(("127.0.0.1", free_ports()), files) as server, chromium(profile) as browser:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            # WebAuthn needs a domain, so the page cannot come from 127.0.0.1.
+            browser.call("/url", {"url": f"http://localhost:{server.server_port}/"})
+            yield lambda script, *arguments: browser.call("/execute/async", {"script": script, "args": arguments})
+        finally:
+            server.shutdown()

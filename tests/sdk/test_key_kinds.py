@@ -9,8 +9,8 @@ import pytest
 from quorate import Assertion, CallbackSigner, Signer, TransactionFile, encoding, errors, steps
 
 from browser import browser_with_passkeys
+from key_files import CURVES, openssl_key, pay_from_everywhere
 from network import TYPESCRIPT, link_package, needs, run
-from signing import CURVES, openssl_key, pay_from_everywhere
 
 
 def key_file(devnet, path, kind):

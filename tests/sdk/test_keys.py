@@ -5,8 +5,8 @@ import json
 import pytest
 from quorate import Signer, errors
 
+from key_files import CURVES, pay_from_everywhere
 from network import link_package, needs, run
-from signing import CURVES, pay_from_everywhere
 
 SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so"
 
