@@ -33,7 +33,7 @@ def devnet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Devnet]:
 
 
 def test_the_guide_pays_a_hold(devnet: Devnet, client: Client) -> None:
-    (code,) = blocks("sdks.md", "python", devnet)
+    (code,) = (block for block in blocks("sdks.md", "python", devnet) if "create_hold" in block)
     names = {"secrets": secrets, "client": client, "alice": client.account(devnet.admin), "bob": client.account(devnet.other)}
     exec(code, globals() | names)  # noqa: S102 (the code is the manual's)
 

@@ -15,7 +15,7 @@ use crate::errors::ApiError;
 use crate::mempool_access::AccountQueue;
 use quorate_ledger::{Reader, TransactionRecord};
 use quorate_rpc_types::At;
-use quorate_rpc_types::idempotency::{IdempotencyKey, is_same_payment};
+use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, is_same_payment, keyed_payments};
 use quorate_rpc_types::node::HealthStatus;
 use quorate_rpc_types::state::{Account, Data, StateCall};
 use quorate_rpc_types::status::{
@@ -202,8 +202,9 @@ fn has_expired(body: &TransactionBody, height: Height) -> bool {
     body.valid_until != Height::ZERO && body.valid_until <= height
 }
 
-fn has_key(body: &TransactionBody, sender: AccountId, key: &IdempotencyKey) -> bool {
-    body.account == sender && IdempotencyKey::of(body).is_some_and(|(own, _)| own == *key)
+fn has_key(body: &TransactionBody, payer: AccountId, key: &IdempotencyKey) -> bool {
+    body.instructions.iter().any(|step| body.actor(step) == payer)
+        && keyed_payments(body).iter().any(|payment| payment.payer == payer && payment.key == *key)
 }
 
 fn committed(reader: &Reader, found: &TransactionRecord, prove: bool) -> Result<TxStatusView, ApiError> {
@@ -259,6 +260,10 @@ fn recorded_payment(
 ) -> Result<Option<TxStatusView>, ApiError> {
     let call = Data::new(sender, key.entry_key());
     let written = match answer(reader, &call, call.options()) {
+        // Every status would be read as "paid" or as "pay again", also by earlier releases.
+        Ok(entry) if entry.value.value[..] == *CANCELLED => {
+            return Err(ApiError::BadParameters(key.cancellation_message(entry.value.written)));
+        }
         Ok(entry) => entry.value.written,
         Err(ApiError::NotFound { .. }) => return Ok(None),
         Err(error) => return Err(error),
@@ -286,5 +291,6 @@ fn recorded_payment(
             reader.tip().height,
         )));
     };
-    committed(reader, &found, prove).map(Some)
+    // Clients of release 0.5.0 reject the proof of another sender's transaction. Without one, they verify the key's entry.
+    committed(reader, &found, prove && found.transaction.body().account == sender).map(Some)
 }

@@ -10,7 +10,8 @@ mod tokens;
 #[cfg(feature = "v0_5")]
 pub use tokens::tokens_of;
 
-use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
+use crate::address::visible;
+use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker, keyed_payments};
 use crate::state::AssetView;
 use crate::symbols::look_alike_note;
 use quorate_types::codec::Text;
@@ -45,6 +46,12 @@ impl AssetLabel {
     #[must_use]
     pub fn id(&self) -> AssetId {
         asset_id(self.issuer, &self.symbol)
+    }
+
+    /// Shows an amount of the asset with its symbol, such as `5.25 EUR`. A symbol that is not a plain word is quoted.
+    #[must_use]
+    pub fn amount(&self, units: Amount) -> String {
+        format!("{} {}", units.with_decimals(self.decimals.min(DECIMALS_MAX)), symbol(&self.symbol))
     }
 }
 
@@ -84,7 +91,7 @@ pub fn assets_of(body: &TransactionBody) -> Vec<AssetId> {
 #[must_use]
 pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     let assets = Assets(assets);
-    let mut lines = vec![format!("The sender is {}, with nonce {}.", body.account.bech32m(), body.nonce)];
+    let mut lines = vec![format!("The sender is {}, with nonce {}.", visible(body.account), body.nonce)];
     let mut warnings = Vec::new();
     match body.valid_until {
         Height::ZERO if body.instructions.iter().any(is_deadline) => warnings.push(format!(
@@ -97,33 +104,52 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
         )),
         height => lines.push(format!("The transaction expires after block {height}.")),
     }
-    lines.extend(body.sponsor.map(|sponsor| format!("The quota of {} pays for it.", sponsor.bech32m())));
+    lines.extend(body.sponsor.map(|sponsor| format!("The quota of {} pays for it.", visible(sponsor))));
     let key = IdempotencyKey::of(body).map(|(key, _)| key);
     lines.extend(key.as_ref().map(|key| {
         format!("It executes at most once under the idempotency key {}.", quoted(key.to_string().as_bytes()))
     }));
-    let steps = body.instructions.iter().skip(if key.is_some() { GUARD_STEPS } else { 0 });
-    let steps: Vec<_> = steps.filter(|step| !is_unique_marker(step)).collect();
+    let steps = match key {
+        Some(_) => body.instructions[GUARD_STEPS..].iter().map(|step| (step, String::new())).collect(),
+        None => fold_guards(body),
+    };
+    let steps: Vec<_> = steps.into_iter().filter(|(step, _)| !is_unique_marker(step)).collect();
     if steps.is_empty() {
         lines.push("It has no other effect than to use up the nonce.".to_owned());
     }
-    for (step, number) in steps.into_iter().zip(1..) {
-        let actor = body.actor(step).bech32m();
+    for ((step, guard), number) in steps.into_iter().zip(1..) {
+        let actor = visible(body.actor(step));
         let line = format!("Step {number}: {actor} {}.", action(&step.instruction, &assets));
         #[cfg(feature = "v0_5")]
         let line = match explain_call(body, step, number, &assets, &mut warnings) {
             Some(sentence) => format!("{line} {sentence}"),
             None => line,
         };
-        lines.push(line);
+        lines.push(line + &guard);
         if let Instruction::SetAccountKeys { account, .. } = step.instruction {
-            warnings.push(format!("Step {number} changes who controls the account {}.", account.bech32m()));
+            warnings.push(format!("Step {number} changes who controls the account {}.", visible(account)));
         }
     }
     for asset in assets_of(body).into_iter().filter(|asset| assets.label(*asset).is_none()) {
         warnings.push(format!("The symbol and issuer of the asset {asset} are unknown."));
     }
     Description { lines, warnings }
+}
+
+/// Returns the steps without the guards of their payments. The first step of each payment gets a sentence about its guard.
+fn fold_guards(body: &TransactionBody) -> Vec<(&Step, String)> {
+    let mut steps: Vec<_> = body.instructions.iter().map(|step| (step, String::new())).collect();
+    for payment in keyed_payments(body).into_iter().rev() {
+        let first = payment.steps.start;
+        // Otherwise the description would not show that the payer acts.
+        let is_own = |step: &Step| body.actor(step) == payment.payer && !is_unique_marker(step);
+        if body.instructions[payment.steps].first().is_some_and(is_own) {
+            let key = quoted(payment.key.to_string().as_bytes());
+            steps[first].1 = format!(" It executes at most once under the idempotency key {key}.");
+            steps.drain(first - GUARD_STEPS..first);
+        }
+    }
+    steps
 }
 
 /// Returns a sentence about the effect of a step's contract call if that is known, and adds the call's warnings.
@@ -136,7 +162,7 @@ fn explain_call(
     warnings: &mut Vec<String>,
 ) -> Option<String> {
     step.instruction.gas_limit()?;
-    let actor = body.actor(step).bech32m();
+    let actor = visible(body.actor(step));
     let token_call = tokens::TokenCall::of(&step.instruction);
     warnings.extend(token_call.as_ref().and_then(|call| call.unlimited_warning(number, &actor)));
     warnings.extend(tokens::unknown_asset_warning(&step.instruction, assets));
@@ -185,7 +211,7 @@ impl Assets<'_> {
 
     fn name(&self, asset: AssetId) -> String {
         match self.label(asset) {
-            Some(label) => format!("{} issued by {}", symbol(&label.symbol), label.issuer.bech32m()),
+            Some(label) => format!("{} issued by {}", symbol(&label.symbol), visible(label.issuer)),
             None if asset == AssetId::NATIVE => format!("{NATIVE_SYMBOL} (the native asset)"),
             None => format!("the asset {asset}"),
         }
@@ -230,7 +256,7 @@ fn roles(roles: Roles) -> String {
 }
 
 fn entry(namespace: &AccountId, key: &[u8]) -> String {
-    format!("the data entry {} of {}", quoted(key), namespace.bech32m())
+    format!("the data entry {} of {}", quoted(key), visible(*namespace))
 }
 
 /// Describes an instruction as the rest of a sentence that starts with its actor (the account that it acts
@@ -242,10 +268,10 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
         I::Transfer { to, asset, amount, memo } => {
             let memo =
                 if memo.is_empty() { String::new() } else { format!(", with the memo {}", quoted(memo)) };
-            format!("pays {} to {}{memo}", assets.amount(*amount, *asset), to.bech32m())
+            format!("pays {} to {}{memo}", assets.amount(*amount, *asset), visible(*to))
         }
         I::Mint { asset, to, amount } => {
-            format!("mints {} for {}", assets.amount(*amount, *asset), to.bech32m())
+            format!("mints {} for {}", assets.amount(*amount, *asset), visible(*to))
         }
         I::Burn { asset, amount } => format!("burns {}", assets.amount(*amount, *asset)),
         I::CreateAsset { symbol: name, decimals, rules, supply_max, supply } => format!(
@@ -256,7 +282,7 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
         ),
         I::FreezeHolder { asset, holder, frozen } => {
             let verb = if *frozen { "freezes" } else { "unfreezes" };
-            format!("{verb} the balance of {} in {}", holder.bech32m(), assets.name(*asset))
+            format!("{verb} the balance of {} in {}", visible(*holder), assets.name(*asset))
         }
         I::RegisterOrganisation { organisation, name } => {
             format!("registers the organisation {organisation} as {}", quoted(name.as_bytes()))
@@ -266,34 +292,34 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
         }
         I::RegisterAccount { account, organisation, roles: granted } => {
             let within = organisation.map_or_else(String::new, |id| format!(" in the organisation {id}"));
-            format!("registers the account {}{within} with {}", account.bech32m(), roles(*granted))
+            format!("registers the account {}{within} with {}", visible(*account), roles(*granted))
         }
         I::SetAccountKeys { account, keys, threshold } => format!(
             "replaces the keys of {} with {} and the threshold {threshold}",
-            account.bech32m(),
+            visible(*account),
             json!(keys)
         ),
         I::SetAccountRoles { account, roles: granted } => {
-            format!("gives {} exactly {}", account.bech32m(), roles(*granted))
+            format!("gives {} exactly {}", visible(*account), roles(*granted))
         }
         I::SetAccountStatus { account, status } => {
-            format!("sets the status of {} to {}", account.bech32m(), json!(status))
+            format!("sets the status of {} to {}", visible(*account), json!(status))
         }
         I::SetAccountOrganisation { account, organisation } => {
-            format!("assigns {} to the organisation {organisation}", account.bech32m())
+            format!("assigns {} to the organisation {organisation}", visible(*account))
         }
         I::PutData { namespace, key, value } => {
             format!("sets {} to {}", entry(namespace, key), quoted(value))
         }
         I::DeleteData { namespace, key } => format!("deletes {}", entry(namespace, key)),
         I::TransferData { namespace, key, to } => {
-            format!("gives {} to {}", entry(namespace, key), to.bech32m())
+            format!("gives {} to {}", entry(namespace, key), visible(*to))
         }
         I::AnchorDocument { digest, size, metadata } => {
             format!("anchors the document {digest} of {size} bytes, with the metadata {}", quoted(metadata))
         }
         I::RequireBalance { account, asset, at_least } => {
-            format!("requires that {} holds at least {}", account.bech32m(), assets.amount(*at_least, *asset))
+            format!("requires that {} holds at least {}", visible(*account), assets.amount(*at_least, *asset))
         }
         I::RequireData { namespace, key, digest: Some(digest) } => {
             format!("requires that {} has a value with the hash {digest}", entry(namespace, key))
@@ -328,7 +354,7 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
         }
         #[cfg(feature = "v0_5")]
         I::LinkAddress { id, .. } => {
-            format!("permanently links the account {} to its Ethereum address", AccountId(id.0).bech32m())
+            format!("permanently links the account {} to its Ethereum address", visible(AccountId(id.0)))
         }
         #[cfg(feature = "v0_5")]
         I::RequirePrivate { .. }
@@ -368,6 +394,18 @@ mod tests {
             !unlabelled.lines[1].contains("EUR") && unlabelled.warnings[1].contains("unknown"),
             "{unlabelled:?}"
         );
+    }
+
+    #[test]
+    fn the_guards_of_another_payer_are_folded_into_its_payments() {
+        let (body, payer) = (payment(AssetId::NATIVE, ""), AccountId([7; 32]));
+        let guarded =
+            ["A", "B"].map(|key| key.parse::<IdempotencyKey>().unwrap().guard(payer, &body.instructions));
+        let steps = guarded.concat().into_iter().map(|step| step.instruction.by(payer)).collect();
+        let instructions = quorate_types::codec::List::new(steps).unwrap();
+        let lines = describe(&TransactionBody { instructions, ..body }, &[]).lines;
+        assert_eq!(lines.len(), 3, "{lines:?}");
+        assert!(lines[2].starts_with("Step 2: ") && lines[2].ends_with(r#"under the idempotency key "B"."#));
     }
 
     #[test]

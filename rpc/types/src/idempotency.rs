@@ -16,6 +16,7 @@ use quorate_types::text::is_hidden;
 use quorate_types::{AccountId, Digest, Height, Instruction, Step, Transaction, TransactionBody};
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::ops::Range;
 use std::str::FromStr;
 
 /// The start of the key of each data entry that records an idempotency key.
@@ -25,6 +26,8 @@ pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = DATA_KEY_BYTES_MAX - ENTRY_PREFIX.l
 /// The number of transaction steps (instructions) that [`IdempotencyKey::guard`] puts before the payment's
 /// own.
 pub const GUARD_STEPS: usize = 2;
+/// The value of the data entry of a cancelled idempotency key. It is shorter than every [`fingerprint`].
+pub const CANCELLED: &[u8] = b"cancelled";
 /// The lowest height in a [`unique_marker`] step, which has no effect but makes its transaction unique with a
 /// random height. No chain reaches it, and JavaScript still represents every marker exactly.
 const MARKER_BASE: u64 = 1 << 52;
@@ -80,10 +83,28 @@ impl IdempotencyKey {
     /// Puts the two instructions that enforce this idempotency key before `steps`.
     #[must_use]
     pub fn guard(&self, sender: AccountId, steps: &[Step]) -> Vec<Step> {
-        let value = Bytes::new(fingerprint(sender, steps).0.to_vec()).unwrap_or_default();
-        let require = Instruction::RequireData { namespace: sender, key: self.entry_key(), digest: None };
-        let record = Instruction::PutData { namespace: sender, key: self.entry_key(), value };
-        [require.into(), record.into()].into_iter().chain(steps.iter().cloned()).collect()
+        self.record(sender, &fingerprint(sender, steps).0).into_iter().chain(steps.iter().cloned()).collect()
+    }
+
+    /// Returns the steps with which `payer` makes sure that no payment ever uses this key. They fail if one has used it.
+    #[must_use]
+    pub fn cancellation(&self, payer: AccountId) -> [Step; GUARD_STEPS] {
+        self.record(payer, CANCELLED)
+    }
+
+    /// Returns the message for a user who asks for a payment whose key was cancelled at the given height.
+    #[must_use]
+    pub fn cancellation_message(&self, height: Height) -> String {
+        format!(
+            "the idempotency key \"{self}\" was cancelled at height {height}. Nothing was paid with it, and nothing can \
+             be. Use a new key for a new payment"
+        )
+    }
+
+    fn record(&self, namespace: AccountId, value: &[u8]) -> [Step; GUARD_STEPS] {
+        let value = Bytes::new(value.to_vec()).unwrap_or_default();
+        let require = Instruction::RequireData { namespace, key: self.entry_key(), digest: None };
+        [require.into(), Instruction::PutData { namespace, key: self.entry_key(), value }.into()]
     }
 
     /// Returns the idempotency key of a transaction that [`Self::guard`] has protected, and the payment's own
@@ -92,9 +113,66 @@ impl IdempotencyKey {
     pub fn of(body: &TransactionBody) -> Option<(Self, &[Step])> {
         let (guard, own) = body.instructions.split_at_checked(GUARD_STEPS)?;
         let Instruction::RequireData { key, .. } = &guard[0].instruction else { return None };
-        let key: Self = std::str::from_utf8(key).ok()?.strip_prefix(ENTRY_PREFIX)?.parse().ok()?;
+        let key = Self::of_entry(key)?;
         (key.guard(body.account, own)[..GUARD_STEPS] == *guard).then_some((key, own))
     }
+
+    /// Reverses [`Self::entry_key`].
+    fn of_entry(entry_key: &[u8]) -> Option<Self> {
+        std::str::from_utf8(entry_key).ok()?.strip_prefix(ENTRY_PREFIX)?.parse().ok()
+    }
+}
+
+/// The steps of a transaction that one idempotency key protects.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct KeyedPayment {
+    /// The account in whose namespace the key is recorded. It need not be the transaction's sender.
+    pub payer: AccountId,
+    /// The payment's reference.
+    pub key: IdempotencyKey,
+    /// The positions of the payment's own steps in the transaction. The guard is directly before them.
+    pub steps: Range<usize>,
+    /// The [`fingerprint`] of the payment's own steps, which the guard records.
+    pub fingerprint: Digest,
+}
+
+/// Returns the payments with an idempotency key in a transaction, in order.
+///
+/// A transaction can hold several. Each has a guard, and its own steps end at the next guard. Steps before the first guard, such
+/// as a deadline, belong to no payment.
+#[must_use]
+pub fn keyed_payments(body: &TransactionBody) -> Vec<KeyedPayment> {
+    let steps = &body.instructions[..];
+    if let Some((key, own)) = IdempotencyKey::of(body) {
+        let (payer, fingerprint) = (body.account, fingerprint(body.account, own));
+        return vec![KeyedPayment { payer, key, steps: GUARD_STEPS..steps.len(), fingerprint }];
+    }
+    let (mut payments, mut end) = (Vec::new(), steps.len());
+    for (position, pair) in steps.windows(GUARD_STEPS).enumerate().rev() {
+        let Some((payer, key, recorded)) = read_guard(body.account, pair) else { continue };
+        // Two guards cannot overlap, because their first and second steps differ in kind.
+        let own = position + GUARD_STEPS..end;
+        // An omitted actor is the sender, so it has the fingerprint of the payer's step only if those are one account.
+        let with_actor = |step: &Step| step.instruction.clone().by(step.actor.unwrap_or(body.account));
+        let own_steps: Vec<_> = steps[own.clone()].iter().map(with_actor).collect();
+        let fingerprint = fingerprint(payer, &own_steps);
+        if recorded == fingerprint.0 {
+            payments.push(KeyedPayment { payer, key, steps: own, fingerprint });
+        }
+        end = position;
+    }
+    payments.reverse();
+    payments
+}
+
+/// Returns the payer, the key and the recorded fingerprint if two steps have the form of a guard.
+fn read_guard(sender: AccountId, pair: &[Step]) -> Option<(AccountId, IdempotencyKey, &[u8])> {
+    let [require, record] = pair else { return None };
+    let Instruction::PutData { namespace, key, value } = &record.instruction else { return None };
+    let absent = Instruction::RequireData { namespace: *namespace, key: key.clone(), digest: None };
+    let is_guard = require.instruction == absent && record.actor.unwrap_or(sender) == *namespace;
+    is_guard.then_some((*namespace, IdempotencyKey::of_entry(key)?, &value[..]))
 }
 
 /// Returns the hash of a payment's own instructions. It is the value of the data entry that records the
@@ -169,76 +247,4 @@ pub fn is_same_payment(one: &Transaction, other: &Transaction) -> bool {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use quorate_types::codec::List;
-    use quorate_types::{ChainId, Nonce};
-
-    const SENDER: AccountId = AccountId([1; 32]);
-
-    fn body(steps: Vec<Step>) -> TransactionBody {
-        let first = vec![steps[0].instruction.clone()];
-        let body = TransactionBody::new(ChainId([2; 32]), SENDER, Nonce(0), first).unwrap();
-        TransactionBody { instructions: List::new(steps).unwrap(), ..body }
-    }
-
-    #[test]
-    fn a_key_fills_a_data_key_and_has_no_invisible_part() {
-        let longest: IdempotencyKey = "k".repeat(IDEMPOTENCY_KEY_BYTES_MAX).parse().unwrap();
-        assert_eq!(longest.entry_key().len(), DATA_KEY_BYTES_MAX);
-        for bad in ["", " INV-7", "INV-7\r", "INV\u{200b}7", &"k".repeat(IDEMPOTENCY_KEY_BYTES_MAX + 1)] {
-            assert!(bad.parse::<IdempotencyKey>().is_err(), "{bad:?}");
-        }
-    }
-
-    #[test]
-    fn only_an_intact_guard_is_recognised() {
-        let (key, own) = ("INV-7".parse::<IdempotencyKey>().unwrap(), [unique_marker(5)]);
-        let guarded = key.guard(SENDER, &own);
-        assert_eq!(IdempotencyKey::of(&body(guarded.clone())), Some((key.clone(), &own[..])));
-        let mut changed = guarded;
-        changed[2] = unique_marker(6);
-        for steps in [changed, key.guard(AccountId([3; 32]), &own), own.to_vec()] {
-            assert_eq!(IdempotencyKey::of(&body(steps)), None);
-        }
-    }
-
-    #[test]
-    fn a_governance_proposal_stays_alone() {
-        let approval = quorate_types::decision::Approval {
-            seat: quorate_types::ValidatorIndex(0),
-            time_ms: quorate_types::TimestampMs(1),
-            signature: quorate_types::Signature([2; 64]),
-        };
-        let approvals = List::new(vec![approval]).unwrap();
-        let proposal = vec![Step::from(Instruction::NameAdmin { account: SENDER, approvals })];
-        assert_eq!(protect(SENDER, proposal.clone(), None, Some(1)), Ok(proposal.clone()));
-        assert!(protect(SENDER, proposal, Some(&"INV-7".parse().unwrap()), Some(1)).is_err());
-        assert_eq!(protect(SENDER, vec![unique_marker(5)], None, Some(1)).unwrap().len(), 2);
-    }
-
-    #[test]
-    fn equal_bodies_with_other_signatures_are_one_payment_only_if_they_are_unique() {
-        use crate::status::{TxState, TxStatusView};
-        let plain = Step::from(Instruction::RequireHeightBelow { height: Height(9) });
-        for (step, is_same) in [(unique_marker(5), true), (plain, false)] {
-            let [one, other] = [1, 2].map(|seed| {
-                let key = quorate_types::crypto::SecretKey::from_seed(&[seed; 32]);
-                Transaction::sign(body(vec![step.clone()]), ChainId([2; 32]), &[&key]).unwrap()
-            });
-            assert_eq!(is_same_payment(&one, &other), is_same);
-            assert_eq!(TxStatusView::nonce_used(&one, &other, Height(1)).status, TxState::Unknown);
-        }
-    }
-
-    /// Payments of different releases must have the same fingerprint, or a retry would be reported as a conflict.
-    #[test]
-    fn the_fingerprint_is_the_hash_of_the_encoded_steps() {
-        let bytes = [&[1, 0, 0, 0, 0, 66][..], &(MARKER_BASE + 5).to_le_bytes()].concat();
-        assert_eq!(fingerprint(SENDER, &[unique_marker(5)]).0, *blake3::hash(&bytes).as_bytes());
-        assert_eq!(
-            fingerprint(SENDER, &[unique_marker(5).instruction.by(SENDER)]).0,
-            *blake3::hash(&bytes).as_bytes()
-        );
-    }
-}
+mod tests;

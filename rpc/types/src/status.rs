@@ -39,16 +39,17 @@ call! {
 
 call! {
     /// Reports the status of the payment that an account made with an idempotency key. Only a successful transaction
-    /// counts as committed, because a failed one leaves the key unused.
+    /// counts as committed, because a failed one leaves the key unused. A cancelled key gives the error `bad_parameters`.
     PaymentStatus = "payment_status" -> TxStatusView {
-        /// The address of the sending account.
+        /// The address of the paying account.
         address: AccountId,
         /// The payment's idempotency key.
         idempotency_key: IdempotencyKey,
         /// The height that the node must have committed before it responds.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         min_height: Option<Height>,
-        /// Whether to include a proof of the committed transaction.
+        /// Whether to include a proof of the committed transaction. If another account has sent it, as for a payment
+        /// request, get the proof from `tx`.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }

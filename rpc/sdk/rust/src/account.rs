@@ -46,7 +46,7 @@ impl SendOptions {
 pub struct Account {
     pub(crate) client: Client,
     address: AccountId,
-    signers: Vec<Arc<dyn Signer>>,
+    pub(crate) signers: Vec<Arc<dyn Signer>>,
     pub(crate) nonces: Arc<Nonces>,
 }
 

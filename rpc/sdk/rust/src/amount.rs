@@ -2,6 +2,7 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::amount::{self, Mode, Reading, Unit};
 use quorate_rpc_types::{At, state};
 use quorate_types::codec::Text;
@@ -90,7 +91,7 @@ impl Asset {
 impl fmt::Display for AssetAmount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&Unit::new(&self.asset.symbol, self.asset.decimals).count(self.units))?;
-        self.asset.issuer.map_or(Ok(()), |issuer| write!(f, " issued by {}", issuer.bech32m()))
+        self.asset.issuer.map_or(Ok(()), |issuer| write!(f, " issued by {}", visible(issuer)))
     }
 }
 
@@ -111,7 +112,7 @@ impl Client {
         self.asset_by_id(asset_id(issuer, &text)).await.map_err(|error| match error.kind() {
             ErrorKind::NotFound => Error::new(
                 ErrorKind::NotFound,
-                format_args!("{} has issued no asset {symbol:?}", issuer.bech32m()),
+                format_args!("{} has issued no asset {symbol:?}", visible(issuer)),
             ),
             _ => error,
         })
@@ -151,7 +152,7 @@ impl Client {
     ) -> Result<AssetAmount, Error> {
         let account = self.state(state::Account { height, ..state::Account::new(address) }).await?.value;
         let account = account.ok_or_else(|| {
-            Error::new(ErrorKind::NotFound, format_args!("there is no account {}", address.bech32m()))
+            Error::new(ErrorKind::NotFound, format_args!("there is no account {}", visible(address)))
         })?;
         if let Some(balance) = account.balances.iter().find(|balance| balance.asset == asset.id) {
             return Ok(asset.units(balance.amount));

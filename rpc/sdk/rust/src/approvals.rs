@@ -4,6 +4,7 @@ use crate::client::Client;
 use crate::error::Error;
 use crate::host::Signer;
 use crate::multi_party::sign_file;
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::transaction_file::TransactionFile;
 use quorate_types::state::AccountKey;
@@ -53,14 +54,14 @@ pub fn signer_name(key: PublicKey) -> String {
 }
 
 /// Returns an account's keys. An account that lists none, or does not exist yet, has the key of its address.
-fn keys_of(id: AccountId, account: Option<&AccountView>) -> Vec<AccountKey> {
+pub(crate) fn keys_of(id: AccountId, account: Option<&AccountView>) -> Vec<AccountKey> {
     let listed = account.map(|account| account.keys.clone()).filter(|keys| !keys.is_empty());
     listed.unwrap_or_else(|| vec![AccountKey { key: PublicKey(id.0), weight: 1 }])
 }
 
 impl fmt::Display for Approval {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of {} for {}", self.weight, self.threshold, self.account.bech32m())?;
+        write!(f, "{} of {} for {}", self.weight, self.threshold, visible(self.account))?;
         if self.weight < u32::from(self.threshold) {
             let missing: Vec<_> = self.missing.iter().copied().map(signer_name).collect();
             write!(f, ", not yet signed by {}", missing.join(", "))?;
@@ -173,7 +174,7 @@ impl Client {
                     approvals.check_sender(body, sender, found.height, self.0.host.unix_ms())
                 }
                 Some(_) => {}
-                None => approvals.notes.push(format!("The account {} does not exist yet.", id.bech32m())),
+                None => approvals.notes.push(format!("The account {} does not exist yet.", visible(id))),
             }
             let keys = keys_of(id, found.value.as_ref());
             permitted.extend(keys.iter().map(|listed| listed.key));

@@ -8,6 +8,7 @@ use crate::consent_policy::Consent;
 use crate::error::{Error, ErrorKind};
 use crate::lock::lock;
 use quorate_rpc_types::At;
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::state::{Account, AccountView, QueryState};
 use quorate_rpc_types::system_state::RegistrySettings;
 use quorate_types::proof::Hexed;
@@ -33,7 +34,7 @@ impl Client {
             }
             let (warning, is_final) = match self.organisation_awaiting(account).await {
                 Ok(Some(organisation)) if consent != Consent::Only(organisation) => {
-                    let warning = Consent::warning(account.bech32m(), organisation);
+                    let warning = Consent::warning(visible(account), organisation);
                     if consent != Consent::Warn {
                         return Err(Error::consent_refused(&warning));
                     }
@@ -69,7 +70,7 @@ impl Client {
         for account in once(body.account).chain(body.parties()) {
             warnings.extend(match self.organisation_awaiting(account).await {
                 Ok(organisation) => {
-                    organisation.map(|organisation| Consent::warning(account.bech32m(), organisation))
+                    organisation.map(|organisation| Consent::warning(visible(account), organisation))
                 }
                 Err(error) => describe_failure(account, &error),
             });
@@ -81,7 +82,7 @@ impl Client {
     /// because the node may lag behind the one that receives the transaction.
     async fn organisation_awaiting(&self, id: AccountId) -> Result<Option<OrganisationId>, Error> {
         let missing =
-            || Error::new(ErrorKind::NotFound, format_args!("the node has no account {}", id.bech32m()));
+            || Error::new(ErrorKind::NotFound, format_args!("the node has no account {}", visible(id)));
         let account = self.state(Account::new(id)).await?.value.ok_or_else(missing)?;
         self.awaiting_consent(&account, At::Latest).await
     }
@@ -121,7 +122,7 @@ impl Client {
 
 /// Returns the warning for a failed check. There is none while all accounts come from the genesis document.
 fn describe_failure(account: AccountId, error: &Error) -> Option<String> {
-    let account = account.bech32m();
+    let account = visible(account);
     (!is_before_first_block(error)).then(|| {
         format!("cannot check whether this transaction gives an organisation control of {account}: {error}")
     })

@@ -1,6 +1,7 @@
 //! The setting that decides whether a client gives an account's consent to its organisation.
 
 use crate::error::Error;
+use quorate_rpc_types::address::visible;
 use quorate_types::registry::RegistryCall;
 use quorate_types::{OrganisationId, TransactionBody};
 use std::fmt::Display;
@@ -37,7 +38,7 @@ impl Consent {
             if self != Self::Warn && self != Self::Only(organisation) {
                 let cause = format!(
                     "a step gives the consent of {} to the organisation {organisation}",
-                    actor.bech32m()
+                    visible(actor)
                 );
                 return Err(Error::consent_refused(&cause));
             }

@@ -80,7 +80,7 @@ impl Client {
     }
 
     /// Warns if an asset's issuer has another whose symbol differs only as `EURO` does from `EUR0`.
-    async fn look_alike_warning(&self, label: &AssetLabel) -> Result<Option<String>, Error> {
+    pub(crate) async fn look_alike_warning(&self, label: &AssetLabel) -> Result<Option<String>, Error> {
         let twins: Vec<_> =
             ascii_look_alikes(&label.symbol).filter_map(|twin| Text::new(twin).ok()).collect();
         for twin in twins {

@@ -41,7 +41,8 @@ pub enum ErrorKind {
     NeverCommitted,
     /// The transaction may have been committed, or may still be. [`Error::transaction`] identifies it.
     OutcomeUnknown,
-    /// The idempotency key was already used for a transaction with different steps (instructions).
+    /// The idempotency key was already used for a transaction with different steps (instructions). With the reason
+    /// `cancelled`, its account has cancelled it, and nothing was paid.
     IdempotencyConflict,
     /// The payment was already made, but no node still has its receipt.
     AlreadyExecuted,
@@ -149,6 +150,13 @@ impl Error {
         let mut error = Self::invalid(&message);
         let data = serde_json::json!({ "reason": reason });
         error.0.rpc = Some(RpcError { code: 0, message, data });
+        error
+    }
+
+    /// Creates the error for an idempotency key that its account has cancelled.
+    pub(crate) fn cancelled(message: String) -> Self {
+        let mut error = Self::refused("cancelled", message);
+        error.0.kind = ErrorKind::IdempotencyConflict;
         error
     }
 
@@ -320,7 +328,7 @@ impl Failure for Error {
     }
 }
 
-fn cause_of(steps: &[Step], receipt: &ReceiptView) -> String {
+pub(crate) fn cause_of(steps: &[Step], receipt: &ReceiptView) -> String {
     if let Some(cause) = explain_service_failure(steps, receipt) {
         return cause;
     }

@@ -2,7 +2,8 @@
 //!
 //! A [`Client`] talks to one or more nodes, fails over between them, and verifies state, blocks and receipts
 //! if it has the genesis document. An [`Account`] sends transactions and manages its nonces. The module
-//! [`private`] shares records that only some organisations can read.
+//! [`private`] shares records that only some organisations can read, and [`requests`] lets several payments wait for
+//! approval side by side.
 //!
 //! ```no_run
 //! use quorate_sdk::{Client, Error, SendOptions, signer_from_file, steps};
@@ -52,6 +53,7 @@ pub mod private;
 mod proxy;
 mod reads;
 mod receipt;
+pub mod requests;
 #[cfg(test)]
 mod scripted_node_tests;
 mod service;

@@ -1,13 +1,13 @@
 //! Queries the status of a transaction, and checks every final status against its proof.
 
 use crate::client::Client;
-use crate::error::Error;
+use crate::error::{Error, ErrorKind};
 use crate::failover::Attempts;
 use quorate_rpc_types::Call;
-use quorate_rpc_types::block::Outcome;
-use quorate_rpc_types::idempotency::{IdempotencyKey, fingerprint};
+use quorate_rpc_types::block::{Outcome, Tx};
+use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, keyed_payments};
 use quorate_rpc_types::state::Data;
-use quorate_rpc_types::status::{PaymentStatus, TxState, TxStatus, TxStatusView};
+use quorate_rpc_types::status::{PaymentStatus, StatusReason, TxState, TxStatus, TxStatusView};
 use quorate_sdk_logic::{Status, is_final, judge, proven_transaction, required, status};
 use quorate_types::proof::{Proof, ProofError};
 use quorate_types::{AccountId, Digest, Transaction, TransactionId};
@@ -71,10 +71,11 @@ impl Client {
     }
 
     /// Reports the status of the payment that `sender` made with an idempotency key. A status of `committed` is verified if
-    /// the client has a genesis document.
+    /// the client has a genesis document. The payment can also be one of a [payment request](crate::requests).
     ///
     /// # Errors
-    /// Fails if no node gives a valid response.
+    /// Fails with [`ErrorKind::IdempotencyConflict`] and the reason `cancelled` if the account has cancelled the key. Also
+    /// fails if no node gives a valid response.
     pub async fn payment_status(
         &self,
         sender: AccountId,
@@ -114,7 +115,13 @@ impl Client {
             min_height: Some(self.seen_height()),
             prove: true,
         };
-        let view: TxStatusView = self.call_node(node, PaymentStatus::METHOD, &json!(call)).await?;
+        let view: TxStatusView = match self.call_node(node, PaymentStatus::METHOD, &json!(call)).await {
+            // This is how a node reports a cancelled key, which the state must confirm.
+            Err(error) if error.kind() == ErrorKind::InvalidInput => {
+                return self.recorded_payment(sender, key).await?.map(Ok).ok_or(error);
+            }
+            view => view?,
+        };
         if !is_final(&view) {
             return Ok(Err(Box::new(view)));
         }
@@ -126,28 +133,44 @@ impl Client {
                     && matches!(light.verify(&proof.block), Err(ProofError::BeforePin { .. }))
             })
         };
-        let Some(proof) = view.proof.as_ref().filter(|proof| !precedes_checkpoint(proof)) else {
-            let entry = self.state(Data::new(sender, key.entry_key())).await?.value.ok_or_else(unrelated)?;
-            let message = format!(
-                "The payment was made at height {}, but no node has a receipt that can be verified.",
-                entry.written
-            );
-            let view = TxStatusView::new(
-                TxState::Committed,
-                quorate_rpc_types::status::StatusReason::Success,
-                message,
-                entry.written,
-            );
-            let fingerprint = Digest(entry.value[..].try_into().unwrap_or_default());
-            return Ok(Ok(Payment { fingerprint, status: Status::Open(Box::new(view)) }));
+        let proof = match (view.proof, view.committed) {
+            // A node sends no proof with a transaction that another account has sent.
+            (None, Some(committed)) => {
+                let found = self.ask(&Tx { id: committed.id, prove: true }).await;
+                found.ok().and_then(|found| found.proof)
+            }
+            (proof, _) => proof,
         };
-        self.verify(node, proof).await?;
-        let (transaction, answer) = proven_transaction(proof).ok_or_else(unrelated)?;
-        let is_payment =
-            transaction.body().account == sender && answer.committed.receipt.status == Outcome::Success;
-        let (_, steps) = IdempotencyKey::of(transaction.body())
-            .filter(|(own, _)| is_payment && own == key)
-            .ok_or_else(unrelated)?;
-        Ok(Ok(Payment { fingerprint: fingerprint(sender, steps), status: Status::Committed(answer) }))
+        let Some(proof) = proof.filter(|proof| !precedes_checkpoint(proof)) else {
+            return self.recorded_payment(sender, key).await?.map(Ok).ok_or_else(unrelated);
+        };
+        self.verify(node, &proof).await?;
+        let (transaction, answer) = proven_transaction(&proof).ok_or_else(unrelated)?;
+        let is_success = answer.committed.receipt.status == Outcome::Success;
+        let mut payments = keyed_payments(transaction.body()).into_iter();
+        let payment = payments.find(|one| is_success && one.payer == sender && one.key == *key);
+        let fingerprint = payment.ok_or_else(unrelated)?.fingerprint;
+        Ok(Ok(Payment { fingerprint, status: Status::Committed(answer) }))
+    }
+
+    /// Returns the payment that the state records under this key, without its receipt. It fails if the key is cancelled.
+    async fn recorded_payment(
+        &self,
+        sender: AccountId,
+        key: &IdempotencyKey,
+    ) -> Result<Option<Payment>, Error> {
+        let Some(entry) = self.state(Data::new(sender, key.entry_key())).await?.value else {
+            return Ok(None);
+        };
+        if entry.value[..] == *CANCELLED {
+            return Err(Error::cancelled(key.cancellation_message(entry.written)));
+        }
+        let message = format!(
+            "The payment was made at height {}, but no node has a receipt that can be verified.",
+            entry.written
+        );
+        let view = TxStatusView::new(TxState::Committed, StatusReason::Success, message, entry.written);
+        let fingerprint = Digest(entry.value[..].try_into().unwrap_or_default());
+        Ok(Some(Payment { fingerprint, status: Status::Open(Box::new(view)) }))
     }
 }

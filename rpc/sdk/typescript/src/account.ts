@@ -1,5 +1,6 @@
 /** An account that signs and sends transactions. */
 import type * as api from "./api.js";
+import { toHex } from "./bytes.js";
 import type { Client } from "./client.js";
 import type { Consent } from "./consent.js";
 import { type CallOptions, type Contract, type DeployOptions, succeeded } from "./contract.js";
@@ -8,6 +9,7 @@ import { type ErrorDetails, QuorateError } from "./errors.js";
 import { checkNames } from "./options.js";
 import { NativeProvider } from "./provider.js";
 import { Receipt } from "./records.js";
+import { type PaymentRequest, type RequestReview, type RequestedPayment, paymentJson, requestOf, reviewOf } from "./requests.js";
 import type { Signer } from "./signers.js";
 import type { CompilerOutput, SolidityArgument } from "./solidity.js";
 import { callService, transfer } from "./steps.js";
@@ -106,7 +108,7 @@ export class Account {
    * - `TransactionFailed`: the transaction was committed, but a step failed, so none took effect. `reason` gives the cause.
    * - `NeverCommitted`: the transaction has expired.
    * - `OutcomeUnknown`: the transaction may have been committed, or may still be. Pass the error's `transaction` to `Client.status`.
-   * - `IdempotencyConflict`: the idempotency key was already used for other steps.
+   * - `IdempotencyConflict`: the idempotency key was already used for other steps or, with the reason `cancelled`, was cancelled.
    * - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
    */
   async send(steps: api.StepInput[], options: SendOptions = {}): Promise<Receipt> {
@@ -182,7 +184,39 @@ export class Account {
     return new TransactionFile(((await this.#sign("prepare", steps, argumentsOf(steps, options), options.coSigners)) as { text: string }).text);
   }
 
-  /** Reports what became of the account's payment with this idempotency key. */
+  /**
+   * Creates a request for up to 21,000 payments from the account `payer`, which expires after at most 366 days.
+   *
+   * This account's first key is the author. It need not be one of the payer's keys, and it does not approve the request by
+   * creating it. Its signatures must be deterministic, as those of a key file are.
+   *
+   * Throws `IdempotencyConflict` if a reference is already paid or cancelled, and otherwise the errors of {@link send}.
+   */
+  async requestPayments(payer: AddressLike, payments: RequestedPayment[], options: { lifetimeMs: number }): Promise<PaymentRequest> {
+    checkNames(options, ["lifetimeMs"]);
+    return requestOf(await this.#sign("request_payments", [], { payer, payments: payments.map(paymentJson), lifetime_ms: options.lifetimeMs }));
+  }
+
+  /** Creates a request that cancels the unused references of another for ever, once it has been approved and submitted. */
+  async requestCancellation(request: PaymentRequest): Promise<PaymentRequest> {
+    return requestOf(await this.#sign("request_cancellation", [], { request: toHex(request.data) }));
+  }
+
+  /** Makes a request of this author void, and returns its review. Check its `state`, because a submission may have been first. */
+  async withdrawRequest(request: PaymentRequest): Promise<RequestReview> {
+    return reviewOf(await this.#sign("request_withdraw", [], { request: toHex(request.data) }));
+  }
+
+  /**
+   * Returns the steps with which an admin lets this account keep `count` payment requests open on a permissioned chain.
+   *
+   * Send them in transactions of up to 63 steps. The list is empty if nothing is left to register.
+   */
+  async carrierRegistrations(count: number): Promise<api.StepInput[]> {
+    return (await this.#run("request_registrations", { count })) as api.StepInput[];
+  }
+
+  /** Reports what became of the account's payment with this idempotency key, or throws `IdempotencyConflict` if it is cancelled. */
   paymentStatus(idempotencyKey: string): Promise<api.TxStatusView> {
     return this.#client.call("payment_status", { address: this, idempotency_key: idempotencyKey });
   }

@@ -12,6 +12,7 @@ import { checkNames } from "./options.js";
 import type { NodeOptions, TlsOptions } from "./platform.js";
 import { type GenesisSource, Proof, genesisHex } from "./proof.js";
 import { Receipt, TransactionEvent } from "./records.js";
+import { type PaymentRequest, type ReferenceState, type RequestReview, type RequestedPayment, paymentJson, requestOf, reviewOf } from "./requests.js";
 import { Signer } from "./signers.js";
 import type { CompilerOutput, SolidityArgument } from "./solidity.js";
 import { Statement, type StatementJson, type StatementOptions } from "./statement.js";
@@ -303,6 +304,43 @@ export class Client {
   async submit(file: TransactionFile): Promise<Receipt> {
     await this.#consent.check(file.content.account, file.content.instructions);
     return new Receipt(this, await this.#driver.run("submit", { file: toHex(file.data) }));
+  }
+
+  /** Describes a payment request for its approvers, and reports its state, which is verified if the client has a genesis document. */
+  async reviewRequest(request: PaymentRequest): Promise<RequestReview> {
+    return reviewOf(await this.#driver.run("request_review", { request: toHex(request.data) }));
+  }
+
+  /**
+   * Returns a copy with one more approval, which cannot be taken back. The signer signs once for every 21 payments.
+   *
+   * Throws `InvalidInput` if the key is not one of the payer's, or with the reason `request_closed` if the request is not open.
+   */
+  async approveRequest(request: PaymentRequest, signer: Signer): Promise<PaymentRequest> {
+    await this.#consent.check(request.payer.hex, []);
+    return requestOf(await this.#driver.run("request_approve", { request: toHex(request.data), signer: signer.publicKey }, [signer]));
+  }
+
+  /** Returns a copy with a signed decline, whose reason has at most 280 bytes. The other keys can still approve the request. */
+  async declineRequest(request: PaymentRequest, signer: Signer, reason = ""): Promise<PaymentRequest> {
+    return requestOf(await this.#driver.run("request_decline", { request: toHex(request.data), signer: signer.publicKey, reason }, [signer]));
+  }
+
+  /**
+   * Submits an approved payment request, and returns its review. Check its `state`. It is safe to repeat this.
+   *
+   * Throws `InvalidInput` with the reason `not_approved` if approvals are missing, and with `would_fail` if the payer lacks the
+   * funds or a simulation fails. The approvals stay valid then. It can also throw the errors of {@link submit}.
+   */
+  async submitRequest(request: PaymentRequest): Promise<RequestReview> {
+    await this.#consent.check(request.payer.hex, []);
+    return reviewOf(await this.#driver.run("request_submit", { request: toHex(request.data) }));
+  }
+
+  /** Reports for each payment whether it was made. The result is verified if the client has a genesis document. */
+  async referenceStates(payer: AddressLike, payments: RequestedPayment[]): Promise<ReferenceState[]> {
+    const args = { payer: new Address(payer).hex, payments: payments.map(paymentJson) };
+    return (await this.#driver.run("request_reference_states", args)) as ReferenceState[];
   }
 
   /**

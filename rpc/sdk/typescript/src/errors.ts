@@ -92,7 +92,7 @@ export class NeverCommitted extends QuorateError {}
 /** The transaction may have been committed, or may still be. */
 export class OutcomeUnknown extends QuorateError {}
 
-/** The idempotency key was already used for other steps. */
+/** The idempotency key was already used for other steps or, with the reason `cancelled`, was cancelled. */
 export class IdempotencyConflict extends QuorateError {}
 
 /** The payment was already made, but no node still has its receipt. */

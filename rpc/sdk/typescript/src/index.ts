@@ -23,6 +23,7 @@ export {
 export { type ContractTrust, type GenesisSource, Proof, type ProvenCode, type ProvenLogs, type ProvenResponse } from "./proof.js";
 export { NativeProvider, ProviderRpcError } from "./provider.js";
 export { type AssetMovement, Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
+export { PaymentRequest, type PaymentReview, type ReferenceState, type RequestReview, type RequestedPayment } from "./requests.js";
 export { Assertion, type KeyKind } from "./signatures.js";
 export { LocalSigner, Signer } from "./signers.js";
 export type { CompilerOutput, SolidityArgument, Variable } from "./solidity.js";

@@ -2,7 +2,7 @@
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
 use quorate_sdk::Error;
-use quorate_sdk::api::key_signature::{plain_signature, signing_input};
+use quorate_sdk::api::key_signature::{plain_signature, possible_passkeys, signing_input};
 use quorate_sdk::keys::{self, AccountKeyFile, AccountSecret, EncryptedKey, KeySource};
 use quorate_sdk::types::crypto::KeyKind;
 use quorate_sdk::types::transaction::wallet_message;
@@ -27,6 +27,11 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "decode_signature" => {
             |arguments| Ok(json!(hex::encode(keys::decode_signature(&bytes(arguments, "printed")?))))
         }
+        "possible_passkeys" => |arguments| {
+            let (data, client) = (bytes(arguments, "authenticator_data")?, bytes(arguments, "client_data")?);
+            let keys = possible_passkeys(&bytes(arguments, "signature")?, &data, &client);
+            Ok(json!(keys.map_err(Error::invalid)?))
+        },
         "read_key_file" => read_key_file,
         "write_key_file" => write_key_file,
         _ => return None,

@@ -12,7 +12,7 @@
 //! one of these:
 //!
 //! - `operation`, `arguments` and a `random` text that is never repeated start a task. `keys.rs`, `offline.rs`,
-//!   `online.rs` and `private.rs` list the operations.
+//!   `online.rs`, `private.rs` and `requests.rs` list the operations.
 //! - `result` resumes a task. It is `{"status": N}`, `{"signatures": [...]}`, `{"failure": TEXT}` or `{}` after a pause.
 //! - Neither of them cancels the task.
 //!
@@ -32,6 +32,7 @@ mod online;
 mod private;
 mod provider;
 mod rehearsal;
+mod requests;
 mod tasks;
 mod trust;
 mod vectors;

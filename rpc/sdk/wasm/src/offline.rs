@@ -2,7 +2,8 @@
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
 use crate::trust::proof_file;
-use crate::{contract_proofs, contracts};
+use crate::{contract_proofs, contracts, requests};
+use quorate_sdk::api::address::visible;
 use quorate_sdk::api::building::{AssembledView, EncodedTxView, KeySignature};
 use quorate_sdk::api::description::describe;
 use quorate_sdk::api::steps::StepInput;
@@ -26,7 +27,9 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "address" => |arguments| {
             let id: AccountId = argument(arguments, "address")?;
             let (evm, kind) = (account_address(id).checksummed(), KeyKind::of(PublicKey(id.0)));
-            Ok(json!({ "hex": id, "bech32m": id.bech32m(), "evm": evm, "kind": kind }))
+            Ok(
+                json!({ "hex": id, "bech32m": id.bech32m(), "evm": evm, "kind": kind, "visible": visible(id) }),
+            )
         },
         "native" => |_| Ok(json!(Asset::native())),
         "asset_id" => |arguments| {
@@ -72,6 +75,9 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         },
         "remove_signature" => remove_signature,
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
+        "read_payment_request" => requests::read,
+        "merge_payment_requests" => requests::merge,
+        "payment_request_files" => requests::files,
         "proxy" => |arguments| {
             let variable = |name: &str| arguments["variables"][name].as_str().map(str::to_owned);
             Ok(json!(Proxy::for_url(&argument::<String>(arguments, "url")?, variable)?))

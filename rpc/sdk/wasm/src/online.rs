@@ -3,7 +3,8 @@
 use crate::offline::{file_json, steps, transaction_file};
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file};
 use crate::trust::checkpoint;
-use crate::{contract_proofs, contracts, private};
+use crate::{contract_proofs, contracts, private, requests};
+use quorate_sdk::api::account_names::AccountName;
 use quorate_sdk::api::block::{
     Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
     TransactionAnswer, Tx,
@@ -16,7 +17,9 @@ use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
 use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
 use quorate_sdk::types::{Height, PublicKey, Transaction};
-use quorate_sdk::{Account, Asset, Client, Error, ErrorKind, Host, SendOptions, Settings, Signer, sign_file};
+use quorate_sdk::{
+    Account, Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, Signer, sign_file,
+};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -37,6 +40,9 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         &CLIENT.with_borrow(Clone::clone).ok_or_else(|| Error::invalid("this instance has no client"))?;
     if let Some(operation) = operation.strip_prefix("private_") {
         return private::run(client, operation, arguments).await;
+    }
+    if let Some(operation) = operation.strip_prefix("request_") {
+        return Box::pin(requests::run(client, operation, arguments)).await;
     }
     let text = |name| argument::<String>(arguments, name);
     Ok(match operation {
@@ -76,21 +82,19 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "sign_terms" => private::sign_terms(client, arguments).await?,
         "ethereum_request" => crate::provider::run(client, &account(client, arguments)?, arguments).await?,
         "skip_nonce" => json!(account(client, arguments)?.skip_nonce(argument(arguments, "nonce")?).await?),
-        "send_many" => {
-            let each = arguments["transactions"].as_array().into_iter().flatten();
-            let transactions =
-                each.map(|one| Ok((steps(one)?, options(one)?))).collect::<Result<_, Error>>()?;
-            let results = account(client, arguments)?.send_many(transactions).await?;
-            results
-                .into_iter()
-                .map(|result| {
-                    result
-                        .map_or_else(|error| json!({ "error": error_json(&error) }), |receipt| json!(receipt))
-                })
-                .collect()
-        }
+        "send_many" => send_many(client, arguments).await?,
         _ => return Err(Error::invalid(format_args!("there is no operation {operation:?}"))),
     })
+}
+
+async fn send_many(client: &Client, arguments: &Value) -> Outcome {
+    let each = arguments["transactions"].as_array().into_iter().flatten();
+    let transactions = each.map(|one| Ok((steps(one)?, options(one)?))).collect::<Result<_, Error>>()?;
+    let results = account(client, arguments)?.send_many(transactions).await?;
+    let to_json = |result: Result<Receipt, Error>| {
+        result.map_or_else(|error| json!({ "error": error_json(&error) }), |receipt| json!(receipt))
+    };
+    Ok(results.into_iter().map(to_json).collect())
 }
 
 async fn approve(client: &Client, arguments: &Value) -> Outcome {
@@ -126,7 +130,7 @@ fn signers(arguments: &Value, name: &str) -> Result<Vec<Arc<dyn Signer>>, Error>
     Ok(keys.into_iter().map(|key| Arc::new(EffectSigner(key)) as Arc<dyn Signer>).collect())
 }
 
-fn account(client: &Client, arguments: &Value) -> Result<Account, Error> {
+pub(crate) fn account(client: &Client, arguments: &Value) -> Result<Account, Error> {
     Ok(client.account_at(argument(arguments, "address")?, signers(arguments, "signers")?))
 }
 
@@ -166,6 +170,7 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         CollectionRecords::METHOD => state::<CollectionRecords>(client, arguments).await,
         RegistrySettings::METHOD => state::<RegistrySettings>(client, arguments).await,
         Membership::METHOD => state::<Membership>(client, arguments).await,
+        AccountName::METHOD => state::<AccountName>(client, arguments).await,
         AssetControls::METHOD => state::<AssetControls>(client, arguments).await,
         HoldOf::METHOD => state::<HoldOf>(client, arguments).await,
         HoldsOf::METHOD => state::<HoldsOf>(client, arguments).await,

@@ -1,6 +1,7 @@
 //! Explains the calls of the registry, the escrow, the service and a controlled asset's token to the people who sign them.
 
 use super::{Assets, quoted};
+use crate::address::visible;
 use crate::operations::calls::{SystemCall, hold_id, time_of};
 use quorate_types::contracts::{ESCROW, SERVICE, account_address};
 use quorate_types::registry::{RegistryCall, Setting};
@@ -26,7 +27,7 @@ impl Meaning {
             let effect = format!("sends the operation {} to the chain's service", quoted(input));
             let risk = format!(
                 "runs the service on behalf of {}. Its effects depend on the service's code and state",
-                actor.bech32m()
+                visible(actor)
             );
             return Some(Self { effect, risk: Some(risk) });
         }
@@ -78,9 +79,9 @@ fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) 
             let verb = if *account == actor { "moves" } else { "agrees to move" };
             let place =
                 to.map_or_else(|| "no organisation".to_owned(), |id| format!("the organisation {id}"));
-            format!("{verb} {} to {place}, which removes its role admin if it has that", account.bech32m())
+            format!("{verb} {} to {place}, which removes its role admin if it has that", visible(*account))
         }
-        RegistryCall::Dismiss(account) => format!("removes {} from its organisation", account.bech32m()),
+        RegistryCall::Dismiss(account) => format!("removes {} from its organisation", visible(*account)),
         RegistryCall::ControlAsset(token, powers) => {
             format!("gives the issuer exactly the powers [{powers}] over {}", name(*token, assets))
         }
@@ -101,7 +102,7 @@ fn consent_risk(account: AccountId, organisation: OrganisationId) -> String {
     format!(
         "gives the consent of {} to the organisation {organisation}. Its admins can then replace the account's keys and \
          take its funds",
-        account.bech32m()
+        visible(account)
     )
 }
 

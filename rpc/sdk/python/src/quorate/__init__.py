@@ -12,6 +12,7 @@ from ._private import Collection, Vault
 from ._private_records import DisclosedRecord, Disclosure, Erasure, Fields, PrivateRecord, StoredRecord, UnexaminedRecord
 from ._proofs import Proof
 from ._records import AssetMovement, Event, Payment, Transfer
+from ._requests import PaymentRequest, PaymentReview, ReferenceState, RequestedPayment, RequestReview
 from ._signatures import Assertion, KeyKind
 from ._signers import CallbackSigner, CommandSigner, LocalSigner, Pkcs11Signer, Signer
 from ._solidity import Contract
@@ -56,6 +57,8 @@ __all__ = [
     "Movement",
     "Node",
     "Payment",
+    "PaymentRequest",
+    "PaymentReview",
     "Pkcs11Signer",
     "PrivateRecord",
     "Proof",
@@ -63,6 +66,9 @@ __all__ = [
     "ProvenLogs",
     "QuorateError",
     "Receipt",
+    "ReferenceState",
+    "RequestReview",
+    "RequestedPayment",
     "Signer",
     "Statement",
     "StoredRecord",

@@ -7,7 +7,7 @@ import os
 import re
 import ssl
 from collections.abc import AsyncIterator, Iterable, Sequence
-from datetime import date
+from datetime import date, timedelta
 from typing import Any, cast
 
 from typing_extensions import Self
@@ -27,6 +27,7 @@ from ._files import PathLike
 from ._http import Node, check_token
 from ._proofs import Proof, genesis_hex
 from ._records import Committed, Event, Payment
+from ._requests import PaymentRequest, ReferenceState, RequestedPayment, RequestReview, payment_json, review_from_json
 from ._signers import Signer
 from ._statements import Statement
 from ._transaction_file import Approval, Approvals, Description, TransactionFile
@@ -275,6 +276,38 @@ class AsyncClient:
         await self._consent.check(file.content["account"], [file.content["instructions"]])
         return AsyncReceipt(self, await self._driver.run("submit", {"file": file.data.hex()}))
 
+    async def review_request(self, request: PaymentRequest) -> RequestReview:
+        """Describes a payment request for its approvers, and reports its state, which is verified if the client has a genesis document."""
+        return review_from_json(await self._driver.run("request_review", {"request": request.data.hex()}))
+
+    async def approve_request(self, request: PaymentRequest, signer: Signer) -> PaymentRequest:
+        """Returns a copy with one more approval, which cannot be taken back. The signer signs once for every 21 payments.
+
+        Raises `InvalidInput` if the key is not one of the payer's, or with the reason `request_closed` if the request is not open.
+        """
+        await self._consent.check(request.payer.hex, [])
+        arguments = {"request": request.data.hex(), "signer": signer.public_key}
+        return PaymentRequest((await self._driver.run("request_approve", arguments, [signer]))["text"])
+
+    async def decline_request(self, request: PaymentRequest, signer: Signer, reason: str = "") -> PaymentRequest:
+        """Returns a copy with a signed decline, whose reason has at most 280 bytes. The other keys can still approve the request."""
+        arguments = {"request": request.data.hex(), "signer": signer.public_key, "reason": reason}
+        return PaymentRequest((await self._driver.run("request_decline", arguments, [signer]))["text"])
+
+    async def submit_request(self, request: PaymentRequest) -> RequestReview:
+        """Submits an approved payment request, and returns its review. Check its `state`. It is safe to repeat this.
+
+        Raises `InvalidInput` with the reason `not_approved` if approvals are missing, and with `would_fail` if the payer lacks the
+        funds or a simulation fails. The approvals stay valid then. It can also raise the errors of `submit`.
+        """
+        await self._consent.check(request.payer.hex, [])
+        return review_from_json(await self._driver.run("request_submit", {"request": request.data.hex()}))
+
+    async def reference_states(self, payer: AddressLike, payments: Iterable[RequestedPayment]) -> list[ReferenceState]:
+        """Reports for each payment whether it was made. The result is verified if the client has a genesis document."""
+        arguments = {"payer": payer, "payments": [payment_json(one) for one in payments]}
+        return [ReferenceState(**one) for one in await self._driver.run("request_reference_states", arguments)]
+
     async def events(
         self,
         *,
@@ -389,7 +422,7 @@ class AsyncAccount:
         - `TransactionFailed`: the transaction was committed, but a step failed, so none took effect. `reason` gives the cause.
         - `NeverCommitted`: the transaction has expired.
         - `OutcomeUnknown`: the transaction may have been committed, or may still be. Pass the error's `transaction` to `Client.status`.
-        - `IdempotencyConflict`: the idempotency key was already used for other steps.
+        - `IdempotencyConflict`: the idempotency key was already used for other steps or, with the reason `cancelled`, was cancelled.
         - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
         """
         payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
@@ -466,8 +499,37 @@ class AsyncAccount:
         payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
         return TransactionFile((await self._run("prepare", vars(payment)))["text"])
 
+    async def request_payments(self, payer: AddressLike, payments: Iterable[RequestedPayment], lifetime: timedelta) -> PaymentRequest:
+        """Creates a request for up to 21,000 payments from the account `payer`, which expires after at most 366 days.
+
+        This account's first key is the author. It need not be one of the payer's keys, and it does not approve the request by
+        creating it. Its signatures must be deterministic, as those of a key file are.
+
+        Raises `IdempotencyConflict` if a reference is already paid or cancelled, and otherwise the errors of `send`.
+        """
+        if not isinstance(lifetime, timedelta):
+            raise InvalidInput(f"the lifetime must be a timedelta, not {lifetime!r}")
+        lifetime_ms = max(lifetime // timedelta(milliseconds=1), 0)
+        arguments = {"payer": payer, "payments": [payment_json(one) for one in payments], "lifetime_ms": lifetime_ms}
+        return PaymentRequest((await self._run("request_payments", arguments))["text"])
+
+    async def request_cancellation(self, request: PaymentRequest) -> PaymentRequest:
+        """Creates a request that cancels the unused references of another for ever, once it has been approved and submitted."""
+        return PaymentRequest((await self._run("request_cancellation", {"request": request.data.hex()}))["text"])
+
+    async def withdraw_request(self, request: PaymentRequest) -> RequestReview:
+        """Makes a request of this author void, and returns its review. Check its `state`, because a submission may have been first."""
+        return review_from_json(await self._run("request_withdraw", {"request": request.data.hex()}))
+
+    async def carrier_registrations(self, count: int) -> list[api.StepInput]:
+        """Returns the steps with which an admin lets this account keep `count` payment requests open on a permissioned chain.
+
+        Send them in transactions of up to 63 steps. The list is empty if nothing is left to register.
+        """
+        return cast("list[api.StepInput]", await self._run("request_registrations", {"count": count}))
+
     async def payment_status(self, idempotency_key: str) -> api.TxStatusView:
-        """Reports what became of the account's payment with this idempotency key."""
+        """Reports what became of the account's payment with this idempotency key, or raises `IdempotencyConflict` if it is cancelled."""
         return await self._client.api.payment_status(self, idempotency_key)
 
     async def skip_nonce(self, nonce: int) -> bool:

@@ -75,7 +75,7 @@ class OutcomeUnknown(QuorateError):
 
 
 class IdempotencyConflict(QuorateError):
-    """The idempotency key was already used for other steps."""
+    """The idempotency key was already used for other steps or, with the reason `cancelled`, was cancelled."""
 
 
 class AlreadyExecuted(QuorateError):

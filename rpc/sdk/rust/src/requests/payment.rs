@@ -1,0 +1,131 @@
+//! A payment with its reference, and what the chain has recorded under that reference.
+
+use crate::amount::AssetAmount;
+use crate::client::Client;
+use crate::error::Error;
+use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, fingerprint};
+use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany, Written};
+use quorate_types::codec::{Bytes, List};
+use quorate_types::instruction::MEMO_BYTES_MAX;
+use quorate_types::{AccountId, Amount, AssetId, Height, Instruction, Step};
+use serde::{Deserialize, Serialize};
+
+/// A transfer that is made at most once.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Payment {
+    /// The payment's idempotency key, which is unique among the payer's payments.
+    pub reference: IdempotencyKey,
+    /// The recipient.
+    pub to: AccountId,
+    /// The asset's id.
+    pub asset: AssetId,
+    /// The amount in the asset's smallest unit.
+    pub amount: Amount,
+    /// Public data for the recipient, which may be empty.
+    pub memo: Bytes<MEMO_BYTES_MAX>,
+}
+
+/// What the chain has recorded under a payment's reference.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ReferenceState {
+    /// Nothing is recorded, so the payment has not been made.
+    Unused,
+    /// The payment was made.
+    Paid {
+        /// The height of the payment's block.
+        height: Height,
+    },
+    /// The payer has cancelled the reference, so no payment can use it.
+    Cancelled,
+    /// The reference was used for a different payment.
+    Conflict,
+}
+
+impl Payment {
+    /// Creates a payment from its fields.
+    #[must_use]
+    pub const fn new(
+        reference: IdempotencyKey,
+        to: AccountId,
+        asset: AssetId,
+        amount: Amount,
+        memo: Bytes<MEMO_BYTES_MAX>,
+    ) -> Self {
+        Self { reference, to, asset, amount, memo }
+    }
+
+    /// Creates a payment with a reference and a memo that are given as text.
+    ///
+    /// # Errors
+    /// Fails if the reference is not a valid idempotency key, or if the memo has more than 256 bytes.
+    pub fn of(reference: &str, to: AccountId, amount: &AssetAmount, memo: &str) -> Result<Self, Error> {
+        let reference = reference.parse().map_err(Error::invalid)?;
+        let memo =
+            Bytes::new(memo.into()).map_err(|error| Error::invalid(format_args!("invalid memo: {error}")))?;
+        Ok(Self::new(reference, to, amount.asset.id, amount.units, memo))
+    }
+
+    /// Returns the transfer step. Sent by the payer with the reference as its idempotency key, it makes the same payment.
+    #[must_use]
+    pub fn step(&self) -> Step {
+        let Self { to, asset, amount, .. } = *self;
+        Instruction::Transfer { to, asset, amount, memo: self.memo.clone() }.into()
+    }
+}
+
+impl ReferenceState {
+    /// Interprets a reference's data entry. Without a `payment` to compare it with, every payment counts as `Paid`.
+    pub(super) fn of(entry: Option<&Written>, payer: AccountId, payment: Option<&Payment>) -> Self {
+        let Some(entry) = entry else { return Self::Unused };
+        if entry.value[..] == *CANCELLED {
+            Self::Cancelled
+        } else if payment.is_none_or(|payment| entry.value[..] == fingerprint(payer, &[payment.step()]).0) {
+            Self::Paid { height: entry.written }
+        } else {
+            Self::Conflict
+        }
+    }
+}
+
+impl Client {
+    /// Returns the state of each payment's reference, in the same order. It is verified if the client has a genesis document.
+    ///
+    /// # Errors
+    /// Fails if no node gives a valid response.
+    pub async fn reference_states(
+        &self,
+        payer: AccountId,
+        payments: &[Payment],
+    ) -> Result<Vec<ReferenceState>, Error> {
+        let references: Vec<_> = payments.iter().map(|payment| &payment.reference).collect();
+        let entries = match self.reference_entries(payer, &references).await {
+            // Nothing can be proven before the first block, but nothing can have been paid either.
+            Err(error) if error.reason() == Some("not_provable") && self.seen_height() == Height::ZERO => {
+                vec![None; payments.len()]
+            }
+            entries => entries?,
+        };
+        let states = payments.iter().zip(&entries);
+        Ok(states.map(|(payment, entry)| ReferenceState::of(entry.as_ref(), payer, Some(payment))).collect())
+    }
+
+    /// Returns the data entry of each reference.
+    pub(super) async fn reference_entries(
+        &self,
+        payer: AccountId,
+        references: &[&IdempotencyKey],
+    ) -> Result<Vec<Option<Written>>, Error> {
+        let mut entries = Vec::with_capacity(references.len());
+        for chunk in references.chunks(DATA_KEYS_MAX) {
+            let keys = List::new(chunk.iter().map(|reference| reference.entry_key()).collect())?;
+            let found = self.state(DataMany::new(payer, keys)).await?.value;
+            let found = found.filter(|found| found.entries.len() == chunk.len());
+            entries.extend(found.ok_or_else(|| Error::unverified("it lacks some data entries"))?.entries);
+        }
+        Ok(entries)
+    }
+}

@@ -1,0 +1,388 @@
+//! Describes a request and its state in words. Every word comes from the signed terms or from the chain's state.
+
+use super::file::{Decline, PaymentRequest};
+use super::payment::ReferenceState;
+use super::standing::{RequestState, Standing, TOO_MANY_KEYS, fewest_keys};
+use super::terms::totals;
+use crate::client::Client;
+use crate::consent_policy::Consent;
+use crate::error::{Error, cause_of};
+use quorate_rpc_types::At;
+use quorate_rpc_types::address::visible;
+use quorate_rpc_types::block::{Outcome, ReceiptView, Tx};
+use quorate_rpc_types::description::AssetLabel;
+use quorate_rpc_types::idempotency::IdempotencyKey;
+use quorate_rpc_types::status::TxState;
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::state::AccountStatus;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Amount, AssetId, Digest, Height, PublicKey, TimestampMs};
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// A payment request in words, with its approvals and its state on the chain.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RequestReview {
+    /// The request's id.
+    pub id: Digest,
+    /// The request's state.
+    pub state: RequestState,
+    /// Whether the request cancels its references instead of paying them.
+    pub is_cancellation: bool,
+    /// The account that pays.
+    pub payer: AccountId,
+    /// The key that created the request.
+    pub author: PublicKey,
+    /// The block time from which the request can no longer take effect, in Unix milliseconds.
+    pub expires_ms: TimestampMs,
+    /// Whether an open request has expired by this machine's clock. Only a later block can prove that.
+    pub is_overdue: bool,
+    /// Sentences with the number of payments, the total of each asset, the author, the expiry and the outcome.
+    pub summary: Vec<String>,
+    /// The total of each asset. A cancellation has none.
+    pub totals: Vec<Total>,
+    /// The payments, or the references to cancel, in order.
+    pub payments: Vec<PaymentReview>,
+    /// The total weight of the keys in `signed`.
+    pub weight: u32,
+    /// The weight that the payer needs.
+    pub threshold: u16,
+    /// The payer's keys that have approved.
+    pub signed: Vec<PublicKey>,
+    /// The payer's other keys, including those that have declined.
+    pub missing: Vec<PublicKey>,
+    /// The declines by keys in `missing`.
+    pub declined: Vec<Decline>,
+    /// The number of signatures that an approval takes. A passkey or a wallet asks for each one.
+    pub signatures_per_approval: usize,
+    /// Obstacles, risks and causes of failure, each with the next step.
+    pub warnings: Vec<String>,
+    /// Whether the state was verified against the genesis document.
+    pub verified: bool,
+    /// The height of the block that the state refers to.
+    pub height: Height,
+    /// The timestamp of the block that the state refers to, in Unix milliseconds. A node can hide later blocks.
+    pub timestamp_ms: TimestampMs,
+}
+
+/// The sum of a request's payments in one asset, in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Total {
+    /// The amount, such as `5.25 EUR`.
+    pub amount: String,
+    /// The address of the asset's issuer, unless the asset is native or unknown.
+    pub issuer: Option<String>,
+}
+
+/// One payment of a request in words. In a cancellation, `to`, `amount` and `memo` are empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct PaymentReview {
+    /// The payment's reference.
+    pub reference: IdempotencyKey,
+    /// The recipient's address with its checksum.
+    pub to: String,
+    /// The amount, such as `5.25 EUR`. It names the issuer if the request has several assets.
+    pub amount: String,
+    /// The memo with invisible characters escaped, or in hexadecimal if it is not text.
+    pub memo: String,
+    /// The payment's state.
+    pub state: PaymentState,
+    /// The height of the block in which the payment was made.
+    pub height: Option<Height>,
+}
+
+/// The state of one payment of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum PaymentState {
+    /// The request can still pay or cancel the reference.
+    Waiting,
+    /// The payment was made.
+    Paid,
+    /// The reference is unused, but this request can no longer pay or cancel it. A new request can.
+    Unpaid,
+    /// The payer has cancelled the reference.
+    Cancelled,
+    /// The reference was used for a different payment.
+    Conflict,
+}
+
+/// The labels of a request's assets, as the chain has them.
+pub(super) struct Labels(BTreeMap<AssetId, AssetLabel>);
+
+impl Labels {
+    fn short(&self, asset: AssetId, amount: Amount) -> String {
+        match self.0.get(&asset) {
+            Some(label) => label.amount(amount),
+            None if asset == AssetId::NATIVE => format!("{amount} {NATIVE_SYMBOL}"),
+            None => format!("{amount} units of the asset {asset}"),
+        }
+    }
+
+    fn total(&self, asset: AssetId, amount: Amount) -> Total {
+        Total {
+            amount: self.short(asset, amount),
+            issuer: self.0.get(&asset).map(|label| visible(label.issuer)),
+        }
+    }
+
+    pub(super) fn with_issuer(&self, asset: AssetId, amount: Amount) -> String {
+        match self.total(asset, amount) {
+            Total { amount, issuer: Some(issuer) } => format!("{amount} issued by {issuer}"),
+            Total { amount, .. } => amount,
+        }
+    }
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+fn rows(request: &PaymentRequest, standing: &Standing, labels: &Labels) -> Vec<PaymentReview> {
+    let payments = request.payments();
+    let has_one_asset = payments.iter().all(|payment| payment.asset == payments[0].asset);
+    let mut states = Vec::new();
+    for (part, references) in standing.progress.references.iter().enumerate() {
+        let is_possible = standing.progress.is_possible(part);
+        states.extend(references.iter().map(|state| match state {
+            ReferenceState::Unused if is_possible => (PaymentState::Waiting, None),
+            ReferenceState::Unused => (PaymentState::Unpaid, None),
+            ReferenceState::Paid { height } => (PaymentState::Paid, Some(*height)),
+            ReferenceState::Cancelled => (PaymentState::Cancelled, None),
+            ReferenceState::Conflict => (PaymentState::Conflict, None),
+        }));
+    }
+    let mut rows = Vec::new();
+    for (reference, (state, height)) in request.references().into_iter().zip(states) {
+        let (to, amount, memo) = Default::default();
+        rows.push(PaymentReview { reference: reference.clone(), to, amount, memo, state, height });
+    }
+    let amount = if has_one_asset { Labels::short } else { Labels::with_issuer };
+    for (row, payment) in rows.iter_mut().zip(payments) {
+        row.to = visible(payment.to);
+        row.amount = amount(labels, payment.asset, payment.amount);
+        row.memo = match std::str::from_utf8(&payment.memo) {
+            Ok(text) => shown(text).into_owned(),
+            Err(_) => format!("0x{}", hex::encode(&*payment.memo)),
+        };
+    }
+    rows
+}
+
+fn summary(request: &PaymentRequest, standing: &Standing, labels: &Labels) -> Result<Vec<String>, Error> {
+    let (payer, count) = (visible(request.payer()), request.references().len());
+    let mut lines = vec![if request.is_cancellation() {
+        format!("Cancellation of {} of {payer}, for ever.", counted(count, "payment reference"))
+    } else {
+        format!("{} from {payer}.", counted(count, "payment"))
+    }];
+    for (asset, total) in totals(request.payments())? {
+        lines.push(format!("Total: {}.", labels.with_issuer(asset, total)));
+    }
+    let relation = if standing.keys().contains(&request.author()) { "one" } else { "not one" };
+    lines.push(format!(
+        "Requested by {}, which is {relation} of the payer's keys.",
+        visible(request.author().into())
+    ));
+    lines.push(format!("Valid before {}.", request.expires_ms().utc()));
+    Ok(lines)
+}
+
+impl RequestReview {
+    fn count(&self, state: PaymentState) -> usize {
+        self.payments.iter().filter(|payment| payment.state == state).count()
+    }
+
+    /// Adds the numbers of payments in each state, unless all are waiting, and says what to do about them.
+    fn add_outcome(&mut self) {
+        let (waiting, unpaid) = (self.count(PaymentState::Waiting), self.count(PaymentState::Unpaid));
+        if waiting == self.payments.len() {
+            return;
+        }
+        let counts = [
+            (self.count(PaymentState::Paid), "paid"),
+            (self.count(PaymentState::Cancelled), "cancelled"),
+            (self.count(PaymentState::Conflict), "with a reference that another payment has used"),
+            (unpaid, if self.is_cancellation { "not cancelled" } else { "not paid" }),
+            (waiting, "waiting"),
+        ];
+        let counts: Vec<_> = counts
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, words)| format!("{count} {words}"))
+            .collect();
+        self.summary.push(format!("Outcome: {}.", counts.join(", ")));
+        if unpaid > 0 && !matches!(self.state, RequestState::Withdrawn | RequestState::Expired) {
+            let verb = if self.is_cancellation { "cancel" } else { "pay" };
+            self.warnings.push(format!(
+                "This request can no longer {verb} {}. Create a new request with the same references for the rest.",
+                counted(unpaid, "unused reference")
+            ));
+        }
+        if waiting > 0 && !self.state.is_open() {
+            self.warnings.push(format!(
+                "Anybody with a fully approved copy can still make {}. Withdraw or cancel the request to prevent that.",
+                counted(waiting, "payment")
+            ));
+        }
+    }
+}
+
+/// Names the payment and the cause in the receipt of a part that has failed.
+pub(super) fn failure(request: &PaymentRequest, part: usize, receipt: &ReceiptView) -> String {
+    let cause = cause_of(&request.parts[part].body.instructions, receipt);
+    match receipt.instruction.and_then(|step| request.terms.reference_at(part, step.into())) {
+        Some(reference) => format!("{cause} (reference \"{reference}\")"),
+        None => cause,
+    }
+}
+
+impl Client {
+    /// Describes a payment request for its approvers, and reports its state.
+    ///
+    /// The payments come from the same bytes that [`Self::approve_request`] signs. Symbols, decimals, keys and states come
+    /// from the chain, and are verified if the client has a genesis document.
+    ///
+    /// # Errors
+    /// Fails if the request is for another chain, if the payer does not exist, or if no node gives a valid response.
+    pub async fn review_request(&self, request: &PaymentRequest) -> Result<RequestReview, Error> {
+        let standing = self.standing(request).await?;
+        Box::pin(self.review_with(request, &standing)).await
+    }
+
+    pub(super) async fn review_with(
+        &self,
+        request: &PaymentRequest,
+        standing: &Standing,
+    ) -> Result<RequestReview, Error> {
+        let labels = self.labels_of(request).await?;
+        let missing: Vec<_> = standing.missing.iter().map(|listed| listed.key).collect();
+        let mut review = RequestReview {
+            id: request.id(),
+            state: standing.state,
+            is_cancellation: request.is_cancellation(),
+            payer: request.payer(),
+            author: request.author(),
+            expires_ms: request.expires_ms(),
+            is_overdue: standing.state.is_open() && self.is_overdue(request),
+            summary: summary(request, standing, &labels)?,
+            totals: totals(request.payments())?
+                .into_iter()
+                .map(|(asset, total)| labels.total(asset, total))
+                .collect(),
+            payments: rows(request, standing, &labels),
+            weight: standing.signed.iter().map(|listed| u32::from(listed.weight)).sum(),
+            threshold: standing.payer.threshold,
+            signed: standing.signed.iter().map(|listed| listed.key).collect(),
+            declined: missing.iter().filter_map(|key| request.decline_of(*key)).collect(),
+            missing,
+            signatures_per_approval: request.parts.len() - standing.progress.used_parts,
+            warnings: Vec::new(),
+            verified: self.is_verifying(),
+            height: standing.height,
+            timestamp_ms: standing.timestamp_ms,
+        };
+        if review.state.is_open() {
+            review.warnings = self.obstacles(request, standing, &labels).await?;
+        }
+        self.explain_used_nonce(request, standing, &mut review).await;
+        review.add_outcome();
+        Ok(review)
+    }
+
+    pub(super) fn is_overdue(&self, request: &PaymentRequest) -> bool {
+        self.0.host.unix_ms() >= request.expires_ms().0
+    }
+
+    pub(super) async fn labels_of(&self, request: &PaymentRequest) -> Result<Labels, Error> {
+        let issued = totals(request.payments())?.into_keys().filter(|asset| *asset != AssetId::NATIVE);
+        Ok(Labels(
+            self.labels(issued.collect()).await?.into_iter().map(|label| (label.id(), label)).collect(),
+        ))
+    }
+
+    /// Returns the warnings for the approvers of an open request.
+    async fn obstacles(
+        &self,
+        request: &PaymentRequest,
+        standing: &Standing,
+        labels: &Labels,
+    ) -> Result<Vec<String>, Error> {
+        let (payer, mut warnings) = (&standing.payer, Vec::new());
+        if self.is_overdue(request) {
+            warnings.push(
+                "By this machine's clock, the request has expired. The next block will confirm that."
+                    .to_owned(),
+            );
+        }
+        if payer.status != AccountStatus::Active || !payer.roles.transact() {
+            warnings
+                .push("The paying account cannot send transactions at present. Ask its admin.".to_owned());
+        }
+        if !standing.is_sendable {
+            warnings.push(
+                "The request cannot be submitted in this node's state. If the node is up to date, ask the author for a new \
+                 request."
+                    .to_owned(),
+            );
+        }
+        if fewest_keys([&standing.signed[..], &standing.missing[..]].concat(), payer.threshold).is_none() {
+            warnings.push(format!("The request cannot be submitted, because {TOO_MANY_KEYS}."));
+        }
+        for (asset, amount) in standing.shortfalls(request)? {
+            let amount = labels.with_issuer(asset, amount);
+            warnings
+                .push(format!("The payer lacks {amount}. Fund the account before the request is submitted."));
+        }
+        for asset in totals(request.payments())?.into_keys() {
+            match labels.0.get(&asset) {
+                Some(label) => warnings.extend(self.look_alike_warning(label).await?),
+                None if asset == AssetId::NATIVE => {}
+                None => warnings.push(format!("The symbol and issuer of the asset {asset} are unknown.")),
+            }
+        }
+        if let Some(organisation) = self.awaiting_consent(payer, At::Latest).await? {
+            warnings.push(Consent::warning(visible(payer.address), organisation));
+        }
+        Ok(warnings)
+    }
+
+    /// Finds out why the first part without an effect has used its nonce. The review stays as it is if no node can tell.
+    async fn explain_used_nonce(
+        &self,
+        request: &PaymentRequest,
+        standing: &Standing,
+        review: &mut RequestReview,
+    ) {
+        let progress = &standing.progress;
+        let used = &progress.references[..progress.used_parts];
+        let Some(part) = used.iter().position(|states| states.contains(&ReferenceState::Unused)) else {
+            return;
+        };
+        let Ok(transaction) = request.transaction(part, &[]) else { return };
+        let Ok(status) = self.status_of(&transaction).await else { return };
+        let winner = status.replaced_by.filter(|_| status.status == TxState::Never);
+        let own = status.committed.filter(|_| status.status == TxState::Committed);
+        let Some(id) = own.as_ref().map(|own| own.id).or(winner) else { return };
+        let is_late = progress.is_expired
+            && self
+                .block(Tx { id, prove: true })
+                .await
+                .is_ok_and(|found| found.timestamp_ms >= request.expires_ms());
+        let has_no_effect = review.count(PaymentState::Unpaid) == review.payments.len();
+        match own {
+            _ if is_late && has_no_effect => review.state = RequestState::Expired,
+            Some(own) if own.receipt.status == Outcome::Failed => {
+                review
+                    .warnings
+                    .push(format!("Transaction {id} failed: {}.", failure(request, part, &own.receipt)));
+            }
+            None if has_no_effect => review.state = RequestState::Withdrawn,
+            _ => {}
+        }
+    }
+}
