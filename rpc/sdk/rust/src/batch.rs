@@ -21,12 +21,16 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 /// The number of transactions in one request, which is the node's limit.
-const BATCH_TRANSACTIONS: usize = 1_000;
+pub(crate) const BATCH_TRANSACTIONS: usize = 1_000;
 /// The maximum size of the transaction bodies in one request, in bytes. It is half of the node's default
 /// limit of 1 MiB, which leaves room for a few signatures per transaction.
-const BATCH_BYTES: usize = 512 * 1024;
+pub(crate) const BATCH_BYTES: usize = 512 * 1024;
 /// How long the status request that follows a batch's submission waits for the batch's last transaction to commit.
 const PATIENCE: Duration = Duration::from_secs(5);
+/// How often the rest of a batch is submitted again after a node has failed.
+const RESUBMISSIONS: usize = 3;
+/// The number of remaining transactions from which a second submission is faster than finishing each by itself.
+const WORTH_RESUBMITTING: usize = 16;
 
 /// The result of each payment of a `send_many` call, or `None` while its outcome is undecided.
 type Results = Vec<Option<Result<Receipt, Error>>>;
@@ -110,13 +114,16 @@ impl Account {
         let node = client.preferred_node();
         let may_exist = client.submit_batch(node, &transactions).await;
         let mut answers = HashMap::new();
+        let mut resubmissions = 0;
         if !may_exist.contains(&false) {
             let _ = client.collect_receipts(node, before, &transactions, &mut answers).await;
+            resubmissions = RESUBMISSIONS;
         }
         let mut stopped = None;
-        for (((index, reserved), transaction), may_exist) in
-            batch.iter().zip(reserved).zip(&transactions).zip(may_exist)
+        for (position, ((index, reserved), may_exist)) in
+            batch.iter().zip(reserved).zip(may_exist).enumerate()
         {
+            let (transaction, rest) = (&transactions[position], &transactions[position + 1..]);
             let is_idempotent = plans[*index].options.idempotency_key.is_some();
             results[*index] = match (answers.remove(&transaction.id()), &stopped) {
                 (Some(answer), _) => {
@@ -131,6 +138,11 @@ impl Account {
                     let delivery =
                         Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.timeout);
                     let sent = self.deliver(reserved, transaction, delivery.may_exist(may_exist)).await;
+                    // A node responds again, but a restart may have emptied its mempool.
+                    if sent.is_ok() && resubmissions > 0 && rest.len() >= WORTH_RESUBMITTING {
+                        resubmissions -= 1;
+                        answers.extend(client.resubmit(before, rest).await);
+                    }
                     sent.transpose().map(|sent| sent.and_then(Sent::receipt))
                 }
             };
@@ -183,7 +195,7 @@ fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
 
 impl Client {
     /// Submits transactions in one request, and returns for each whether the node may have accepted it.
-    async fn submit_batch(&self, node: usize, transactions: &[Transaction]) -> Vec<bool> {
+    pub(crate) async fn submit_batch(&self, node: usize, transactions: &[Transaction]) -> Vec<bool> {
         let (path, content_type) = ("/v1/transactions/batch", "application/octet-stream");
         let request = Request {
             node,
@@ -200,6 +212,19 @@ impl Client {
             }
         }
         may_exist
+    }
+
+    /// Submits transactions that a node may already have, and returns the receipts that can be found after `before`.
+    async fn resubmit(
+        &self,
+        before: Height,
+        transactions: &[Transaction],
+    ) -> HashMap<TransactionId, TransactionAnswer> {
+        let (node, mut answers) = (self.preferred_node(), HashMap::new());
+        if !self.submit_batch(node, transactions).await.contains(&false) {
+            let _ = self.collect_receipts(node, before, transactions, &mut answers).await;
+        }
+        answers
     }
 
     /// Waits for the last transaction, and reads the receipts of all from the blocks after `before`.
