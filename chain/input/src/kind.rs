@@ -9,6 +9,7 @@ const KEY_BYTES_MAX: usize = 4096;
 const DESCRIPTOR_BYTES_MAX: usize = 16 * 1024;
 const SETTINGS_BYTES_MAX: usize = 256 * 1024;
 const ORDINARY_BYTES_MAX: usize = 1024 * 1024;
+const PAYMENTS_BYTES_MAX: usize = 32 * 1024 * 1024;
 const GENESIS_BYTES_MAX: usize = 32 * 1024 * 1024;
 const PROOF_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// The maximum size of input from a pipe or device, whose length is known only after it has been read into memory.
@@ -57,6 +58,8 @@ impl FileKind {
     pub const PEM: Self = Self::ordinary("a certificate or TLS key file", ORDINARY_BYTES_MAX);
     /// A devnet's manifest or marker file.
     pub const DEVNET: Self = Self::ordinary("a devnet manifest", ORDINARY_BYTES_MAX);
+    /// A CSV file with one payment in each row.
+    pub const PAYMENTS: Self = Self::ordinary("a payment file", PAYMENTS_BYTES_MAX);
     /// A genesis document.
     pub const GENESIS: Self = Self::large("a genesis document", GENESIS_BYTES_MAX);
     /// A saved proof, or evidence of a shared file's content or of a fork of the chain.
@@ -162,7 +165,7 @@ mod tests {
     #[test]
     fn a_file_is_read_up_to_its_limit_and_endless_input_is_rejected() {
         use FileKind as K;
-        for kind in [K::KEY, K::DESCRIPTOR, K::CONFIG, K::APPROVAL, K::GENESIS, K::PROOF] {
+        for kind in [K::KEY, K::DESCRIPTOR, K::CONFIG, K::APPROVAL, K::PAYMENTS, K::GENESIS, K::PROOF] {
             let file = tempfile::tempfile().unwrap();
             file.set_len(kind.bytes_max as u64).unwrap();
             assert_eq!(kind.read_bytes(&file).unwrap().len(), kind.bytes_max);

@@ -1,0 +1,117 @@
+//! Compares a payment file with the chain before anything is signed.
+
+use super::cells::excerpt;
+use super::{Options, Outcome, PaymentFile, Problem};
+use crate::account_keys::is_key_of;
+use crate::error::{Error, reject};
+use crate::links::name;
+use crate::sdk::run;
+use crate::session::Session;
+use quorate_rpc_client::types::state::{Account, AccountView};
+use quorate_sdk::signer_name;
+use quorate_types::state::AccountStatus;
+use quorate_types::{Amount, PublicKey};
+use std::time::{Duration, Instant};
+
+/// How long a run waits for the payer's pending transactions, which an interrupted run may have left.
+const PENDING_PATIENCE: Duration = Duration::from_secs(5);
+const PENDING_PAUSE: Duration = Duration::from_millis(50);
+
+impl PaymentFile {
+    /// Finds the rows that are already paid, and adds the problems of references, payees and balances. If the rows are
+    /// `for_approval`, a balance that is too low is only a warning, because it can still be raised.
+    pub fn check(&mut self, session: &Session, options: &Options, for_approval: bool) -> Result<(), Error> {
+        if self.rows.is_empty() {
+            return Ok(());
+        }
+        self.payer_account(session)?;
+        self.await_pending(session)?;
+        // The balances are read first, so that a payment that commits meanwhile is not counted twice.
+        let payer = self.payer_account(session)?;
+        self.read_history(session)?;
+        for row in self.rows.iter().filter(|row| row.outcome == Outcome::Conflict) {
+            let reference = excerpt(&row.payment.reference.to_string());
+            let message = format!(
+                "the reference {reference} was already paid with another address, amount, asset or memo. Restore the row, or \
+                 give a further payment a new reference"
+            );
+            self.problems.push(Problem::new(row.number, message));
+        }
+        if self.due() == 0 {
+            return Ok(());
+        }
+        self.check_payees(session, options)?;
+        let obstacles = self.obstacles(&payer);
+        if for_approval {
+            self.warnings.extend(obstacles);
+            self.check_request_size();
+        } else {
+            self.problems.extend(obstacles.into_iter().map(Problem::of_file));
+        }
+        Ok(())
+    }
+
+    fn payer_account(&self, session: &Session) -> Result<AccountView, Error> {
+        let missing =
+            || format!("the account {} does not exist. Check --key, --account and --rpc", name(self.payer));
+        session.find(Account::new(self.payer))?.ok_or_else(|| Error::Usage(missing()))
+    }
+
+    /// Waits briefly for pending transactions. Sending their rows again would be safe, but would add failed transactions.
+    fn await_pending(&self, session: &Session) -> Result<(), Error> {
+        let (account, began) = (session.sdk()?.account_at(self.payer, Vec::new()), Instant::now());
+        let mut nonces = run(account.pending_nonces())?;
+        let end = nonces.pending_nonce;
+        while nonces.nonce < end && began.elapsed() < PENDING_PATIENCE {
+            std::thread::sleep(PENDING_PAUSE);
+            nonces = run(account.pending_nonces())?;
+        }
+        Ok(())
+    }
+
+    /// Returns the reasons why the payer cannot pay the due rows now.
+    fn obstacles(&self, payer: &AccountView) -> Vec<String> {
+        let mut obstacles = Vec::new();
+        if payer.status != AccountStatus::Active {
+            obstacles.push(format!("the account {} is frozen or closed, so it cannot pay", name(self.payer)));
+        }
+        for total in self.totals().into_iter().filter(|total| total.due > Amount(0)) {
+            let balance = payer.balances.iter().find(|balance| balance.asset == total.asset);
+            // The node lists only the first of very many balances.
+            if balance.is_none() && payer.balances.len() < payer.holdings as usize {
+                continue;
+            }
+            let held = balance.map_or(Amount(0), |balance| balance.amount);
+            let [held_text, due_text] = [held, total.due].map(|amount| total.unit.count(amount));
+            if balance.is_some_and(|balance| balance.frozen) {
+                obstacles.push(format!("the issuer has frozen the payer's {held_text}"));
+            } else if held < total.due {
+                obstacles
+                    .push(format!("the unpaid rows need {due_text}, but the account has only {held_text}"));
+            }
+        }
+        obstacles
+    }
+
+    /// Checks that `keys` can sign for the payer without anybody's approval.
+    pub fn check_keys(&self, session: &Session, keys: &[PublicKey]) -> Result<(), Error> {
+        const ADVICE: &str =
+            "To let the others approve the whole file, pass --board. Or give more keys with --key";
+        let (payer, address) = (self.payer_account(session)?, name(self.payer));
+        if let Some(key) = keys.iter().find(|key| !is_key_of(&payer, self.payer, **key)) {
+            let key = signer_name(*key);
+            return reject(format!(
+                "the key {key} cannot sign for {address}. Check --key and --account. To ask for approval, pass --board"
+            ));
+        }
+        let weights = payer.keys.iter().filter(|listed| keys.contains(&listed.key));
+        let weight: u32 = weights.map(|listed| u32::from(listed.weight)).sum();
+        if !payer.keys.is_empty() && weight < u32::from(payer.threshold) {
+            let threshold = payer.threshold;
+            return reject(format!(
+                "the keys give {weight} of the {threshold} approvals that {address} needs. {ADVICE}"
+            ));
+        }
+        Ok(())
+    }
+}

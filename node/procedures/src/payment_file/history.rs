@@ -1,0 +1,88 @@
+//! Finds the rows that are already paid, and their transactions.
+
+use super::{Outcome, PaymentFile};
+use crate::error::Error;
+use crate::sdk::run;
+use crate::session::Session;
+use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::block::{self, Block, BlockResults, TransactionView};
+use quorate_rpc_client::types::idempotency::{IdempotencyKey, keyed_payments};
+use quorate_sdk::requests::ReferenceState;
+use quorate_types::codec::List;
+use quorate_types::{AccountId, ChainId, Height, TransactionBody, TransactionId};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl PaymentFile {
+    /// Updates the rows that are not known to be paid from the entries of their references.
+    pub(super) fn read_history(&mut self, session: &Session) -> Result<(), Error> {
+        let open: Vec<_> = self.rows.iter_mut().filter(|row| !row.is_paid()).collect();
+        let payments: Vec<_> = open.iter().map(|row| row.payment.clone()).collect();
+        let states = run(session.sdk()?.reference_states(self.payer, &payments))?;
+        for (row, state) in open.into_iter().zip(states) {
+            row.outcome = match state {
+                ReferenceState::Unused => continue,
+                ReferenceState::Paid { height, .. } => {
+                    Outcome::Paid { height, transaction: None, is_earlier: row.outcome == Outcome::Unpaid }
+                }
+                ReferenceState::Cancelled => Outcome::Cancelled,
+                _ => Outcome::Conflict,
+            };
+        }
+        Ok(())
+    }
+
+    /// Looks up the missing transactions of paid rows, and reads each block once. A block that cannot be read causes a warning.
+    pub fn find_transactions(&mut self, session: &Session) {
+        let mut missing: BTreeMap<Height, Vec<_>> = BTreeMap::new();
+        for row in &mut self.rows {
+            if let Outcome::Paid { height, transaction: transaction @ None, .. } = &mut row.outcome {
+                missing.entry(*height).or_default().push((&row.payment.reference, transaction));
+            }
+        }
+        let mut failure = None;
+        for (height, rows) in missing {
+            match payments_in_block(session, self.payer, height) {
+                Ok(found) => rows.into_iter().for_each(|(reference, id)| *id = found.get(reference).copied()),
+                Err(error) => {
+                    // A node that has pruned one block may have later ones, but an unreachable node has none.
+                    let is_unreachable = error.may_pass();
+                    failure = Some(error);
+                    if is_unreachable {
+                        break;
+                    }
+                }
+            }
+        }
+        if let Some(error) = failure {
+            session.user.warn(&format!("some paid rows are listed without their transaction: {error}"));
+        }
+    }
+}
+
+/// Returns the transaction of each reference that `payer` has paid in a block.
+fn payments_in_block(
+    session: &Session,
+    payer: AccountId,
+    height: Height,
+) -> Result<BTreeMap<IdempotencyKey, TransactionId>, Error> {
+    let (sdk, height) = (session.sdk()?, At::Height(height));
+    let chain = run(sdk.chain_id())?;
+    // The block can also have failed attempts to pay a reference.
+    let receipts = run(sdk.block(BlockResults { height, prove: true }))?.value.receipts;
+    let successes = receipts.iter().filter(|result| result.receipt.status == block::Outcome::Success);
+    let successes: BTreeSet<_> = successes.map(|result| result.id).collect();
+    let mut found = BTreeMap::new();
+    for transaction in run(sdk.block(Block { height, prove: true }))?.value.transactions {
+        let id = transaction.id;
+        let Some(body) = body_of(chain, transaction).filter(|_| successes.contains(&id)) else { continue };
+        let own = keyed_payments(&body).into_iter().filter(|payment| payment.payer == payer);
+        found.extend(own.map(|payment| (payment.key, id)));
+    }
+    Ok(found)
+}
+
+fn body_of(chain: ChainId, transaction: TransactionView) -> Option<TransactionBody> {
+    let TransactionView { account, nonce, valid_until, sponsor, instructions, .. } = transaction;
+    let instructions = List::new(instructions).ok()?;
+    Some(TransactionBody { chain: chain.into(), account, nonce, valid_until, sponsor, instructions })
+}

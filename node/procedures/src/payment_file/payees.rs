@@ -1,0 +1,144 @@
+//! Checks that the payees exist and can receive their payments.
+//!
+//! These checks find the user's mistakes. They take the node's word, because a proof for each payee would cost more than the
+//! payment. A dishonest node could hide a mistake, but cannot change a payment.
+
+use super::{Options, PaymentFile, Problem, Row};
+use crate::error::Error;
+use crate::links::name;
+use crate::query::{ask, has_code};
+use crate::session::Session;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::state::{Account, AccountView, ConsensusParams, StateAnswer};
+use quorate_rpc_client::types::{At, Call, RpcError, fits};
+use quorate_types::crypto::check_key_name;
+use quorate_types::state::AccountStatus;
+use quorate_types::{AccountId, AssetId, PublicKey};
+use serde::Deserialize;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The number of calls in one JSON-RPC batch, which is the node's limit.
+const BATCH_CALLS: usize = 100;
+
+/// The facts about an existing account that decide whether it can be paid.
+struct Receiver {
+    is_closed: bool,
+    is_contract: bool,
+    frozen_assets: Vec<AssetId>,
+}
+
+impl Receiver {
+    fn new(node: &Client, account: &AccountView) -> Self {
+        let code = account.address.wallet_address().and_then(|address| has_code(node, address, At::Latest));
+        let frozen = account.balances.iter().filter(|balance| balance.frozen);
+        Self {
+            is_closed: account.status == AccountStatus::Closed,
+            is_contract: code == Some(true),
+            frozen_assets: frozen.map(|balance| balance.asset).collect(),
+        }
+    }
+
+    fn refusal(&self, asset: AssetId) -> Option<&'static str> {
+        if self.is_closed {
+            Some("is closed")
+        } else if self.frozen_assets.contains(&asset) {
+            Some("cannot receive this asset, because the issuer has frozen its balance")
+        } else if self.is_contract && asset == AssetId::NATIVE {
+            Some("is a contract, which cannot receive the native asset by a transfer")
+        } else {
+            None
+        }
+    }
+}
+
+impl PaymentFile {
+    pub(super) fn check_payees(&mut self, session: &Session, options: &Options) -> Result<(), Error> {
+        let due = || self.rows.iter().filter(|row| row.is_due());
+        let payees: BTreeSet<_> = due().map(|row| row.payment.to).collect();
+        let receivers = find_receivers(&session.node, &Vec::from_iter(payees.iter().copied()))?;
+        let new_accounts = payees.len() - receivers.len();
+        let is_open = new_accounts > 0 && ask(&session.node, &ConsensusParams::new())?.value.open;
+        for row in due() {
+            let (to, receiver) = (row.payment.to, receivers.get(&row.payment.to));
+            let refusal = match receiver {
+                Some(receiver) => receiver.refusal(row.payment.asset),
+                None => refusal_to_create(row, is_open, options),
+            };
+            if let Some(refusal) = refusal {
+                // Showing a mistyped address with a checksum would invite the user to paste it.
+                let account = if row.has_checksum { name(to) } else { "at this address".to_owned() };
+                self.problems.push(Problem::new(row.number, format!("the account {account} {refusal}")));
+            } else if to == self.payer {
+                self.warnings.push(format!("row {} pays the payer's own account", row.number));
+            } else if receiver.is_some_and(|receiver| receiver.is_contract) {
+                self.warnings
+                    .push(format!("row {} pays a contract, whose code a transfer does not run", row.number));
+            }
+        }
+        self.new_accounts = new_accounts;
+        Ok(())
+    }
+}
+
+fn refusal_to_create(row: &Row, is_open: bool, options: &Options) -> Option<&'static str> {
+    if check_key_name(PublicKey(row.payment.to.0)).is_err() {
+        Some("cannot exist, because no key has this address. Copy it again from its source")
+    } else if !is_open {
+        Some("does not exist. Check the address, or ask an admin to register it")
+    } else if !row.has_checksum && !options.allow_no_checksum {
+        Some(
+            "does not exist, and the address has no checksum, so a typing error would lose the money. Ask the payee for the \
+             address with a checksum, or pass --allow-new-accounts and --allow-no-checksum",
+        )
+    } else if !options.allow_new_accounts {
+        Some(
+            "does not exist. If the address is right, pass --allow-new-accounts to create it with the payment",
+        )
+    } else {
+        None
+    }
+}
+
+/// Returns those of the payees that exist.
+fn find_receivers(node: &Client, payees: &[AccountId]) -> Result<BTreeMap<AccountId, Receiver>, Error> {
+    let mut receivers = BTreeMap::new();
+    for batch in payees.chunks(BATCH_CALLS) {
+        let mut answered = ask_in_one_request(node, batch).unwrap_or_default();
+        for payee in batch {
+            let account = answered.remove(payee).map_or_else(|| ask_alone(node, *payee), Ok)?;
+            receivers.extend(account.map(|account| (*payee, Receiver::new(node, &account))));
+        }
+    }
+    Ok(receivers)
+}
+
+#[derive(Deserialize)]
+struct Reply {
+    id: usize,
+    result: Option<StateAnswer<AccountView>>,
+    error: Option<RpcError>,
+}
+
+/// Reads accounts with a JSON-RPC batch. The result omits the calls that have failed, so that they are repeated alone.
+fn ask_in_one_request(
+    node: &Client,
+    batch: &[AccountId],
+) -> Option<BTreeMap<AccountId, Option<AccountView>>> {
+    let call = |(id, payee): (usize, &AccountId)| json!({ "jsonrpc": "2.0", "id": id, "method": Account::METHOD, "params": Account::new(*payee) });
+    let request = serde_json::to_vec(&Vec::from_iter(batch.iter().enumerate().map(call))).ok()?;
+    let (_, body) = node.post("/", "application/json", &request).ok().filter(|(_, body)| fits(body))?;
+    let answer = |reply: Reply| {
+        let is_missing = reply.error.is_some_and(|error| error.reason() == "not_found");
+        let account = reply.result.map(|answer| answer.value);
+        (account.is_some() || is_missing).then_some((*batch.get(reply.id)?, account))
+    };
+    Some(serde_json::from_slice::<Vec<Reply>>(&body).ok()?.into_iter().filter_map(answer).collect())
+}
+
+fn ask_alone(node: &Client, payee: AccountId) -> Result<Option<AccountView>, Error> {
+    match ask(node, &Account::new(payee)) {
+        Err(Error::Client(error)) if error.reason() == Some("not_found") => Ok(None),
+        answer => Ok(Some(answer?.value)),
+    }
+}

@@ -1,0 +1,111 @@
+//! Splits text into rows and cells, as RFC 4180 describes.
+//!
+//! CSV libraries skip empty lines and repair wrong quotes. The first would make row numbers differ from the spreadsheet's, and
+//! the second lets one stray quote swallow the payments below it.
+
+/// The number of cells of a row that can have content.
+pub(super) const COLUMNS_MAX: usize = 1_024;
+
+/// One row of a spreadsheet. It takes several lines if a quoted cell has line breaks.
+pub(super) struct Record {
+    /// The number that a spreadsheet shows for the row.
+    pub(super) number: usize,
+    /// The cells up to the last one with content, without surrounding spaces.
+    pub(super) cells: Vec<String>,
+    /// The number of cells, including the empty ones at the end.
+    pub(super) width: usize,
+    /// The reason why the cells cannot be trusted.
+    pub(super) damage: Option<&'static str>,
+}
+
+impl Record {
+    pub(super) fn cell(&self, column: usize) -> &str {
+        self.cells.get(column).map_or("", String::as_str)
+    }
+
+    fn push(&mut self, cell: &str) {
+        let cell = cell.trim();
+        if !cell.is_empty() && self.width < COLUMNS_MAX {
+            self.cells.resize(self.width, String::new());
+            self.cells.push(cell.to_owned());
+        } else if !cell.is_empty() {
+            self.damage = Some("the row has too many cells");
+        }
+        self.width += 1;
+    }
+}
+
+/// The rows of a text that are not empty.
+pub(super) struct Records<'a> {
+    rest: &'a str,
+    separator: char,
+    number: usize,
+}
+
+impl<'a> Records<'a> {
+    pub(super) const fn new(text: &'a str, separator: char) -> Self {
+        Self { rest: text, separator, number: 0 }
+    }
+
+    fn read_record(&mut self) -> Record {
+        self.number += 1;
+        let mut record = Record { number: self.number, cells: Vec::new(), width: 0, damage: None };
+        loop {
+            self.read_cell(&mut record);
+            let Some(rest) = self.rest.strip_prefix(self.separator) else { break };
+            self.rest = rest;
+        }
+        self.rest = self.rest.strip_prefix('\n').unwrap_or(self.rest);
+        record
+    }
+
+    fn read_cell(&mut self, record: &mut Record) {
+        let Some(quoted) = self.rest.trim_start_matches(' ').strip_prefix('"') else {
+            return record.push(self.read_to_cell_end());
+        };
+        let Some(end) = closing_quote(quoted) else {
+            record.damage = Some("a quote is never closed, so the file may be cut off. Save it again");
+            return record.push(self.read_to_cell_end());
+        };
+        self.rest = &quoted[end + 1..];
+        if !self.read_to_cell_end().trim().is_empty() {
+            record.damage = Some(
+                "text follows a closing quote. Put the whole cell in quotes, and double each quote in it",
+            );
+        }
+        record.push(&quoted[..end].replace("\"\"", "\""));
+    }
+
+    fn read_to_cell_end(&mut self) -> &'a str {
+        let end = self.rest.find([self.separator, '\n']).unwrap_or(self.rest.len());
+        let (cell, rest) = self.rest.split_at(end);
+        self.rest = rest;
+        cell
+    }
+}
+
+/// Returns the position of the first quote that is not doubled.
+fn closing_quote(text: &str) -> Option<usize> {
+    let mut start = 0;
+    loop {
+        let quote = start + text[start..].find('"')?;
+        if !text[quote + 1..].starts_with('"') {
+            return Some(quote);
+        }
+        start = quote + 2;
+    }
+}
+
+impl Iterator for Records<'_> {
+    type Item = Record;
+
+    fn next(&mut self) -> Option<Record> {
+        while !self.rest.is_empty() {
+            let record = self.read_record();
+            if !record.cells.is_empty() || record.damage.is_some() {
+                return Some(record);
+            }
+        }
+        None
+    }
+}

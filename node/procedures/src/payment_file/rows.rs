@@ -1,0 +1,130 @@
+//! Turns the cells of a payment file into payments, and collects the problems of every row.
+
+use super::assets::{Currencies, Currency};
+use super::cells::{self, excerpt};
+use super::numbers::{DecimalMark, Notation, Number};
+use super::sheet::{Line, Sheet};
+use super::{Options, Outcome, PaymentFile, Problem, Row};
+use crate::amounts::AssetArg;
+use crate::error::Error;
+use crate::session::Session;
+use quorate_input::FileKind;
+use quorate_platform::files::read_bytes;
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::statement::Csv;
+use quorate_sdk::requests::Payment;
+use quorate_types::{AccountId, Amount, AssetId};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+impl PaymentFile {
+    /// Reads a file. The node is asked only for assets. Invalid content is not an error, but adds to [`Self::problems`].
+    pub fn read(session: &Session, path: &Path, payer: AccountId, options: &Options) -> Result<Self, Error> {
+        let bytes = read_bytes(path, FileKind::PAYMENTS)?;
+        Self::parse(&bytes, payer, options, &|name| Currency::find(session, name))
+    }
+
+    pub(super) fn parse(
+        bytes: &[u8],
+        payer: AccountId,
+        options: &Options,
+        find: &dyn Fn(&AssetArg) -> Result<Currency, Error>,
+    ) -> Result<Self, Error> {
+        let mut file = Self {
+            payer,
+            rows: Vec::new(),
+            units: BTreeMap::new(),
+            problems: Vec::new(),
+            warnings: Vec::new(),
+            ignored_columns: Vec::new(),
+            new_accounts: 0,
+            dialect: Csv::default(),
+        };
+        match Sheet::read(bytes, options.encoding) {
+            Ok(sheet) => file.add_sheet(sheet, options, Currencies::new(&options.assets, find)?)?,
+            Err(problems) => file.problems = problems,
+        }
+        Ok(file)
+    }
+
+    fn add_sheet(&mut self, sheet: Sheet, options: &Options, currencies: Currencies) -> Result<(), Error> {
+        let notation =
+            Notation::of(sheet.lines.iter().map(|line| line.amount.as_str()), options.decimal_mark);
+        let has_decimal_comma = notation.mark.map(|mark| mark == DecimalMark::Comma);
+        self.dialect = Csv::new(has_decimal_comma.unwrap_or(sheet.header.separator == ';'));
+        self.ignored_columns =
+            sheet.ignored_columns.iter().map(|column| sheet.header.describe(*column)).collect();
+        let mut reader =
+            RowReader { sheet: &sheet, notation, currencies, references: BTreeMap::new(), file: self };
+        sheet.lines.iter().try_for_each(|line| reader.read(line))?;
+        if let Some(line) = sheet.lines.iter().find(|line| sheet.is_encoding_guessed && !line.memo.is_ascii())
+        {
+            let (row, memo) = (line.number, excerpt(&line.memo));
+            self.warnings.push(format!(
+                "the file is read as Windows-1252, so the memo in row {row} is {memo}. If that is wrong, pass --encoding"
+            ));
+        }
+        self.problems.extend(sheet.problems);
+        self.warnings.extend(sheet.warnings);
+        Ok(())
+    }
+}
+
+struct RowReader<'a, 'b> {
+    sheet: &'a Sheet,
+    notation: Notation,
+    currencies: Currencies<'b>,
+    /// The first row of each reference. They are in lower case, because a spreadsheet may change the case.
+    references: BTreeMap<String, usize>,
+    file: &'a mut PaymentFile,
+}
+
+impl RowReader<'_, '_> {
+    fn read(&mut self, line: &Line) -> Result<(), Error> {
+        let payee = cells::payee(&line.payee);
+        let amount = self.amount(line)?;
+        let reference = self.reference(line);
+        match (payee, amount, reference, cells::memo(&line.memo, self.sheet.is_encoding_guessed)) {
+            (Ok(payee), Ok((asset, amount)), Ok(reference), Ok(memo)) => self.file.rows.push(Row {
+                number: line.number,
+                payment: Payment::new(reference, payee.account, asset, amount, memo),
+                has_checksum: payee.has_checksum,
+                outcome: Outcome::Unpaid,
+            }),
+            (payee, amount, reference, memo) => {
+                let causes = [payee.err(), amount.err(), reference.err(), memo.err()].into_iter().flatten();
+                self.file.problems.extend(causes.map(|cause| Problem::new(line.number, cause)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns a row's amount or its problem. It fails only if the lookup of an asset does.
+    fn amount(&mut self, line: &Line) -> Result<Result<(AssetId, Amount), String>, Error> {
+        let number = match Number::parse(&line.amount) {
+            Ok(number) => number,
+            Err(problem) => return Ok(Err(problem)),
+        };
+        let [before, after] = number.currencies;
+        let mut names =
+            vec![line.asset.as_str(), self.sheet.header.currency().unwrap_or_default(), before, after];
+        names.retain(|name| !name.is_empty());
+        Ok(self.currencies.of_row(&names)?.and_then(|currency| {
+            let amount = self.notation.read(&number, &currency.unit)?;
+            self.file.units.insert(currency.id, currency.unit);
+            Ok((currency.id, amount))
+        }))
+    }
+
+    fn reference(&mut self, line: &Line) -> Result<IdempotencyKey, String> {
+        let reference = cells::reference(&line.reference, self.sheet.is_encoding_guessed)?;
+        let first = *self.references.entry(reference.to_string().to_lowercase()).or_insert(line.number);
+        if first != line.number {
+            let reference = excerpt(&line.reference);
+            return Err(format!(
+                "row {first} also has the reference {reference}. Each payment needs its own"
+            ));
+        }
+        Ok(reference)
+    }
+}

@@ -1,0 +1,246 @@
+#!/usr/bin/env python3
+"""Checks `quorate pay` against a devnet: problems, repetitions, conflicts, failures, the result file and approvals.
+
+    tests/books/payment_files.py PROGRAM [--port PORT]
+
+The dialects of CSV are covered by the reader's unit tests, and a large file with crashes by payroll.py.
+"""
+
+from __future__ import annotations
+
+import argparse
+import csv
+import json
+import os
+import pty
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from devnet import ENVIRONMENT, FIRST_PORT, Devnet, free_ports, started, until
+from payroll import address, new_address
+from signing import Key
+
+
+class Office:
+    """A payer with euros, and a directory for its files."""
+
+    def __init__(self, net: Devnet, directory: Path) -> None:
+        self.net, self.directory = net, directory
+        self.keys = [net.directory / f"accounts/demo-{number}.json" for number in (1, 2)] + [directory / "third.json"]
+        net.cli("keys", "account", "--out", self.keys[2])
+        self.public_keys = [json.loads(key.read_text())["public"] for key in self.keys]
+        self.accounts = [address(bytes.fromhex(key)) for key in self.public_keys]
+        self.payee = self.accounts[1]
+        self.send("register-account", "--address", self.accounts[2])
+        self.send("create-asset", "--symbol", "EUR", "--decimals", 2, "--supply", "100000.00", "--freezable")
+        self.euro = net.call("list_assets", symbol="EUR")["items"][0]["id"]
+
+    def send(self, *arguments: object) -> Any:
+        """Sends a transaction from the payer."""
+        return json.loads(self.net.cli("tx", *arguments, "--key", self.keys[0], "--wait", "--json").stdout)
+
+    def write(self, name: str, text: str, encoding: str = "utf-8") -> Path:
+        """Writes a file in which `@` stands for the payee."""
+        file = self.directory / f"{name}.csv"
+        file.write_bytes(text.replace("@", self.payee).encode(encoding))
+        return file
+
+    def pay(self, file: Path, *options: object, status: int = 0, key: int = 0) -> Any:
+        """Runs the command for the payer, and returns its JSON output together with its error and warnings."""
+        signing = ["--account", self.accounts[0], "--key", self.keys[key]]
+        done = self.net.cli("pay", file, *signing, "--genesis", self.net.genesis, "--json", *options, check=False)
+        assert done.returncode == status, done
+        return json.loads(done.stdout or "{}") | json.loads(done.stderr or "{}")
+
+    def cents(self, account: str) -> int:
+        """Returns an account's balance of euros."""
+        return sum(int(one["amount"]) for one in self.net.call("account", address=account)["balances"] if one["asset"] == self.euro)
+
+    def nonce(self) -> int:
+        """Returns the number of the payer's transactions."""
+        return int(self.net.call("account", address=self.accounts[0])["nonce"])
+
+
+def results(file: Path, separator: str = ",") -> list[dict[str, str]]:
+    """Reads the result file of a payment file."""
+    with file.with_suffix(".result.csv").open(encoding="utf-8-sig", newline="") as text:
+        return list(csv.DictReader(text, delimiter=separator))
+
+
+def outcomes(report: Any) -> list[str]:
+    """Returns the outcome of each row."""
+    return [row["outcome"] for row in report["rows"]]
+
+
+def all_problems_are_listed_and_nothing_is_paid(office: Office) -> None:
+    """Checks problems of the file and of the chain's state together."""
+    closed, frozen = Key(b"closed").public, office.accounts[2]
+    office.send("register-account", "--address", closed)
+    office.send("set-status", "--address", closed, "--status", "closed")
+    office.send("transfer", "--to", frozen, "--amount", "1.00 EUR")
+    office.send("freeze-holder", "--asset", "EUR", "--holder", frozen)
+    rows = [
+        ("@,200000,A1", None),
+        ("", None),
+        ('@,"1,250",A2', "ambiguous"),
+        ("@x,1,A3", "typing error"),
+        ("@,1,007", "leading zeros"),
+        (f"{new_address(1)},1,A4", "--allow-new-accounts"),
+        (f"{Key(b'hex').public},1,A5", "no checksum"),
+        (f"{'01' + '00' * 31},1,A9", "no key"),
+        (f"{closed},1,A6", "closed"),
+        (f"{frozen},1,A7", "frozen"),
+        ("@,1 USD,A8", "USD"),
+        ("Total,5,", "total"),
+    ]
+    file, before = office.write("wrong", "Payroll\nto,amount,reference\n" + "".join(f"{row}\n" for row, _ in rows)), office.nonce()
+    problems = office.pay(file, "--asset", "EUR", "--yes", status=1)["problems"]
+    expected = [(None, "has only 99999.00 EUR"), *((number, words) for number, (_, words) in enumerate(rows, 3) if words)]
+    assert [problem["row"] for problem in problems] == [number for number, _ in expected], problems
+    assert all(words in problem["message"] for problem, (_, words) in zip(problems, expected)), problems
+    assert office.nonce() == before and not file.with_suffix(".result.csv").exists()
+    office.send("freeze-holder", "--asset", "EUR", "--holder", frozen, "--thaw")
+
+
+def a_file_is_paid_once_and_a_changed_one_is_a_conflict(office: Office) -> None:
+    """Repeats a file in another dialect, after `quorate tx transfer` has paid one of its rows."""
+    before = office.cents(office.payee)
+    by_hand = office.send("transfer", "--to", office.payee, "--amount", "3.00 EUR", "--idempotency-key", "B3")
+    text = "Empfänger;Betrag;Referenz;Zweck;Name\r\n@;1.250,50 €;B1;März;x\r\n@;2 UNIT;B2;=1+1;y\r\n@;3 €;B3;;z\r\n"
+    file = office.write("german", text, "cp1252")
+    checked = office.pay(file, "--check")
+    assert outcomes(checked) == ["unpaid", "unpaid", "paid"] and checked["ignored_columns"] == ['E "Name"'], checked
+    assert {total["symbol"]: total["amount"] for total in checked["totals"]} == {"EUR": "125350", "UNIT": "2"}
+    assert "--yes" in office.pay(file, status=1)["error"]["message"]
+    assert "already exists" in office.pay(file, "--yes", "--out", file, status=1)["error"]["message"]
+    assert office.cents(office.payee) == before + 300 and not file.with_suffix(".result.csv").exists()
+
+    transactions = [row["transaction"] for row in office.pay(file, "--yes")["rows"]]
+    assert transactions[2] == by_hand["id"]
+    written = [(row["row"], row["outcome"], row["amount"], row["memo"]) for row in results(file, ";")]
+    assert written == [("2", "paid", "1250,50", "März"), ("3", "paid", "2", "'=1+1"), ("4", "paid", "3,00", "")]
+
+    nonce = office.nonce()
+    text = "memo,reference,asset,amount,to\nMa\u0308rz,B1,EUR,1250.5,@\n=1+1,B2,UNIT,2,@\n,B3,EUR,3,@\n"
+    again = office.write("english", text, "utf-16")
+    assert outcomes(office.pay(again)) == ["paid"] * 3
+    assert [row["transaction"] for row in results(again)] == transactions
+    changed = office.write("changed", text.replace("1250.5", "1250.6") + ",B4,EUR,4,@\n")
+    assert [problem["row"] for problem in office.pay(changed, "--yes", status=1)["problems"]] == [2]
+    assert "result file" in office.pay(again.with_suffix(".result.csv"), "--yes", status=1)["problems"][0]["message"]
+    assert (office.nonce(), office.cents(office.payee)) == (nonce, before + 125_350)
+
+
+def new_accounts_need_options(office: Office) -> None:
+    """Pays an address with a checksum and one without."""
+    unchecked = Key(b"hex").public
+    file = office.write("new", f"to,amount,reference\n{new_address(1)},€1,C1\n{unchecked},€2,C2\n")
+    assert [problem["row"] for problem in office.pay(file, "--yes", "--allow-new-accounts", status=1)["problems"]] == [3]
+    assert office.pay(file, "--yes", "--allow-new-accounts", "--allow-no-checksum")["new_accounts"] == 2
+    assert office.cents(unchecked) == 200
+
+
+def a_row_that_fails_after_the_question_is_paid_by_a_repetition(office: Office) -> None:
+    """Freezes a payee while the command waits for its answer on a terminal."""
+    frozen = office.accounts[2]
+    file = office.write("asked", f"to,amount,reference\n{frozen},€1,D1\n@,€2,D2\n")
+    keyboard, terminal = pty.openpty()
+    command = [str(part) for part in (office.net.program, "pay", file, "--key", office.keys[0], "--rpc", office.net.url)]
+    with subprocess.Popen(command, stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=ENVIRONMENT) as client:
+        assert client.stdout
+        shown = ""
+        while "Type yes" not in shown and (line := client.stdout.readline()):
+            shown += line
+        office.send("freeze-holder", "--asset", "EUR", "--holder", frozen)
+        os.write(keyboard, b"yes\n")
+        rest = client.stdout.read()
+    os.close(keyboard)
+    os.close(terminal)
+    assert client.returncode == 1 and "3.00 EUR" in shown and "row 2: " in rest, shown + rest
+    assert [row["outcome"] for row in results(file)] == ["failed", "paid"]
+    office.send("freeze-holder", "--asset", "EUR", "--holder", frozen, "--thaw")
+    assert outcomes(office.pay(file, "--yes")) == ["paid", "paid"]
+    assert office.cents(frozen) == 200
+
+
+def an_interrupted_run_writes_its_result(office: Office) -> None:
+    """Presses Ctrl-C before the second of two batches. The result goes to a pipe, which holds the command up until it is read."""
+    before, pipe = office.cents(office.payee), office.directory / "pipe"
+    os.mkfifo(pipe)
+    file = office.write("long", "to,amount,reference\n" + "".join(f"@,€1,E{number}\n" for number in range(1_010)))
+    command = [office.net.program, "pay", file, "--key", office.keys[0], "--rpc", office.net.url, "--out", pipe, "--yes"]
+    client = subprocess.Popen(list(map(str, command)), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=ENVIRONMENT)
+    with pipe.open("rb") as reader:
+        client.send_signal(signal.SIGINT)
+        received = []
+
+        def has_ended() -> bool:
+            status = client.poll()
+            received.append(reader.read())
+            return status is not None
+
+        until("the command ends", has_ended)
+    text = b"".join(received).decode()
+    first, written = ([row["outcome"] for row in csv.DictReader(version.splitlines())] for version in text.split("\ufeff")[1:])
+    assert set(first) == {"unknown"}
+    assert client.returncode == 1 and set(written) <= {"paid", "unpaid"} and written[-1] == "unpaid"
+    assert office.cents(office.payee) == before + 100 * written.count("paid")
+    assert all(row["transaction"] for row in office.pay(file, "--yes")["rows"])
+    assert office.cents(office.payee) == before + 101_000
+
+
+def a_multisig_account_approves_a_file_at_once(office: Office) -> None:
+    """Makes the payer a 2-of-3 account, and pays a file that needs two transactions."""
+    signers = [word for key in office.public_keys for word in ("--with", key)]
+    office.send("set-keys", *signers, "--threshold", 2)
+    before, board = office.cents(office.payee), office.directory / "board"
+    board.mkdir()
+    text = "to,amount,reference\n" + "".join(f"@,€1,F{number}\n" for number in range(25))
+    file = office.write("multisig", text)
+    assert "--board" in office.pay(file, "--yes", status=1)["error"]["message"]
+    first = office.pay(file, "--yes", "--board", board, status=1, key=1)
+    # A repetition signs nothing, so it asks no question.
+    second = office.pay(file, "--board", board, status=1, key=1)
+    assert outcomes(first) == outcomes(second) == [row["outcome"] for row in results(file)] == ["requested"] * 25
+    assert len(first["requests"]) == 1 and first["requests"][0]["id"] == second["requests"][0]["id"]
+    changed = office.write("multisig-changed", text.replace("€1,F3\n", "€9,F3\n"))
+    assert [problem["row"] for problem in office.pay(changed, "--yes", "--board", board, status=1, key=1)["problems"]] == [5]
+    assert office.cents(office.payee) == before
+
+    approve = ["inbox", "approve", first["requests"][0]["id"], "--board", board, "--key", office.keys[2], "--yes"]
+    office.net.cli(*approve, "--genesis", office.net.genesis)
+    assert outcomes(office.pay(file, "--board", board, key=1)) == ["paid"] * 25
+    assert len({row["transaction"] for row in results(file)} - {""}) == 2
+    # Enough keys need no board.
+    both = office.write("both-keys", text + "@,€1,F25\n")
+    assert outcomes(office.pay(both, "--yes", "--key", office.keys[2])) == ["paid"] * 26
+    assert office.cents(office.payee) == before + 2_600
+
+
+def main() -> int:
+    """Runs the checks, and returns the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", type=Path, help="the quorate binary")
+    parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try for the devnet")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as name, started(options.program, Path(name, "net"), 1, free_ports(options.port, 2)) as net:
+        office = Office(net, Path(name))
+        for check in (
+            all_problems_are_listed_and_nothing_is_paid,
+            a_file_is_paid_once_and_a_changed_one_is_a_conflict,
+            new_accounts_need_options,
+            a_row_that_fails_after_the_question_is_paid_by_a_repetition,
+            an_interrupted_run_writes_its_result,
+            a_multisig_account_approves_a_file_at_once,
+        ):
+            check(office)
+            print("ok:", check.__name__.replace("_", " "), flush=True)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
