@@ -28,6 +28,8 @@ struct Parameters {
     to: Option<Time>,
     #[serde(default)]
     decimal_comma: bool,
+    #[serde(default)]
+    gross: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -99,6 +101,7 @@ async fn download(
     call.asset = parameters.asset;
     call.from = parameters.from;
     call.to = parameters.to;
+    call.gross = parameters.gross;
     // Small pages bound the memory that slow clients hold.
     call.limit = Some(STATEMENT_PAGE_MAX / 4);
 

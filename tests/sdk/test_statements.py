@@ -20,7 +20,8 @@ def books(devnet):
         admin, me = client.account(devnet.admin), client.account(devnet.fund())
         admin.send([steps.create_asset("CHF", 2, 100_000)])
         chf = client.asset("CHF", issuer=admin)
-        receipts = [admin.transfer(me, chf("12.50"), memo="Zürich"), admin.transfer(me, chf("0.05")), me.transfer(admin, chf("2"), memo=b"\xff")]
+        receipts = [admin.transfer(me, chf("12.50"), memo="Zürich", idempotency_key="CHF-1"), admin.transfer(me, chf("0.05"))]
+        receipts.append(me.transfer(admin, chf("2"), memo=b"\xff"))
         times = [client.api.header(height=receipt.height)["header"]["timestamp_ms"] for receipt in receipts]
         return SimpleNamespace(me=me.address, chf=chf, receipts=receipts, times=times, url=devnet.urls[0])
 
@@ -44,6 +45,21 @@ def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_p
     assert Proof.load(tmp_path / "part.proof").verify_statement(devnet.genesis) == part
     printed = devnet.cli("proof", "verify", tmp_path / "part.proof", "--genesis", devnet.genesis, "--format", "json").stdout
     assert json.loads(printed)["unproven"] == part.unproven
+
+
+def test_a_statement_has_references_unless_the_node_lacks_gross_lines(devnet, client, books):
+    whole = client.statement(books.me, books.chf)
+    assert (whole.gross, [one.reference for one in whole.movements]) == (True, ["CHF-1", None, None])
+    assert {one.counterparty_address for one in whole.movements} == {str(devnet.admin.address)}
+
+    def as_released(request, forward):
+        error = {"code": -32602, "message": "unknown field `gross`", "data": {"reason": "bad_parameters"}}
+        return {"jsonrpc": "2.0", "id": 1, "error": error} if "gross" in request.get("params", {}) else forward()
+
+    with Proxy(books.url, as_released) as proxy, devnet.client([proxy.url]) as verifying, Client([proxy.url]) as trusting:
+        statements = [one.statement(books.me, books.chf) for one in (verifying, trusting)]
+        statements += [proof.verify_statement(devnet.genesis) for proof in verifying.statement_proofs(books.me, books.chf)]
+    assert [(one.gross, one.closing, one.movements[0].reference) for one in statements] == [(False, whole.closing, None)] * 3
 
 
 @pytest.fixture

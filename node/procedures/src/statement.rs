@@ -6,14 +6,19 @@ use crate::proof::saving::{save_part, statement_parts};
 use crate::query::{ask, bad_response};
 use crate::session::Session;
 use quorate_platform::output::{plain_json, table};
-use quorate_rpc_client::Client;
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::movements::display_text;
-use quorate_rpc_client::types::statement::{Csv, Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementOf};
+use quorate_rpc_client::types::statement::{
+    Csv, Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementOf, refuses_gross,
+};
+use quorate_rpc_client::{Client, ClientError};
 use quorate_types::{Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::Path;
+
+const NET_WARNING: &str = "the node has not served gross lines, which release 0.5.0 lacks. The statement has no \
+                           references, and shows only the net effect of a contract call, with an inferred counterparty";
 
 /// The format in which a statement is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +46,14 @@ impl StatementPages {
     /// Fetches the first page without a proof. The statement's length then does not affect the memory use.
     pub fn fetch(session: &Session, mut call: StatementOf) -> Result<Self, Error> {
         call.limit = Some(STATEMENT_PAGE_MAX);
-        let first = ask(&session.node, &call)?;
+        let first = match ask(&session.node, &call) {
+            Err(Error::Client(ClientError::Rpc(error)) | Error::Refused(error)) if refuses_gross(&error) => {
+                session.user.warn(NET_WARNING);
+                call.gross = false;
+                ask(&session.node, &call)?
+            }
+            first => first?,
+        };
         let page = first.statement;
         if let Some(start) = page.from_ms.filter(|start| page.closing.timestamp_ms < Some(*start))
             && !page.period_ended
@@ -83,7 +95,11 @@ impl StatementPages {
                 session.user.progress(&save_part(path, &params, number, &saved)?.1);
             }
         }
-        whole.ok_or_else(|| bad_response("it has no proof"))
+        let whole = whole.ok_or_else(|| bad_response("it has no proof"))?;
+        if call.gross && !whole.page.gross {
+            session.user.warn(NET_WARNING);
+        }
+        Ok(whole)
     }
 
     /// Converts the value of a verified proof into its statement and the limits of that proof.
@@ -91,10 +107,10 @@ impl StatementPages {
         Self::of(value, Some(Vec::deserialize(&value["unproven"]).map_err(bad_response)?))
     }
 
-    /// Reads a response with a proof, whose actions are only in its evidence.
+    /// Reads a response with a proof, whose gross lines and actions are only in its evidence.
     fn unverified(result: &Value) -> Result<Self, Error> {
         let mut part = Self::of(result, None)?;
-        Evidence::deserialize(&result["evidence"]).map_err(bad_response)?.add_actions(&mut part.page);
+        Evidence::deserialize(&result["evidence"]).map_err(bad_response)?.add_details(&mut part.page);
         Ok(part)
     }
 
@@ -224,13 +240,16 @@ impl Writer {
         let time = line.timestamp_ms.utc();
         let amount =
             format!("{}{}", if line.credit { '+' } else { '-' }, line.amount.with_decimals(decimals));
-        let counterparty = line.counterparty.map(name);
+        let counterparty = line.counterparty_text();
         let counterparty =
             counterparty.as_deref().unwrap_or(if line.contract { "(contract call)" } else { "" });
         let rest = format!("{counterparty:ADDRESS_COLUMNS$}  {}", display_text(&line.memo));
         let balance = line.balance.with_decimals(decimals);
-        let row = self.row([time.get(..19).unwrap_or(&time), line.kind(), &amount, &balance, &rest]);
-        // Each action has a line of its own, which a memo cannot imitate.
+        let mut row = self.row([time.get(..19).unwrap_or(&time), line.kind(), &amount, &balance, &rest]);
+        // The reference and each action have a line of their own, which a memo cannot imitate.
+        if let Some(reference) = &line.reference {
+            row += &format!("    reference: {}\n", display_text(reference.as_bytes()));
+        }
         line.actions.iter().fold(row, |text, action| text + "    " + &action.describe(Some(decimals)) + "\n")
     }
 

@@ -72,6 +72,7 @@ fn fetch(args: &StatementArgs, session: &Session) -> Result<StatementPages, CliE
     call.address = args.address.find(&session.node)?;
     call.asset = args.asset.as_ref().map(|asset| asset.find(&session.node)).transpose()?;
     (call.from, call.to) = (args.period.from, args.period.to);
+    call.gross = true;
     if args.proof.is_none() && session.trust.is_none() {
         return StatementPages::fetch(session, call);
     }

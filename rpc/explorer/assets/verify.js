@@ -102,6 +102,17 @@
 
   const shortHash = (hex) => Object.assign(element("code", "hash", `${hex.slice(0, 8)}…${hex.slice(-8)}`), { title: hex });
 
+  const shortAddress = (address) => Object.assign(element("code", "hash", `${address.slice(0, 14)}…${address.slice(-6)}`), { title: address });
+
+  // A net line has no address with a checksum, and the verdict says that its counterparty in a call is inferred.
+  function counterparty(line) {
+    if (line.counterparty_address) return shortAddress(line.counterparty_address);
+    if (line.counterparty) return shortAddress(bech32m(line.counterparty));
+    if (line.remainder) return "Contract call, counterparty not recorded";
+    if (line.contract) return "Contract call";
+    return line.credit ? "Minted" : "Burned";
+  }
+
   // Shows a forced transfer with its reason, or a change of a hold with its real parties.
   function actionLine(action, decimals) {
     const roles = {
@@ -111,11 +122,12 @@
       arbiter: "arbiter",
       by: "forced by",
     };
+    const isNative = (party) => party.account && party.ethereum_address.startsWith("0xfffffffe");
     const line = element("div", "action", element("span", "tag", action.type.replace("_", " ")), " ", decimal(action.amount, decimals));
     if (action.hold) line.append(", hold ", shortHash(action.hold));
     for (const [field, role] of Object.entries(roles)) {
       const party = action[field];
-      if (party) line.append(`, ${role} `, shortHash(party.account ?? party.ethereum_address));
+      if (party) line.append(`, ${role} `, shortAddress(isNative(party) ? bech32m(party.account) : party.ethereum_address));
     }
     if (action.reason) line.append(element("div", "", "Reason: ", element("q", "", element("bdi", "memo", visible(action.reason)))));
     return line;
@@ -133,10 +145,11 @@
     for (const line of movements) {
       const amount = decimal(line.amount, decimals);
       const actions = line.actions && element("div", "", ...line.actions.map((action) => actionLine(action, decimals)));
+      const details = actions ?? (line.memo && element("bdi", "memo", memoText(line.memo)));
       body.append(row("td", [
         element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", shortHash(line.transaction))),
-        line.counterparty ? shortHash(line.counterparty) : line.contract ? "Contract call" : line.credit ? "Minted" : "Burned",
-        actions ?? (line.memo && element("bdi", "memo", memoText(line.memo))),
+        counterparty(line),
+        line.reference ? element("div", "", details, element("small", "line", "Reference: ", element("bdi", "memo", visible(line.reference)))) : details,
         line.credit ? "" : amount,
         line.credit ? amount : "",
         decimal(line.balance, decimals),
@@ -160,10 +173,9 @@
     const block = ({ height }) => (height ? `block ${height}` : "genesis");
     const closingTime = statement.period_ended || closing.timestamp_ms === null ? "" : ` (${utc(closing.timestamp_ms)})`;
     const facts = [
-      ["Account", id(account)],
-      ["Address (bech32m)", id(bech32m(account))],
+      ["Account", id(statement.account_address ?? bech32m(account))],
       ["Period", `From ${from === null ? "genesis" : utc(from)} until ${to === null ? block(closing) : `before ${utc(to)}`}`],
-      ["Asset", element("bdi", "", visible(symbol)), ...(issuer ? [", issued by ", id(issuer)] : [" (native asset)"])],
+      ["Asset", element("bdi", "", visible(symbol)), ...(issuer ? [", issued by ", id(bech32m(issuer))] : [" (native asset)"])],
       ["Asset id", id(asset)],
       ["Balances", `The opening balance is as of ${block(opening)}, and the closing balance as of ${block(closing)}${closingTime}.`],
     ];

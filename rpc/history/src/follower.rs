@@ -163,7 +163,13 @@ impl Worker {
     fn open(&self) -> Result<Store> {
         let recorded = Store::recorded_coverage(&self.options.directory);
         let Options { directory, reserve_bytes, .. } = &self.options;
-        let opened = Store::open(directory, *reserve_bytes, self.memory_limit(), self.reader.first_block());
+        let format = Store::check_format(directory);
+        if let Err(outdated @ HistoryError::Unusable(_)) = format {
+            return Err(outdated);
+        }
+        let opened = format.and_then(|()| {
+            Store::open(directory, *reserve_bytes, self.memory_limit(), self.reader.first_block())
+        });
         // A rebuild replaces a bad sector, and keeps the files from which a pruned node needs its oldest state.
         let opened = opened.map_err(|error| {
             if error.is_disk_failure() { HistoryError::Unusable(error.to_string()) } else { error }

@@ -10,6 +10,8 @@ use crate::terms::Term;
 use crate::terms::TermFinder;
 use hashbrown::HashMap;
 use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::TransactionRow;
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
@@ -170,7 +172,18 @@ impl<'a> Indexer<'a> {
             for term in self.terms.terms_of(&row, transaction, receipt) {
                 term.post(position, &mut self.batch);
             }
-            rows::put(&mut self.batch, position, &row, receipt);
+            let entry = rows::Entry {
+                row,
+                #[cfg(feature = "v0_5")]
+                steps: GrossStep::all_of(transaction.body(), &receipt.events),
+            };
+            #[cfg(feature = "v0_5")]
+            for transfer in entry.steps.iter().flat_map(|step| step.transfers.iter().flatten()) {
+                for holder in transfer.from.into_iter().chain(transfer.to) {
+                    Term::call_transfer(transfer.token, holder).post(position, &mut self.batch);
+                }
+            }
+            rows::put(&mut self.batch, position, &entry, receipt);
         }
         #[cfg(feature = "v0_5")]
         for term in Term::of_block(&committed.receipts) {

@@ -5,10 +5,14 @@ mod actions;
 #[cfg(feature = "v0_5")]
 mod contract_calls;
 #[cfg(feature = "v0_5")]
+mod gross;
+#[cfg(feature = "v0_5")]
 mod system_logs;
 
 #[cfg(feature = "v0_5")]
 pub use actions::{Action, ActionKind};
+#[cfg(feature = "v0_5")]
+pub use gross::{CallTransfer, GrossStep};
 
 use crate::block::TransactionAnswer;
 use borsh::io::{Read, Result as IoResult, Write};
@@ -130,8 +134,8 @@ impl Movement {
 }
 
 impl TransactionAnswer {
-    /// Returns every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-    /// payments of contract calls. The list is empty if the transaction failed.
+    /// Returns every amount that the transaction moved. That includes mints, burns and the
+    /// net effects of contract calls. The list is empty if the transaction failed.
     #[must_use]
     pub fn movements(&self) -> Vec<Movement> {
         Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)

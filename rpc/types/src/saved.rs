@@ -2,6 +2,7 @@
 //! the genesis document.
 
 use crate::Call;
+use crate::account_names::AccountName;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
 #[cfg(feature = "v0_5")]
 use crate::contracts::{ContractCode, ContractSettingsOf, ContractStorage, EthereumAddress};
@@ -75,7 +76,11 @@ impl SavedProof {
     ///
     /// Complete the file with [`Self::add_ends`] and, for the `file` method, with [`Self::add_writer`].
     #[must_use]
-    pub fn new(method: &str, params: Value, answer: Result<Value, RpcError>) -> Self {
+    pub fn new(method: &str, mut params: Value, answer: Result<Value, RpcError>) -> Self {
+        if method == StatementOf::METHOD {
+            // Release 0.5.0 rejects a file with this parameter. The evidence records it instead.
+            params.as_object_mut().and_then(|params| params.remove("gross"));
+        }
         let (result, error) = match answer {
             Ok(result) => (Some(result), None),
             Err(error) => (None, Some(error)),
@@ -253,6 +258,7 @@ impl SavedProof {
             Account::METHOD => (Self::state::<Account>, true),
             Asset::METHOD => (Self::state::<Asset>, true),
             Organisation::METHOD => (Self::state::<Organisation>, true),
+            AccountName::METHOD => (Self::state::<AccountName>, true),
             Data::METHOD => (Self::state::<Data>, true),
             FileAt::METHOD => (Self::state::<FileAt>, true),
             Document::METHOD => (Self::state::<Document>, true),
@@ -354,7 +360,7 @@ impl SavedProof {
         agreed((), matches!(proof.content, Content::Header) && evidence.latest() == Some(&proof.block))?;
         let value = serde_json::to_value(&statement).map_err(unsound)?;
         let mut proven = self.agreed(Verified::new(value, &proof), false)?;
-        evidence.add_actions(&mut statement);
+        evidence.add_details(&mut statement);
         proven.value = serde_json::to_value(&statement).map_err(unsound)?;
         if let Some(fields) = proven.value.as_object_mut() {
             let mut limits = evidence.unproven(&statement);

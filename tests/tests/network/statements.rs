@@ -205,7 +205,8 @@ fn a_statement_that_is_too_large_for_one_proof_is_proven_in_parts() {
     let proven = books.json(&format!("{statement} {GENESIS} --proof @all.proof"));
     assert_eq!(proven["verified"], true);
     let limits = &proven["unproven"];
-    assert!(limits.as_array().unwrap().len() == 1 && limits.to_string().contains("provisional"), "{limits}");
+    assert_eq!(limits.as_array().unwrap().len(), 2);
+    assert_says(&limits.to_string(), &["provisional", "A contract call"]);
     // The closing block differs, because the chain keeps committing empty blocks.
     let content = |statement: &Value| {
         json!([
@@ -217,7 +218,8 @@ fn a_statement_that_is_too_large_for_one_proof_is_proven_in_parts() {
     };
     assert_eq!(content(&proven), content(&books.json(&statement)));
 
-    assert_says(&succeed(&books.verify("all.proof.part1", "")), &["Verified against the genesis document."]);
+    let first_part = succeed(&books.verify("all.proof.part1", ""));
+    assert!(first_part.contains("Verified against") && !first_part.contains("provisional"), "{first_part}");
     let exists = |file| books.devnet.beside(file).exists();
     assert_eq!(["all.proof", "all.proof.part2", "all.proof.part3"].map(exists), [false, true, false]);
     fs::write(books.devnet.beside("stale.proof"), books.read("all.proof.part1")).unwrap();

@@ -92,7 +92,9 @@ fn save_to(path: &Path, saved: &SavedProof) -> Result<String, Error> {
 fn asks_for(text: &str, method: &str, params: &Value) -> bool {
     let asked = |params: &Value| {
         let mut params = params.clone();
-        params.as_object_mut().and_then(|params| params.remove("prove"));
+        if let Some(params) = params.as_object_mut() {
+            params.retain(|name, _| name != "prove" && name != "gross");
+        }
         params
     };
     SavedProof::from_json(text).is_ok_and(|kept| {

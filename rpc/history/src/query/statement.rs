@@ -5,13 +5,15 @@ use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged, short_hash};
 use crate::rows;
 use crate::terms::{Postings, Term};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::statement::{
     BalanceAt, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, balance_of,
 };
 use quorate_types::codec::{decode, encode};
 use quorate_types::{Amount, AssetId, Height};
 #[cfg(feature = "v0_5")]
-use quorate_types::{contracts::ESCROW, state::ContractReader};
+use quorate_types::{contracts::ESCROW, contracts::account_address, state::ContractReader};
 
 /// A page of an account statement ends early once it has this many movements (debits and credits) and actions,
 /// because one transaction can have many.
@@ -32,7 +34,8 @@ impl Progress {
     /// Returns a checksum that detects a cursor from a request for another account statement.
     fn checksum(&self, call: &StatementOf) -> [u8; 16] {
         let period = (call.from.map(|from| from.start()), call.to.map(|to| to.end()));
-        short_hash(8, &[&encode(&(self, call.address, call.asset.unwrap_or(AssetId::NATIVE), period))])
+        let request = encode(&(self, call.address, call.asset.unwrap_or(AssetId::NATIVE), period));
+        short_hash(8, &[&request, if call.gross { b"gross" } else { b"" }])
     }
 
     fn to_cursor(self, call: &StatementOf) -> String {
@@ -44,6 +47,24 @@ impl Progress {
         let valid = decoded.filter(|(progress, checksum)| progress.checksum(call) == *checksum);
         valid.map(|(progress, _)| progress).ok_or_else(invalid_cursor)
     }
+}
+
+/// Returns the search terms of the transactions that have a line in a statement.
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no gross lines"))]
+pub(super) fn terms_of(statement: &Statement, gross: bool) -> Vec<Term> {
+    let holding = Term::holding(statement.account, statement.asset);
+    #[cfg(feature = "v0_5")]
+    if gross {
+        let (token, holder) = (Action::token_of(statement.asset), account_address(statement.account));
+        return vec![holding, Term::call_transfer(token, holder)];
+    }
+    vec![holding]
+}
+
+/// Returns the first position at or after `target` in any of the lists.
+fn seek_any(lists: &mut [Postings<'_>], target: Position) -> Result<Option<Position>> {
+    let found = lists.iter_mut().map(|list| list.seek(target)).collect::<Result<Vec<_>>>()?;
+    Ok(found.into_iter().flatten().min())
 }
 
 impl Query<'_> {
@@ -95,6 +116,10 @@ impl Query<'_> {
         if self.state_at(statement.closing.height)?.code_hash(ESCROW)?.is_some() {
             statement.lists_actions = true;
         }
+        #[cfg(feature = "v0_5")]
+        if call.gross {
+            statement.start_gross();
+        }
         let mut progress = resumed.unwrap_or(Progress {
             closing: statement.closing.height,
             period_ended: statement.period_ended,
@@ -102,22 +127,33 @@ impl Query<'_> {
             balance: statement.opening.balance,
         });
 
-        let term = Term::holding(statement.account, statement.asset);
-        let mut postings = Postings::new(store, Some(term), Position::end_of(progress.closing), false);
-        let mut next = postings.seek(Position::new(progress.next.0, progress.next.1))?;
+        let list = |term| Postings::new(store, Some(term), Position::end_of(progress.closing), false);
+        let mut postings: Vec<_> = terms_of(&statement, call.gross).into_iter().map(list).collect();
+        let mut next = seek_any(&mut postings, Position::new(progress.next.0, progress.next.1))?;
         let mut balance = Some(progress.balance);
         #[cfg_attr(not(feature = "v0_5"), allow(unused_mut, reason = "only actions take room"))]
         let mut room = PAGE_MOVEMENTS;
         for _ in 0..limit {
             let Some(position) = next.filter(|_| statement.movements.len() < room) else { break };
-            let row = rows::get(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
-            balance = balance.and_then(|balance| statement.append(&row, balance));
+            let entry = rows::entry(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
+            #[cfg_attr(
+                not(feature = "v0_5"),
+                allow(clippy::match_single_binding, reason = "there are no gross lines")
+            )]
+            let after = match balance {
+                #[cfg(feature = "v0_5")]
+                Some(before) if call.gross => {
+                    self.append_gross(&mut statement, &entry.row, &entry.steps, before)?
+                }
+                _ => balance.and_then(|before| statement.append(&entry.row, before)),
+            };
+            balance = after;
             #[cfg(feature = "v0_5")]
-            for action in self.actions_for(&statement, row)? {
+            for action in self.actions_for(&statement, entry.row)? {
                 statement.add_action(position.height(), position.index(), action);
                 room = room.saturating_sub(1);
             }
-            next = postings.seek(position.step(false))?;
+            next = seek_any(&mut postings, position.step(false))?;
         }
         self.check_kept(Some(store), statement.opening.height)?;
         let Some(balance) = balance.filter(|balance| next.is_some() || *balance == statement.closing.balance)

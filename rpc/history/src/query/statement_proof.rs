@@ -1,11 +1,14 @@
 //! Collects the evidence with which an account statement can be verified offline.
 
 use super::Query;
+use super::statement::terms_of;
 use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
 use quorate_ledger::MerklePaths;
 use quorate_rpc_types::Time;
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::statement::{
     BlockEvidence, Boundary, Counters, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer,
@@ -26,6 +29,9 @@ const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
 /// The time limit for collecting the proofs of an account statement. It is below the time limit of a request.
 /// The SDKs extend their own time limit by as much.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
+/// The first protocol version that has contracts.
+#[cfg(feature = "v0_5")]
+const CONTRACTS_VERSION: u16 = 3;
 
 impl Query<'_> {
     /// Returns the error for a proof that exceeds a limit in `block`. Clients read the time after "Split the period at".
@@ -70,10 +76,11 @@ impl Query<'_> {
             return Err(HistoryError::Pruned { first: first.next(), last: self.reader.tip().height });
         }
         let mut evidence = Evidence::default();
-        evidence.opening = self.boundary(&statement, statement.opening.height)?;
-        evidence.closing = self.boundary(&statement, statement.closing.height)?;
+        evidence.gross = call.gross && cfg!(feature = "v0_5");
+        evidence.opening = self.boundary(&statement, statement.opening.height, false)?;
+        evidence.closing = self.boundary(&statement, statement.closing.height, evidence.gross)?;
         let latest = evidence.latest().cloned().ok_or_else(|| self.pruned(None))?;
-        (evidence.blocks, evidence.parties) = self.prove_movements(&mut statement)?;
+        (evidence.blocks, evidence.parties) = self.prove_movements(&mut statement, evidence.gross)?;
         let mut answer = StatementAnswer::default();
         answer.statement = statement;
         answer.proof = Some(Box::new(Proof { block: latest, content: Content::Header }));
@@ -81,7 +88,9 @@ impl Query<'_> {
         Ok(answer)
     }
 
-    fn boundary(&self, statement: &Statement, height: Height) -> Result<Boundary> {
+    /// Proves the state at `height`. `with_links` adds the entries that show whether contract calls can move the balance.
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no links"))]
+    fn boundary(&self, statement: &Statement, height: Height, with_links: bool) -> Result<Boundary> {
         let state = self.state_at(height)?;
         state.get(&StateKey::Account(statement.account))?;
         state.get(&StateKey::Asset(statement.asset))?;
@@ -98,16 +107,21 @@ impl Query<'_> {
             boundary.block.insert(self.certified(height)?).result.state_root
         };
         Counters::read(&state, statement.account, boundary.version())?;
+        // Verifiers that know only earlier protocol versions cannot read the key of a link.
+        #[cfg(feature = "v0_5")]
+        if with_links && boundary.version() >= CONTRACTS_VERSION {
+            statement.is_open_to_calls(&state)?;
+        }
         boundary.entries = state.entry_proofs(state_root)?;
         Ok(boundary)
     }
 
     /// Returns the transactions of an account statement's period that changed its balance, that debited the
-    /// account in any asset, or that it sent.
-    fn positions(&self, statement: &Statement) -> Result<Vec<Position>> {
+    /// account in any asset, or that it sent. `gross` adds the calls that moved the balance without a net effect.
+    fn positions(&self, statement: &Statement, gross: bool) -> Result<Vec<Position>> {
         let store = self.past()?;
         let mut positions = BTreeSet::new();
-        for term in [Term::holding(statement.account, statement.asset), Term::sender(statement.account)] {
+        for term in terms_of(statement, gross).into_iter().chain([Term::sender(statement.account)]) {
             let mut postings =
                 Postings::new(store, Some(term), Position::end_of(statement.closing.height), false);
             let mut next = Position::new(statement.opening.height.next(), 0);
@@ -125,8 +139,12 @@ impl Query<'_> {
     }
 
     /// Appends the period's debits and credits to an account statement, and returns their proofs and the native parties of
-    /// their actions. The statement gets no actions, because the verifiers of release 0.5.0 would reject it.
-    fn prove_movements(&self, statement: &mut Statement) -> Result<(Vec<BlockEvidence>, Vec<AccountId>)> {
+    /// their actions and gross lines. The statement gets neither, because the verifiers of release 0.5.0 would reject it.
+    fn prove_movements(
+        &self,
+        statement: &mut Statement,
+        gross: bool,
+    ) -> Result<(Vec<BlockEvidence>, Vec<AccountId>)> {
         let store = self.past()?;
         let mismatch = || damaged("the indexed movements of a statement do not match the blocks");
         let deadline = Instant::now() + EVIDENCE_TIME;
@@ -135,7 +153,9 @@ impl Query<'_> {
         #[cfg_attr(not(feature = "v0_5"), allow(unused_mut, reason = "only actions have parties"))]
         let mut parties = BTreeSet::<AccountId>::new();
         let mut bytes = 0;
-        for positions in self.positions(statement)?.chunk_by(|one, other| one.height() == other.height()) {
+        for positions in
+            self.positions(statement, gross)?.chunk_by(|one, other| one.height() == other.height())
+        {
             let committed = self.reader.block(positions[0].height())?.ok_or_else(|| self.pruned(None))?;
             let mut evidence = BlockEvidence::new(committed.certified(), Vec::new());
             bytes += encode(&evidence.block).len();
@@ -146,6 +166,11 @@ impl Query<'_> {
                 let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
                 let row =
                     TransactionRow::new(&committed.block.header, position.index(), transaction, receipt);
+                #[cfg(feature = "v0_5")]
+                if gross {
+                    let steps = GrossStep::all_of(transaction.body(), &receipt.events);
+                    parties.extend(self.call_parties(statement, &row, &steps, balance)?);
+                }
                 balance = store.note_damage(statement.append(&row, balance).ok_or_else(mismatch))?;
                 bytes += transaction.bytes().len();
                 bytes +=

@@ -11,8 +11,11 @@ use quorate_types::{BlockHash, ChainId, Height};
 use std::io::ErrorKind;
 use std::path::Path;
 
-/// The version of the files and of `keys.rs`. An index with another version is rebuilt.
-const FORMAT: u32 = 3;
+/// The version of the files, of `keys.rs` and of the transactions' entries. An index with another version is rebuilt.
+const FORMAT: u32 = 4;
+/// The version of release 0.5.0, which differs only in the transactions' entries. Its lists and states are still read, because
+/// a pruned node needs its oldest state for the rebuild.
+const EARLIER_FORMAT: u32 = 3;
 pub(crate) const NAME: &str = "manifest";
 
 /// The part of the chain that an index covers.
@@ -44,6 +47,15 @@ impl Coverage {
 }
 
 pub(super) fn read(disk: &dyn Disk, directory: &Path) -> Result<(Coverage, Vec<RunId>)> {
+    read_with_format(disk, directory).map(|(_, coverage, runs)| (coverage, runs))
+}
+
+/// Returns whether the index has transactions in the format of an earlier release.
+pub(super) fn is_outdated(disk: &dyn Disk, directory: &Path) -> Result<bool> {
+    read_with_format(disk, directory).map(|(format, coverage, _)| format != FORMAT && coverage.history)
+}
+
+fn read_with_format(disk: &dyn Disk, directory: &Path) -> Result<(u32, Coverage, Vec<RunId>)> {
     let file = match disk.open(&directory.join(NAME)) {
         Err(error) if error.kind() == ErrorKind::NotFound => {
             return Err(HistoryError::Unusable("it does not exist yet".to_owned()));
@@ -53,7 +65,7 @@ pub(super) fn read(disk: &dyn Disk, directory: &Path) -> Result<(Coverage, Vec<R
     let mut bytes = vec![0; file.len()? as usize];
     read_exact_at(file.as_ref(), 0, &mut bytes).map_err(|error| unopened("its manifest", error))?;
     match unseal(&bytes).and_then(|bytes| <(u32, Coverage, Vec<RunId>)>::try_from_slice(bytes).ok()) {
-        Some((FORMAT, coverage, runs)) => Ok((coverage, runs)),
+        Some(manifest @ (FORMAT | EARLIER_FORMAT, ..)) => Ok(manifest),
         _ => Err(HistoryError::Unusable("its manifest is damaged or from another release".to_owned())),
     }
 }

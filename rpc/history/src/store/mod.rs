@@ -82,6 +82,14 @@ impl Store {
         manifest::read(&FsDisk, directory).ok().map(|(coverage, _)| coverage)
     }
 
+    /// Fails if the index in `directory` has transactions in the format of an earlier release.
+    pub(crate) fn check_format(directory: &Path) -> Result<()> {
+        if manifest::is_outdated(&FsDisk, directory)? {
+            return Err(HistoryError::Unusable("it is from an earlier release".to_owned()));
+        }
+        Ok(())
+    }
+
     pub(crate) fn coverage(&self) -> Coverage {
         read(&self.committed).0
     }

@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::lists::advance;
 use quorate_rpc_types::statement::{
-    Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, split_time,
+    Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, refuses_gross, split_time,
 };
 use quorate_rpc_types::{Call, SavedProof, Time};
 use quorate_types::Epoch;
@@ -48,7 +48,7 @@ impl WholeStatement {
         let result = &json!(saved)["result"];
         let mut statement = Statement::deserialize(result).map_err(Error::unverified)?;
         let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
-        evidence.add_actions(&mut statement);
+        evidence.add_details(&mut statement);
         let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
         let mut unproven = evidence.unproven(&statement);
         unproven.extend(evidence.opening.unproven(latest));
@@ -66,14 +66,15 @@ impl WholeStatement {
 
 impl Client {
     /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
-    /// the client has a genesis document. The fields `cursor`, `limit` and `prove` are ignored. To read a
-    /// long statement in constant memory, use [`Self::list`].
+    /// the client has a genesis document. The fields `cursor`, `limit`, `prove` and `gross` are ignored. The
+    /// statement has gross lines, unless the node is of release 0.5.0 or earlier. To read a long statement in constant memory,
+    /// or one with net lines, use [`Self::list`].
     ///
     /// # Errors
     /// Fails if no node has the history of the whole period. A verifying client also fails if the account's
     /// transactions in a single block are too large for a proof.
     pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
-        (call.cursor, call.limit, call.prove) = (None, None, false);
+        (call.cursor, call.limit, call.prove, call.gross) = (None, None, false, true);
         if let Some(light) = self.light_client() {
             let (saved, mut rest) = self.statement_part(json!(call)).await?;
             let mut whole = WholeStatement::read_verified(&saved, light.epoch())?;
@@ -85,7 +86,12 @@ impl Client {
             return Ok(whole);
         }
         call.limit = Some(STATEMENT_PAGE_MAX);
-        let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;
+        let mut first = self.ask(&call).await;
+        if first.as_ref().is_err_and(|error| error.rpc().is_some_and(refuses_gross)) {
+            call.gross = false;
+            first = self.ask(&call).await;
+        }
+        let StatementAnswer { mut statement, mut next, .. } = first?;
         while advance(&mut call.cursor, next)? {
             let page = self.ask(&call).await?;
             statement.movements.extend(page.statement.movements);
@@ -96,13 +102,13 @@ impl Client {
     }
 
     /// Returns the proof of an account statement or, if it is too large for one, the proofs of consecutive periods,
-    /// oldest first. They are verified if the client has a genesis document. The fields `cursor`, `limit` and `prove`
-    /// are ignored.
+    /// oldest first. They are verified if the client has a genesis document. The fields `cursor`, `limit`, `prove` and
+    /// `gross` are ignored.
     ///
     /// # Errors
     /// Fails in the same cases as [`Self::statement`] does for a verifying client.
     pub async fn statement_proofs(&self, mut call: StatementOf) -> Result<Vec<SavedProof>, Error> {
-        (call.cursor, call.limit, call.prove) = (None, None, false);
+        (call.cursor, call.limit, call.prove, call.gross) = (None, None, false, true);
         let (mut proofs, mut rest) = (Vec::new(), Some(json!(call)));
         while let Some(period) = rest {
             let saved;

@@ -26,7 +26,7 @@ export interface Movement {
   transaction: string;
   /** Whether the amount was added to the balance. Otherwise it was subtracted. */
   credit: boolean;
-  /** The other account of a transfer, or `null` if the amount was minted or burned, or a contract call has no single counterparty. */
+  /** The other account of a transfer, or `null` if the amount was minted or burned, or the counterparty in a contract call is unknown. */
   counterparty: Address | null;
   /** The amount that was added or subtracted. It is never negative. */
   amount: Amount;
@@ -34,10 +34,16 @@ export interface Movement {
   balance: Amount;
   /** The memo as text. Bytes that are not UTF-8 are replaced. */
   memo: string;
-  /** Whether the movement is the net effect of a contract call. */
+  /** Whether the amount moved in a contract call. Unless the statement is `gross`, it is the call's net effect. */
   contract: boolean;
   /** The forced transfers, holds and other actions of protocol version 4 behind the movement, if it has any. */
   actions?: api.Action[];
+  /** The payer's reference for the payment, which is its idempotency key, if it has one. */
+  reference?: string;
+  /** The counterparty's address with a checksum. If the node has not named a native counterparty, this is its Ethereum address. */
+  counterpartyAddress?: string;
+  /** Present if the amount is the part of a call's net effect that no recorded transfer explains. */
+  remainder?: true;
 }
 
 /** The balances and movements of one asset on one account in a period. */
@@ -62,6 +68,8 @@ export class Statement {
   readonly verified: boolean;
   /** A sentence for each claim that is not proven. Show these wherever you show the statement. */
   readonly unproven: string[];
+  /** Whether the movements are gross lines with their references. Nodes up to release 0.5.0 serve only the net effect of a call. */
+  readonly gross: boolean;
 
   /** @internal */
   constructor(whole: StatementJson) {
@@ -83,8 +91,12 @@ export class Statement {
       memo: decoder.decode(fromHex(line.memo)),
       contract: line.contract ?? false,
       ...(line.actions && { actions: line.actions }),
+      ...(line.reference ? { reference: line.reference } : {}),
+      ...(line.counterparty_address ? { counterpartyAddress: line.counterparty_address } : {}),
+      ...(line.remainder ? { remainder: true as const } : {}),
     }));
     this.verified = whole.verified;
     this.unproven = whole.unproven;
+    this.gross = whole.gross ?? false;
   }
 }

@@ -36,9 +36,14 @@ fn omit(answer: &Value, subset: usize) -> Value {
 
 fn assert_complete(params: &Value, answer: &Value, movements: usize) {
     let verified = verify("statement", params, answer).unwrap();
-    assert_eq!(
-        (verified["movements"].as_array().unwrap().len(), &verified["unproven"]),
-        (movements, &json!([]))
+    let (lines, limits) =
+        (verified["movements"].as_array().unwrap(), verified["unproven"].as_array().unwrap());
+    assert_eq!(lines.len(), movements);
+    let has_calls = lines.iter().any(|line| line["contract"] == true);
+    assert_eq!(limits.len(), usize::from(has_calls));
+    assert!(
+        limits.iter().all(|limit| limit.to_string().contains("counterparties are inferred")),
+        "{limits:?}"
     );
     for subset in 1..1 << movements {
         let error = verify("statement", params, &omit(answer, subset)).unwrap_err();

@@ -1,6 +1,7 @@
 //! Writes account statements as CSV for spreadsheets.
 
 use super::{Line, Statement};
+use crate::address::visible;
 use crate::movements::display_text;
 use quorate_types::{Amount, Height, TimestampMs};
 
@@ -8,7 +9,7 @@ use quorate_types::{Amount, Height, TimestampMs};
 /// then [`Self::closing`].
 ///
 /// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number. A statement
-/// that lists actions has the further column `details`.
+/// that lists actions has the further column `details`. One with gross lines has that column and three more.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Csv {
     decimal_comma: bool,
@@ -16,6 +17,7 @@ pub struct Csv {
 
 const COLUMNS: &str = "date,time_utc,type,counterparty,memo,amount,balance,symbol,exact_amount,exact_balance,height,\
                        transaction,account,asset";
+const GROSS_COLUMNS: &str = ",details,reference,account_address,counterparty_address";
 
 impl Csv {
     /// Creates a dialect with decimal points and commas between fields, or with decimal commas and semicolons between
@@ -31,7 +33,12 @@ impl Csv {
         let opening = &statement.opening;
         let row =
             self.row(statement, "opening balance", statement.from_ms, opening.height, opening.balance, None);
-        let columns = COLUMNS.to_owned() + if statement.lists_actions { ",details" } else { "" };
+        let further = match (statement.gross, statement.lists_actions) {
+            (true, _) => GROSS_COLUMNS,
+            (false, true) => ",details",
+            (false, false) => "",
+        };
+        let columns = COLUMNS.to_owned() + further;
         format!("\u{feff}{}\r\n{row}", columns.replace(',', self.separator()))
     }
 
@@ -55,7 +62,9 @@ impl Csv {
         self.row(statement, kind, time, closing.height, closing.balance, None)
     }
 
-    const fn separator(self) -> &'static str {
+    /// Returns the text between two fields.
+    #[must_use]
+    pub const fn separator(self) -> &'static str {
         if self.decimal_comma { ";" } else { "," }
     }
 
@@ -74,30 +83,48 @@ impl Csv {
         let amount =
             line.map(|line| format!("{}{}", if line.credit { "" } else { "-" }, number(line.amount)));
         // Spreadsheets round numbers to 15 digits, so the amounts are repeated as text.
-        let exact = |number: &str| text(&format!("{symbol} {number}"));
-        // LibreOffice splits at both commas and semicolons by default, so a decimal comma needs quotes.
-        let cell =
-            |number: &str| if self.decimal_comma { format!("\"{number}\"") } else { number.to_owned() };
+        let exact = |number: &str| Self::text_cell(&format!("{symbol} {number}"));
         let mut fields = vec![
             time.get(..10).unwrap_or_default().to_owned(),
             time.get(11..19).unwrap_or_default().to_owned(),
             kind.to_owned(),
             line.and_then(|line| line.counterparty).map(|other| other.bech32m()).unwrap_or_default(),
-            line.map(|line| text(&display_text(&line.memo))).unwrap_or_default(),
-            amount.as_deref().map(cell).unwrap_or_default(),
-            cell(&number(balance)),
-            text(&symbol),
+            line.map(|line| Self::text_cell(&display_text(&line.memo))).unwrap_or_default(),
+            amount.as_deref().map(|amount| self.number_cell(amount)).unwrap_or_default(),
+            self.amount_cell(balance, statement.decimals),
+            Self::text_cell(&symbol),
             amount.as_deref().map(exact).unwrap_or_default(),
             exact(&number(balance)),
             height.to_string(),
-            line.map(|line| identifier(&line.transaction.to_string())).unwrap_or_default(),
+            line.map(|line| Self::id_cell(&line.transaction.to_string())).unwrap_or_default(),
             statement.account.bech32m(),
-            identifier(&statement.asset.to_string()),
+            Self::id_cell(&statement.asset.to_string()),
         ];
-        if statement.lists_actions {
-            fields.push(line.map(|line| text(&line.details(statement.decimals))).unwrap_or_default());
+        if statement.lists_actions || statement.gross {
+            fields.push(
+                line.map(|line| Self::text_cell(&line.details(statement.decimals))).unwrap_or_default(),
+            );
+        }
+        if statement.gross {
+            let reference = line.and_then(|line| line.reference.as_ref());
+            fields.push(
+                reference.map(|key| Self::text_cell(&display_text(key.as_bytes()))).unwrap_or_default(),
+            );
+            fields.push(visible(statement.account));
+            fields.push(line.and_then(Line::counterparty_text).unwrap_or_default());
         }
         fields.join(self.separator()) + "\r\n"
+    }
+
+    /// Returns the field for an amount of an asset with `decimals`.
+    #[must_use]
+    pub fn amount_cell(self, amount: Amount, decimals: u8) -> String {
+        self.number_cell(&self.number(amount, decimals))
+    }
+
+    /// Quotes a decimal comma, because LibreOffice splits at both commas and semicolons by default.
+    fn number_cell(self, number: &str) -> String {
+        if self.decimal_comma { format!("\"{number}\"") } else { number.to_owned() }
     }
 
     fn number(self, amount: Amount, decimals: u8) -> String {
@@ -112,36 +139,38 @@ impl Csv {
             _ => format!("{whole}{mark}{fraction}"),
         }
     }
-}
 
-/// Returns a hexadecimal id. One that looks like a number, as the native asset's does, is marked as text.
-fn identifier(hex: &str) -> String {
-    if hex.bytes().all(|digit| digit.is_ascii_digit() || digit == b'e') {
-        format!("'{hex}")
-    } else {
-        hex.to_owned()
+    /// Returns a hexadecimal id. One that looks like a number, as the native asset's does, is marked as text.
+    #[must_use]
+    pub fn id_cell(hex: &str) -> String {
+        if hex.bytes().all(|digit| digit.is_ascii_digit() || digit == b'e') {
+            format!("'{hex}")
+        } else {
+            hex.to_owned()
+        }
     }
-}
 
-/// Quotes a user's text. An apostrophe precedes text that does not start with a letter, because a spreadsheet could
-/// take it for a formula, a number or a date.
-fn text(text: &str) -> String {
-    let mut field = String::from('"');
-    if text.chars().next().is_some_and(|first| !first.is_alphabetic()) {
-        field.push('\'');
-    }
-    // A spreadsheet that expects the other separator ignores the quotes and starts a new cell after it.
-    let mut after_separator = false;
-    for character in text.chars() {
-        if after_separator && matches!(character, '=' | '+' | '-' | '@') {
+    /// Quotes a user's text. An apostrophe precedes text that does not start with a letter, because a spreadsheet could
+    /// take it for a formula, a number or a date.
+    #[must_use]
+    pub fn text_cell(text: &str) -> String {
+        let mut field = String::from('"');
+        if text.chars().next().is_some_and(|first| !first.is_alphabetic()) {
             field.push('\'');
         }
-        after_separator =
-            matches!(character, ',' | ';') || (after_separator && matches!(character, ' ' | '"'));
-        if character == '"' {
-            field.push('"');
+        // A spreadsheet that expects the other separator ignores the quotes and starts a new cell after it.
+        let mut after_separator = false;
+        for character in text.chars() {
+            if after_separator && matches!(character, '=' | '+' | '-' | '@') {
+                field.push('\'');
+            }
+            after_separator =
+                matches!(character, ',' | ';') || (after_separator && matches!(character, ' ' | '"'));
+            if character == '"' {
+                field.push('"');
+            }
+            field.push(character);
         }
-        field.push(character);
+        field + "\""
     }
-    field + "\""
 }

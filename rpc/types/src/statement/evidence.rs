@@ -7,8 +7,6 @@
 
 use super::counters::{COUNTING_VERSION, Counters};
 use super::{BalanceAt, Statement, StatementOf, balance_of};
-#[cfg(feature = "v0_5")]
-use crate::movements::Action;
 use crate::movements::TransactionRow;
 use quorate_types::codec::List;
 use quorate_types::proof::{
@@ -21,10 +19,6 @@ use serde::{Deserialize, Serialize};
 /// The maximum number of transactions in the proof of an account statement.
 pub const PROVEN_TRANSACTIONS_MAX: usize = 5_000;
 
-/// The first protocol version that has actions.
-#[cfg(feature = "v0_5")]
-const ACTIONS_VERSION: u16 = 4;
-
 /// The proofs from which a verifier rebuilds a statement.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -36,10 +30,14 @@ pub struct Evidence {
     pub closing: Boundary,
     /// The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest first.
     pub blocks: Vec<BlockEvidence>,
-    /// The native accounts that the transactions' actions name only by their Ethereum addresses. They need no proof, because such
+    /// The native accounts that the transactions' logs name only by their Ethereum addresses. They need no proof, because such
     /// an address is a hash of the account's own. The field is omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub parties: Vec<AccountId>,
+    /// Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net effect. The
+    /// field is omitted if it is `false`.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub gross: bool,
 }
 
 /// The proof of the state at a point in time.
@@ -159,7 +157,7 @@ const UNCOUNTED_DEBITS: &str = "A debit in a transaction that this account co-si
 
 impl Evidence {
     /// Returns a sentence for each claim of the account statement `statement` that this evidence cannot
-    /// prove. Call it with the result of [`Self::verify`].
+    /// prove. Call it with the result of [`Self::verify`], after [`Self::add_details`].
     #[must_use]
     pub fn unproven(&self, statement: &Statement) -> Vec<&'static str> {
         // The protocol version never decreases, so the first block of the period decides.
@@ -167,6 +165,8 @@ impl Evidence {
             self.opening.next.as_ref().is_some_and(|first| first.header.version >= COUNTING_VERSION);
         let mut limits = statement.unproven();
         limits.retain(|limit| !is_counted || *limit != UNCOUNTED_DEBITS);
+        #[cfg(feature = "v0_5")]
+        limits.extend(super::details::unproven(self, statement));
         limits
     }
 
@@ -177,7 +177,7 @@ impl Evidence {
     }
 
     /// Verifies the evidence, and returns the account statement that it proves for `call`. [`Self::unproven`]
-    /// lists the limits of the proof, and [`Self::add_actions`] adds forced transfers and holds.
+    /// lists the limits of the proof, and [`Self::add_details`] adds gross lines and actions.
     ///
     /// # Errors
     /// Fails if a proof is invalid, if the balances are not those of the period, or if transactions are missing.
@@ -211,28 +211,14 @@ impl Evidence {
         Ok(statement)
     }
 
-    /// Adds the actions of the proven transactions to the result of [`Self::verify`]. Without the feature `v0_5`, it adds none.
+    /// Adds the gross lines and the actions of the proven transactions to the result of [`Self::verify`]. Without the feature
+    /// `v0_5`, it adds nothing.
     ///
-    /// A response with a proof has no actions, because the verifiers of release 0.5.0 reject a statement with unknown fields.
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no actions"))]
-    pub fn add_actions(&self, statement: &mut Statement) {
+    /// A response with a proof has neither, because the verifiers of release 0.5.0 would reject it.
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no details"))]
+    pub fn add_details(&self, statement: &mut Statement) {
         #[cfg(feature = "v0_5")]
-        if self.closing.version() >= ACTIONS_VERSION && !statement.lists_actions {
-            statement.lists_actions = true;
-            let mut owners = std::collections::BTreeMap::new();
-            for party in &self.parties {
-                owners.insert(quorate_types::contracts::account_address(*party), party.0);
-            }
-            for BlockEvidence { block, transactions } in &self.blocks {
-                for one in transactions {
-                    for mut action in Action::all_of(one.transaction.0.body().account, &one.receipt.0.events)
-                    {
-                        action.identify(&mut |address| owners.get(&address).copied());
-                        statement.add_action(block.header.height, one.transaction_path.index, action);
-                    }
-                }
-            }
-        }
+        super::details::add(self, statement);
     }
 
     /// Appends the proven debits and credits to an account statement, checks that they lead to the closing

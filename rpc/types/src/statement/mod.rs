@@ -5,17 +5,22 @@
 
 mod counters;
 mod csv;
+#[cfg(feature = "v0_5")]
+mod details;
 mod evidence;
+#[cfg(feature = "v0_5")]
+mod gross;
 
 pub use counters::Counters;
 pub use csv::Csv;
 pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
 
+use crate::address::visible;
 use crate::call::call;
 use crate::error::RpcError;
 #[cfg(feature = "v0_5")]
 use crate::movements::Action;
-use crate::movements::TransactionRow;
+use crate::movements::{Movement, TransactionRow};
 use crate::time::Time;
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::MEMO_BYTES_MAX;
@@ -53,6 +58,10 @@ call! {
         /// Whether to return the whole statement with its proof. It cannot be combined with `cursor` or `limit`.
         #[serde(default, skip_serializing_if = "crate::call::is_false")]
         prove: bool,
+        /// Whether to list each recorded transfer within a contract call instead of the call's net effect, and to add references
+        /// and addresses with a checksum. With `prove`, the movements stay net, and the verifier derives the gross ones.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        gross: bool,
     }
 }
 
@@ -105,6 +114,12 @@ pub struct Statement {
     /// response with a proof lists none, because the verifier derives them from the evidence.
     #[serde(default, skip_serializing_if = "crate::call::is_false")]
     pub lists_actions: bool,
+    /// Whether the movements are gross lines with their references. The field is omitted if it is `false`.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub gross: bool,
+    /// The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account_address: Option<String>,
     /// The movements, oldest first. A transfer from the account to itself appears as a debit and a credit.
     pub movements: Vec<Line>,
 }
@@ -137,8 +152,8 @@ pub struct Line {
     pub transaction: TransactionId,
     /// `true` if the amount was added to the balance, and `false` if it was subtracted.
     pub credit: bool,
-    /// The other account of a transfer, or `null` if the amount was minted or burned, or if a contract call has no single
-    /// counterparty.
+    /// The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a contract call
+    /// is not known.
     pub counterparty: Option<AccountId>,
     /// The amount in the asset's smallest unit.
     pub amount: Amount,
@@ -146,11 +161,22 @@ pub struct Line {
     pub balance: Amount,
     /// The memo of a transfer, in hexadecimal. It is empty if there is none.
     pub memo: Bytes<MEMO_BYTES_MAX>,
-    /// Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
-    /// `false`.
+    /// Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net effect. The
+    /// field is omitted if it is `false`.
     #[serde(default, skip_serializing_if = "crate::call::is_false")]
     pub contract: bool,
-    /// The forced transfers, holds, mints and burns behind a contract call's movement. The movement is a net effect, so their
+    /// Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no counterparty. The
+    /// field is present only with `gross`, and omitted if it is `false`.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub remainder: bool,
+    /// The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If `counterparty` is
+    /// `null`, it is the Ethereum address of a native account that the node has not named.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub counterparty_address: Option<String>,
+    /// The payer's reference for the payment, which is its idempotency key. It is present only with `gross`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+    /// The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect, their
     /// amounts can differ from it. The field is omitted if there are none.
     #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -158,6 +184,17 @@ pub struct Line {
 }
 
 impl Line {
+    /// Returns an empty movement of a transaction.
+    fn of(row: &TransactionRow) -> Self {
+        Self {
+            timestamp_ms: row.timestamp_ms,
+            height: row.height,
+            index: row.index,
+            transaction: row.id,
+            ..Self::default()
+        }
+    }
+
     /// Returns the kind of movement in one word: `received`, `sent`, `minted` or `burned`.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
@@ -167,6 +204,12 @@ impl Line {
             (false, true) => "minted",
             (false, false) => "burned",
         }
+    }
+
+    /// Returns the counterparty's address for display. It is always an address, whatever text a node has sent.
+    #[must_use]
+    pub fn counterparty_text(&self) -> Option<String> {
+        self.counterparty.or_else(|| self.counterparty_address.as_ref()?.parse().ok()).map(visible)
     }
 
     /// Describes the movement's actions in one line, with control characters escaped. The line is empty if there are none.
@@ -204,8 +247,12 @@ impl Statement {
     /// Appends the debits and credits of a transaction that concern this account statement, given the balance
     /// before it. Returns the balance after it, or `None` if that would be negative or overflow.
     #[must_use]
-    pub fn append(&mut self, row: &TransactionRow, mut balance: Amount) -> Option<Amount> {
-        for movement in row.movements.iter().filter(|movement| movement.asset == self.asset) {
+    pub fn append(&mut self, row: &TransactionRow, balance: Amount) -> Option<Amount> {
+        self.append_net(row, &row.movements, balance)
+    }
+
+    fn append_net(&mut self, row: &TransactionRow, net: &[Movement], mut balance: Amount) -> Option<Amount> {
+        for movement in net.iter().filter(|movement| movement.asset == self.asset) {
             for (credit, own, counterparty) in
                 [(false, movement.from, movement.to), (true, movement.to, movement.from)]
             {
@@ -219,18 +266,14 @@ impl Statement {
                     balance.0.checked_sub(amount.0)?
                 };
                 self.movements.push(Line {
-                    timestamp_ms: row.timestamp_ms,
-                    height: row.height,
-                    index: row.index,
-                    transaction: row.id,
                     credit,
                     counterparty,
+                    counterparty_address: counterparty.filter(|_| self.gross).map(visible),
                     amount,
                     balance,
                     memo: movement.memo.clone(),
                     contract: movement.contract,
-                    #[cfg(feature = "v0_5")]
-                    actions: Vec::new(),
+                    ..Line::of(row)
                 });
             }
         }
@@ -272,6 +315,7 @@ impl Statement {
         self.period_ended = later.period_ended;
         self.closing = later.closing;
         self.lists_actions |= later.lists_actions;
+        self.gross &= later.gross;
         self.movements.extend(later.movements);
         Ok(())
     }
@@ -283,6 +327,12 @@ pub fn split_time(error: &RpcError, from: Option<Time>, to: Option<Time>) -> Opt
     let time = word.parse::<Time>().ok()?.start();
     let is_inside = from.is_none_or(|from| from.start() < time) && to.is_none_or(|to| time < to.end());
     is_inside.then(|| time.into())
+}
+
+/// Returns whether a node has rejected a request for a statement because its release does not know the parameter `gross`.
+#[must_use]
+pub fn refuses_gross(error: &RpcError) -> bool {
+    error.reason() == "bad_parameters" && error.message.contains("`gross`")
 }
 
 /// Reads an account's balance of an asset, which is zero if the account does not exist.

@@ -21,7 +21,7 @@ class Movement:
     transaction: str
     #: Whether the amount was added to the balance. Otherwise it was subtracted.
     credit: bool
-    #: The other account of a transfer, or `None` if the amount was minted or burned, or a contract call has no single counterparty.
+    #: The other account of a transfer, or `None` if the amount was minted or burned, or the counterparty in a contract call is unknown.
     counterparty: Address | None
     #: The amount that was added or subtracted. It is never negative.
     amount: Amount
@@ -29,10 +29,16 @@ class Movement:
     balance: Amount
     #: The memo as text. Bytes that are not UTF-8 are replaced.
     memo: str
-    #: Whether the movement is the net effect of a contract call.
+    #: Whether the amount moved in a contract call. Unless the statement is `gross`, it is the call's net effect.
     contract: bool = False
     #: The forced transfers, holds and other actions of protocol version 4 behind the movement.
     actions: tuple[api.Action, ...] = field(default=(), hash=False)
+    #: The payer's reference for the payment, which is its idempotency key.
+    reference: str | None = None
+    #: The counterparty's address with a checksum. If the node has not named a native counterparty, this is its Ethereum address.
+    counterparty_address: str | None = None
+    #: Whether the amount is the part of a call's net effect that no recorded transfer explains.
+    remainder: bool = False
 
     @staticmethod
     def from_json(line: api.Line, asset: Asset) -> Movement:
@@ -48,6 +54,9 @@ class Movement:
             memo=bytes.fromhex(line["memo"]).decode(errors="replace"),
             contract=line.get("contract", False),
             actions=tuple(line.get("actions", ())),
+            reference=line.get("reference"),
+            counterparty_address=line.get("counterparty_address"),
+            remainder=line.get("remainder", False),
         )
 
 
@@ -75,6 +84,8 @@ class Statement:
     verified: bool
     #: A sentence for each claim that is not proven. Show these wherever you show the statement.
     unproven: list[str]
+    #: Whether the movements are gross lines with their references. Nodes up to release 0.5.0 serve only the net effect of a call.
+    gross: bool = False
 
     @staticmethod
     def from_json(whole: dict[str, Any]) -> Statement:
@@ -91,4 +102,5 @@ class Statement:
             movements=[Movement.from_json(line, asset) for line in whole["movements"]],
             verified=whole["verified"],
             unproven=whole["unproven"],
+            gross=whole.get("gross", False),
         )
