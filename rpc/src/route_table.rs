@@ -5,6 +5,7 @@ use crate::handlers::Api;
 use crate::permission::{Allowed, Scope};
 use crate::schemas::{operation_steps, step_input};
 use quorate_rpc_types::Call;
+use quorate_rpc_types::account_names::AccountName;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
 #[cfg(feature = "v0_5")]
@@ -27,6 +28,8 @@ use quorate_rpc_types::private::{
     CollectionOf, CollectionRecord, CollectionRecords, PrivateDisclose, PrivateErase, PrivateExport,
     PrivateGet, PrivateImport, PrivateList, PrivateOpen, PrivatePut, PrivateStatus, VaultsOf,
 };
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::proposals::ListProposals;
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::ListPublishers;
 use quorate_rpc_types::recovery::RecoveryOf;
@@ -268,6 +271,7 @@ impl Growing {
         self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
         self.read("/accounts/{address}", Never, |api, call: Account| api.state(call));
+        self.read("/accounts/{address}/name", Never, |api, call: AccountName| api.state(call));
         self.read("/assets/{id}", Never, |api, call: Asset| api.state(call));
         self.read("/organisations/{id}", Never, |api, call: Organisation| api.state(call));
         self.read("/data/{namespace}/{key}", Never, |api, call: Data| api.state(call));
@@ -310,6 +314,8 @@ impl Growing {
         self.read("/lists/data/{namespace}", Never, |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
         #[cfg(feature = "v0_5")]
         self.read("/lists/publishers/{code_hash}", Never, |api, call: ListPublishers| api.indexed(move |query| query.list_publishers(&call)));
+        #[cfg(feature = "v0_5")]
+        self.read("/proposals", Never, |api, _: ListProposals| api.proposals());
         #[cfg(feature = "v0_5")]
         self.read("/collections", Never, |api, call: quorate_rpc_types::private::ListCollections| api.indexed(move |query| query.list_collections(&call)));
     }

@@ -4,23 +4,20 @@ use crate::error::GovernanceError;
 use quorate_config::load_genesis;
 use quorate_genesis::Genesis;
 use quorate_rpc_client::Client;
-
+use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::node::{NetInfo, Status};
+use quorate_rpc_client::types::proposals::{self, Governance, Subject};
 use quorate_rpc_client::types::service::AvailableServices;
 use quorate_rpc_client::types::state::{
-    ConsensusParams, QueryState, Rules, RulesView, SeatOf, SeatView, Validators,
+    ConsensusParams, Rules, RulesView, SeatOf, SeatView, StateCall, Validators,
 };
-use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::contracts::ContractSettings;
 use quorate_types::decision::Decision;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::{Hexed, Pin};
-use quorate_types::registry::{RegistryCall, Setting};
+use quorate_types::proof::Pin;
 use quorate_types::service::ServiceId;
-use quorate_types::state::{StateKey, StateValue};
-use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
+use quorate_types::validator::{SeatChange, VALIDATORS_MAX, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
-use serde_json::{Value, json};
 use std::path::Path;
 
 /// The number of members' nodes that a new node is given as peers for its first start. One would be enough if
@@ -51,8 +48,7 @@ pub struct ChainState {
 
 /// Describes the quorum of a validator set and the number of faults that it tolerates.
 pub fn describe_quorum(set: &ValidatorSet) -> String {
-    let quorum = set.quorum();
-    format!("{} of {}; {} may be faulty", quorum.q(), quorum.n(), quorum.f())
+    proposals::describe_quorum(set)
 }
 
 /// Joins the names of validators with commas.
@@ -60,10 +56,20 @@ pub fn validator_names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> St
     seats.into_iter().map(|seat| &*seat.name).collect::<Vec<_>>().join(", ")
 }
 
-/// Compares two JSON objects, and returns each field of `new` that differs, with its old and its new value.
-pub fn differences(old: &Value, new: &Value) -> Vec<(String, [Value; 2])> {
-    let changed = new.as_object().into_iter().flatten().filter(|(name, value)| old[name] != **value);
-    changed.map(|(name, value)| (name.clone(), [old[name].clone(), value.clone()])).collect()
+impl Source for ChainState {
+    type Error = GovernanceError;
+
+    fn state<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, GovernanceError> {
+        match self.node.ask(&call) {
+            Ok(answer) => Ok(Some(answer.value)),
+            Err(error) if error.reason() == Some("not_found") => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    fn invalid(message: String) -> GovernanceError {
+        GovernanceError::Invalid(message)
+    }
 }
 
 impl ChainState {
@@ -95,29 +101,25 @@ impl ChainState {
         })
     }
 
+    /// Returns this state in the form against which proposals are judged. It requests further state from the node.
+    pub fn governance(&self) -> Governance<'_, Self> {
+        Governance::new(self, self.id, self.parameters.clone(), self.rules, self.set.clone())
+    }
+
     /// Requests the contract mode, which says whether and by whom contracts may be deployed, and the EVM
     /// chain id. A chain before protocol version 3 has the default settings.
     pub fn contracts(&self) -> Result<ContractSettings, GovernanceError> {
-        if self.rules.version < 3 {
-            return Ok(ContractSettings::default());
-        }
-        Ok(match self.node.ask(&QueryState::new(Hexed(StateKey::Contracts)))?.value.value {
-            Some(Hexed(StateValue::Contracts(entry))) => entry.settings,
-            _ => ContractSettings::default(),
-        })
+        self.governance().contracts()
     }
 
     /// Requests the setting `explicit_consent`, which is off before protocol version 4.
     pub fn explicit_consent(&self) -> Result<bool, GovernanceError> {
-        Ok(self.rules.version >= 4 && self.node.ask(&RegistrySettings::new())?.value.explicit_consent)
+        self.governance().explicit_consent()
     }
 
     /// Requests the service that the chain runs, if it has one.
     pub fn service(&self) -> Result<Option<ServiceId>, GovernanceError> {
-        if self.rules.version < 4 {
-            return Ok(None);
-        }
-        Ok(self.node.ask(&RegistrySettings::new())?.value.service)
+        self.governance().service()
     }
 
     /// Requests the services that the node's program can run, in ascending order.
@@ -172,31 +174,13 @@ impl ChainState {
 
     /// Returns the validator set that a change would produce.
     pub fn after(&self, change: SeatChange<'_>) -> Result<ValidatorSet, GovernanceError> {
-        let seated = change.card.and_then(|card| self.set.seat_of(card.validator.identity));
-        if let Some((_, seat)) = seated.filter(|_| !change.keeps_seat()) {
-            let name = &*seat.name;
-            return Err(GovernanceError::Invalid(format!(
-                "{name} is already a validator. To rotate its keys, run `quorate validator renew`"
-            )));
-        }
-        change
-            .apply(&self.set)
-            .map_err(|error| GovernanceError::Invalid(format!("invalid validator set change: {error}")))
+        self.governance().after(change)
     }
 
     /// Returns the time after which the validators' approvals (signatures) of a governance proposal must be
     /// dated (R53).
     pub fn approved_after(&self, decision: Decision<'_>) -> Result<TimestampMs, GovernanceError> {
-        let Decision::Seat(change) = decision else { return Ok(self.rules.decided_ms) };
-        let leaver = change.leaves.filter(|identity| self.set.seat_of(*identity).is_some());
-        let Some(seat) = leaver.map(|identity| self.seat(identity)).transpose()? else {
-            return Ok(TimestampMs::default());
-        };
-        Ok(if change.keeps_seat() {
-            TimestampMs(seat.changed_ms.0.saturating_add(KEYS_KEPT_MS))
-        } else {
-            seat.taken_ms
-        })
+        self.governance().approved_after(decision.into())
     }
 
     /// Returns the command-line options with which a new node joins this chain and no other (R50).
@@ -216,64 +200,8 @@ impl ChainState {
 
     /// Describes the changes that a governance proposal's instruction would make, one per row.
     pub fn changes(&self, instruction: &Instruction) -> Result<Rows, GovernanceError> {
-        Ok(match instruction.decision().map(|(decision, _)| decision) {
-            Some(Decision::Parameters(parameters, rules)) => self.parameter_changes(parameters, rules),
-            Some(Decision::Admin(account)) => {
-                vec![("admin", format!("{account} becomes an administrator of the chain"))]
-            }
-            Some(Decision::Seat(change)) => self.seat_changes(change)?,
-            Some(Decision::Contracts(settings)) => contract_changes(self.contracts()?, settings),
-            None => match RegistryCall::of(instruction) {
-                Some(RegistryCall::SetSetting(Setting::ExplicitConsent(is_on), _)) => {
-                    vec![("setting", format!("explicit_consent becomes {is_on}"))]
-                }
-                Some(RegistryCall::SetSetting(Setting::Service(id), _)) => {
-                    let old = self.service()?.map_or_else(|| "none".to_owned(), String::from);
-                    vec![("service", format!("{old} becomes {id}"))]
-                }
-                _ => Vec::new(),
-            },
-        })
+        Subject::of(instruction).map_or(Ok(Vec::new()), |subject| self.governance().effect(subject))
     }
-
-    fn parameter_changes(&self, parameters: &Parameters, rules: u16) -> Rows {
-        let changed = differences(&json!(self.parameters), &json!(parameters)).into_iter();
-        let mut rows: Rows =
-            changed.map(|(name, [old, new])| ("parameter", format!("{name}: {old} becomes {new}"))).collect();
-        if rules != self.rules.version {
-            rows.push(("protocol", format!("version {} becomes {rules}", self.rules.version)));
-        }
-        if rows.is_empty() {
-            rows.push(("changes", "none, because the chain already has these values".to_owned()));
-        }
-        rows
-    }
-
-    fn seat_changes(&self, change: SeatChange<'_>) -> Result<Rows, GovernanceError> {
-        let (next, mut rows) = (self.after(change)?, Vec::new());
-        if let Some((_, seat)) = change.leaves.and_then(|identity| self.set.seat_of(identity)) {
-            rows.push(("leaves", format!("{}, identity key {}", &*seat.name, seat.identity)));
-        }
-        if let Some(card) = change.card {
-            let (new, address) = (&card.validator, &*card.address);
-            rows.push(("joins", format!("{} at {address}, identity key {}", &*new.name, new.identity)));
-        }
-        rows.extend([("quorum now", describe_quorum(&self.set)), ("next quorum", describe_quorum(&next))]);
-        Ok(rows)
-    }
-}
-
-fn contract_changes(old: ContractSettings, new: ContractSettings) -> Rows {
-    let mode = match old.mode == new.mode {
-        true => format!("stay {}", new.mode),
-        false => format!("{} becomes {}", old.mode, new.mode),
-    };
-    let id = match (old.evm_chain_id, new.evm_chain_id) {
-        (0, id) => id.to_string(),
-        (old, id) if old == id => format!("stays {id}"),
-        (old, id) => format!("{old} becomes {id}"),
-    };
-    vec![("contracts", mode), ("EVM chain id", id)]
 }
 
 /// Returns the address of a validator's node, or an empty string if it has none.

@@ -13,6 +13,8 @@ mod health;
 mod history;
 mod mempool;
 mod node;
+#[cfg(feature = "v0_5")]
+mod proposals;
 pub(crate) mod reads;
 pub(crate) mod recent_activity;
 pub(crate) mod recent_submissions;

@@ -1,8 +1,7 @@
 //! Approval files, each of which holds a governance proposal with the signature of one member's identity key.
 
-use super::review::review;
-use super::subject::Subject;
-use crate::error::{Error, reject};
+use super::review::review_online;
+use crate::error::{Error, bad, reject};
 use crate::session::User;
 use quorate_config::newcomers_folder;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
@@ -14,23 +13,27 @@ use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, read_json, replace, write_out};
 use quorate_platform::output::quoted;
 use quorate_platform::ownership::OwnerGuard;
-use quorate_types::decision::{Approval, Decision};
+use quorate_rpc_client::types::proposals::{Governance, Subject};
+use quorate_types::decision::{APPROVAL_AHEAD_MS, Approval, Decision};
 use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Approved {
-    chain_id: ChainId,
+    pub(super) chain_id: ChainId,
     /// The validator's name, for display only. The signature determines who has approved.
-    validator: String,
+    pub(super) validator: String,
     pub(super) instruction: Instruction,
+    /// Whether the approvals are on the chain's board.
+    #[serde(skip)]
+    pub(super) is_posted: bool,
 }
 
-fn read(path: &Path, chain: &ChainState) -> Result<Approved, Error> {
+pub(super) fn read(path: &Path, chain: &ChainState) -> Result<Approved, Error> {
     let read: Approved = read_json(path, FileKind::APPROVAL)?;
     if Subject::of(&read.instruction).is_none() {
         return Err(Error::in_file(
@@ -53,13 +56,13 @@ pub(super) fn read_all(paths: &[PathBuf], chain: &ChainState) -> Result<Vec<(Pat
 }
 
 /// Checks whether a text is an approval file, which a newer approval may overwrite.
-fn is_one(text: &str) -> bool {
+pub(super) fn is_one(text: &str) -> bool {
     json::parse::<Approved>(text, FileKind::APPROVAL).is_ok()
 }
 
 /// Returns the instruction of a governance proposal that nobody has signed yet.
 pub fn proposal<'a>(subject: impl Into<Subject<'a>>) -> Result<Instruction, Error> {
-    subject.into().with(vec![Approval::default()])
+    subject.into().with(vec![Approval::default()]).map_err(bad("the approvals"))
 }
 
 /// Reads the proposal in another member's approval file, or proposes to add the validator in a descriptor. `leaves` is the
@@ -101,8 +104,8 @@ pub(super) fn attended(
 }
 
 impl Approved {
-    pub(super) fn sign(
-        chain: &ChainState,
+    pub(super) fn sign<S>(
+        chain: &Governance<'_, S>,
         subject: Subject<'_>,
         identity: &KeyFile,
         time: TimestampMs,
@@ -110,8 +113,20 @@ impl Approved {
         let lost = "this member is no longer in the validator set, so it cannot sign the proposal";
         let (index, seat) =
             chain.set.seat_of(identity.public()).ok_or_else(|| Error::Usage(lost.to_owned()))?;
-        let instruction = subject.with(vec![subject.approve(chain, index, time, identity.secret())])?;
-        Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
+        let approval = match subject {
+            Subject::Decision(decision) => decision.approve(chain.id, index, time, identity.secret()),
+            Subject::Setting(setting) => {
+                // No mempool holds a setting back until the date of its approvals, so they allow for a fast clock (V6).
+                let earliest = chain.rules.decided_ms.0.saturating_add(1);
+                let time = earliest.clamp(
+                    time.0.saturating_sub(APPROVAL_AHEAD_MS),
+                    time.0.saturating_add(APPROVAL_AHEAD_MS),
+                );
+                setting.approve(chain.id, index, TimestampMs(time), identity.secret())
+            }
+        };
+        let instruction = subject.with(vec![approval]).map_err(bad("the approvals"))?;
+        Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction, is_posted: false })
     }
 
     /// Returns the approval file's signatures on a governance proposal, with their signers' current validator
@@ -121,7 +136,7 @@ impl Approved {
         let reseated = |approval: &Approval| {
             let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
-            tries.find(|one| subject.is_approved_by(one, chain)).ok_or_else(|| {
+            tries.find(|one| subject.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
                 // The validator's name in the file is not signed, so it could blame another member.
                 Error::in_file(
                     path,
@@ -148,14 +163,52 @@ pub struct Member<'a> {
 /// A member's approval of a governance proposal.
 #[non_exhaustive]
 pub struct Signed {
-    /// The approval file.
-    pub file: PathBuf,
+    pub(super) approved: Approved,
+    /// The approval file, if one was written.
+    pub file: Option<PathBuf>,
     /// The warnings about the proposal.
     pub warnings: Vec<String>,
     /// A description of the proposed changes, which also states whether the member's node admits the new validator.
     pub rows: Rows,
     /// The options with which the new validator starts its node. It is empty if the proposal has none.
     pub start_with: Vec<String>,
+}
+
+impl Signed {
+    pub(super) const fn new(approved: Approved, warnings: Vec<String>) -> Self {
+        Self { approved, file: None, warnings, rows: Vec::new(), start_with: Vec::new() }
+    }
+
+    /// Returns the proposal with the member's approval.
+    pub const fn proposal(&self) -> &Instruction {
+        &self.approved.instruction
+    }
+
+    /// Returns the name of the member's validator.
+    pub fn validator(&self) -> &str {
+        &self.approved.validator
+    }
+
+    /// Lets the node in `home` accept the new validator's connections, if the proposal has one.
+    pub(super) fn admit(&mut self, chain: &ChainState, home: Option<&Path>) -> Result<(), Error> {
+        if let Instruction::ChangeSeat { card: Some(card), .. } = &self.approved.instruction {
+            self.start_with = chain.first_start()?;
+            self.rows.push(("admitted", admit(card, home)?));
+        }
+        Ok(())
+    }
+
+    pub(super) fn write(&mut self, file: PathBuf) -> Result<(), Error> {
+        let text = serde_json::to_string_pretty(&self.approved).map_err(Error::other)? + "\n";
+        write_out(&file, text.as_bytes(), is_one)?;
+        self.file = Some(file);
+        Ok(())
+    }
+}
+
+/// Returns the default name of a validator's approval file, `NAME.yes`.
+pub fn default_file(validator: &Validator) -> PathBuf {
+    file_name(&validator.name, "yes")
 }
 
 impl<'a> Member<'a> {
@@ -199,35 +252,32 @@ impl<'a> Member<'a> {
         }
     }
 
-    /// Reviews a proposal, and writes the member's approval to `out`, which defaults to `NAME.yes`. With a `notice`, it
-    /// asks the user after it has shown the warnings.
+    /// Reviews and signs a proposal, and writes the approval to `out` if that is given. It shows the warnings first, and then
+    /// passes the proposed changes to `confirm`.
     pub fn approve(
         &self,
         chain: &ChainState,
         proposal: &Instruction,
         out: Option<PathBuf>,
-        notice: Option<&str>,
         user: &dyn User,
+        confirm: impl FnOnce(&Rows) -> Result<(), Error>,
     ) -> Result<Signed, Error> {
         let subject = Subject::of(proposal)
             .ok_or_else(|| Error::Usage("this is not a governance proposal".to_owned()))?;
-        let warnings = review(subject, chain)?;
+        let warnings = review_online(subject, chain)?;
         warnings.iter().for_each(|warning| user.progress(&format!("warning: {warning}")));
-        if let Some(notice) = notice {
-            user.warn_or_ask(notice, "Sign it?")?;
-        }
-        // The node is asked before anything is signed, so that its failure leaves no approval behind.
-        let (mut rows, mut start_with) = (chain.changes(proposal)?, Vec::new());
-        let file = out.unwrap_or_else(|| file_name(&self.seat.name, "yes"));
-        check_out(&file, is_one)?;
-        if let Instruction::ChangeSeat { card: Some(card), .. } = proposal {
+        let rows = chain.changes(proposal)?;
+        confirm(&rows)?;
+        out.iter().try_for_each(|file| check_out(file, is_one))?;
+        if matches!(proposal, Instruction::ChangeSeat { card: Some(_), .. }) {
             self.check_home(chain)?;
-            start_with = chain.first_start()?;
-            rows.push(("admitted", admit(card, self.home)?));
         }
-        let text = serde_json::to_string_pretty(&Approved::sign(chain, subject, &self.identity, now())?);
-        write_out(&file, (text.map_err(Error::other)? + "\n").as_bytes(), is_one)?;
-        Ok(Signed { file, warnings, rows, start_with })
+        let approved = Approved::sign(&chain.governance(), subject, &self.identity, now())?;
+        let mut signed = Signed { rows, ..Signed::new(approved, warnings) };
+        // The node is asked before anything is written, so that its failure leaves no approval behind.
+        signed.admit(chain, self.home)?;
+        out.into_iter().try_for_each(|file| signed.write(file))?;
+        Ok(signed)
     }
 }
 

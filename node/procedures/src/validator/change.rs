@@ -172,7 +172,7 @@ impl Change<'_> {
 }
 
 /// Adds the validator in `home`, whose node the session must name, and waits until it votes. The validators named in `without`
-/// need not be connected to that node. The account of `key` submits the change.
+/// need not be connected to that node. The account of `key` submits the change. Without files, the approvals come from the board.
 pub fn join(
     session: &Session,
     key: &OpenKey,
@@ -206,8 +206,10 @@ pub fn join(
     if !is_made(&chain) {
         let replaces = replaces.map(|name| chain.named(name)).transpose()?;
         excused = identities(&chain, without)?;
-        files = read_those(approvals, &chain, &*session.user, |change| {
-            change.card == Some(&card) && replaces.is_none_or(|old| change.leaves == Some(old.identity))
+        files = patiently(&*session.user, || {
+            read_those(approvals, &chain, session, |change| {
+                change.card == Some(&card) && replaces.is_none_or(|old| change.leaves == Some(old.identity))
+            })
         })?;
     }
     let change = Change {
@@ -235,7 +237,7 @@ pub fn remove(session: &Session, key: &OpenKey, name: &str, approvals: &[PathBuf
     let chain = begin(session)?;
     let leaver = chain.named(name)?;
     let removal = SeatChange { leaves: Some(leaver.identity), card: None };
-    let files = read_those(approvals, &chain, &*session.user, |change| change == removal)?;
+    let files = read_those(approvals, &chain, session, |change| change == removal)?;
     let change = Change {
         member: leaver,
         is_made: &|chain| chain.set.seat_of(leaver.identity).is_none(),

@@ -1,13 +1,14 @@
 //! Determines which validators have approved a governance proposal, and which have not.
 
-use super::approval::{Approved, read_all, seat_change};
+use super::approval::{Approved, Signed, read_all, seat_change};
+use super::posted::{as_file, pending};
 use super::review::why_obsolete;
-use super::subject::Subject;
-use crate::error::{Error, reject};
-use crate::session::User;
+use crate::error::{Error, bad, reject};
+use crate::session::{Session, User};
 use quorate_governance::{ChainState, Reachability, Rows};
 use quorate_platform::clock::now;
 use quorate_platform::output::{quoted, table};
+use quorate_rpc_client::types::proposals::{PendingProposal, Subject};
 use quorate_types::decision::Approval;
 use quorate_types::registry::Setting;
 use quorate_types::validator::SeatChange;
@@ -27,8 +28,8 @@ pub(super) const LOOK_FOR: Duration = Duration::from_secs(10);
 pub struct Decided {
     /// The proposal, with the signature of one approval file.
     pub instruction: Instruction,
-    /// One of the files with a validator's approval, which identifies the governance proposal.
-    file: PathBuf,
+    /// The arguments of `quorate validator approve` with which another member approves the same proposal.
+    approve_with: String,
     /// The valid approvals, in ascending order of validator index.
     approvals: Vec<Approval>,
     needed: usize,
@@ -44,24 +45,45 @@ impl Decided {
         Self::of(chain, &read_all(paths, chain)?)
     }
 
-    /// Reads the files that approve `proposal`, and skips the others. Returns `None` if there is no such file.
-    pub fn read_matching(
+    /// Combines a pending proposal's approvals with those in files.
+    pub fn posted(chain: &ChainState, proposal: PendingProposal, paths: &[PathBuf]) -> Result<Self, Error> {
+        let mut files = vec![as_file(chain, proposal)];
+        files.extend(read_all(paths, chain)?);
+        Self::of(chain, &files)
+    }
+
+    /// Collects the approvals of `proposal` from the user's `own` one, from files, and from the board if those are too few. It
+    /// skips the files of other proposals. Returns `None` if there is no approval.
+    pub fn collect(
+        session: &Session,
         chain: &ChainState,
-        paths: &[PathBuf],
         proposal: &Instruction,
-        user: &dyn User,
+        paths: &[PathBuf],
+        own: Option<&Signed>,
     ) -> Result<Option<Self>, Error> {
-        let files = read_wanted(paths, chain, user, |other| Subject::of(other) == Subject::of(proposal))?;
+        let is_wanted = |other: &Instruction| Subject::of(other) == Subject::of(proposal);
+        let mut files =
+            Vec::from_iter(own.map(|own| (own.file.clone().unwrap_or_default(), own.approved.clone())));
+        files.extend(read_wanted(paths, chain, &*session.user, is_wanted)?);
+        if files.is_empty() || Self::of(chain, &files)?.missing() > 0 {
+            // Files must keep working with a node whose index is missing or behind.
+            let posted = pending(session).unwrap_or_else(|error| {
+                session.user.warn(&format!("cannot read the approvals on the chain's board: {error}"));
+                Vec::new()
+            });
+            files.extend(
+                posted.into_iter().find(|one| is_wanted(&one.instruction)).map(|one| as_file(chain, one)),
+            );
+        }
         (!files.is_empty()).then(|| Self::of(chain, &files)).transpose()
     }
 
     /// Combines validators' approval files that are all for the same governance proposal.
     pub(super) fn of(chain: &ChainState, files: &[(PathBuf, Approved)]) -> Result<Self, Error> {
         let none = || Error::Usage("no approval files were given".to_owned());
-        let (first, instruction) =
-            files.first().map(|(path, file)| (path, &file.instruction)).ok_or_else(none)?;
+        let (first, Approved { instruction, is_posted, .. }) = files.first().ok_or_else(none)?;
         let subject = Subject::of(instruction).ok_or_else(none)?;
-        let (needed, since) = subject.needs(chain)?;
+        let since = chain.governance().approved_after(subject)?;
         let now = now();
         let (mut counting, mut stale) = (BTreeMap::<_, Approval>::new(), BTreeSet::new());
         for (path, file) in files {
@@ -85,8 +107,12 @@ impl Decided {
         };
         Ok(Self {
             instruction: instruction.clone(),
-            file: first.clone(),
-            needed,
+            approve_with: if *is_posted {
+                format!("--proposal {} --home DIR --key ACCOUNT.json", subject.short_id(chain.id))
+            } else {
+                format!("{} --home DIR", quoted(first))
+            },
+            needed: subject.needed(&chain.set),
             approved: names(&|seat| counting.contains_key(&seat)),
             stale: names(&|seat| stale.contains(&seat) && !counting.contains_key(&seat)),
             others: names(&|seat| !counting.contains_key(&seat)),
@@ -124,11 +150,11 @@ impl Decided {
     /// error says which members must still approve.
     pub fn complete(&self) -> Result<Instruction, Error> {
         match (self.missing(), Subject::of(&self.instruction)) {
-            (0, Some(subject)) => subject.with(self.approvals.clone()),
+            (0, Some(subject)) => subject.with(self.approvals.clone()).map_err(bad("the approvals")),
             (missing, _) => reject(format!(
                 "{missing} more must approve before the proposal can be submitted. Each of these members \
-                 runs: quorate validator approve {} --home DIR",
-                quoted(&self.file)
+                 runs: quorate validator approve {}",
+                self.approve_with
             )),
         }
     }
@@ -176,17 +202,28 @@ fn read_wanted(
     Ok(files)
 }
 
-/// Reads the approval files for one validator set change, and fails if they are too few.
+/// Reads the approvals of one validator set change from the files, or from the board if there are no files. It fails if they are
+/// too few.
 pub(super) fn read_those(
     paths: &[PathBuf],
     chain: &ChainState,
-    user: &dyn User,
+    session: &Session,
     is_wanted: impl Fn(SeatChange<'_>) -> bool,
 ) -> Result<Vec<(PathBuf, Approved)>, Error> {
-    let files = read_wanted(paths, chain, user, |proposal| seat_change(proposal).is_ok_and(&is_wanted))?;
-    if files.is_empty() {
+    let user = &*session.user;
+    let is_wanted = |proposal: &Instruction| seat_change(proposal).is_ok_and(&is_wanted);
+    let (files, why) = if paths.is_empty() {
+        // The proposal with the most approvals comes first.
+        let posted = pending(session)?.into_iter().find(|proposal| is_wanted(&proposal.instruction));
+        let why = "the chain's board has no approval of this change. `quorate validator proposals` lists the pending \
+                   proposals. If the members have sent you approval files, pass them";
+        (Vec::from_iter(posted.map(|proposal| as_file(chain, proposal))), why)
+    } else {
         let why = "none of these files approves this change. `quorate validator apply FILE` shows the \
                    proposal that a file approves";
+        (read_wanted(paths, chain, user, is_wanted)?, why)
+    };
+    if files.is_empty() {
         return reject(why);
     }
     let decided = Decided::of(chain, &files)?;

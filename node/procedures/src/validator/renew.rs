@@ -168,7 +168,8 @@ pub fn renew(
             }
         };
         let rotation = Decision::Seat(SeatChange { leaves: Some(old.identity), card: Some(card) });
-        attended(Approved::sign(chain, rotation.into(), &own.identity, time)?.instruction, chain.id, keys)
+        let approved = Approved::sign(&chain.governance(), rotation.into(), &own.identity, time)?;
+        attended(approved.instruction, chain.id, keys)
     };
     let is_stopped = |seat: &Validator| seat.identity == old.identity && !is_in_place;
     let change = Change {

@@ -2,12 +2,13 @@
 //!
 //! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
 
-use super::subject::Subject;
 use crate::chain_settings::{contract_warnings, missing_chain_id, slow_blocks};
 use crate::error::{Error, reject};
 use quorate_genesis::{GenesisError, member};
 use quorate_governance::{ChainState, Reachability, can_decode, describe_quorum, validator_names};
 use quorate_platform::output::quoted;
+use quorate_rpc_client::types::board::Source;
+use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::Account;
 use quorate_types::AccountId;
 use quorate_types::contracts::{ContractMode, ContractSettings};
@@ -20,13 +21,23 @@ use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::text::shown;
 use quorate_types::validator::{SeatChange, Validator};
 
-/// Returns the warnings about a governance proposal.
+/// Returns all warnings about a governance proposal, and fails as [`review`] and [`review_nodes`] do.
+pub(super) fn review_online(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
+    let mut warnings = review(subject, &chain.governance())?;
+    warnings.extend(review_nodes(subject, chain)?);
+    Ok(warnings)
+}
+
+/// Returns the warnings about a governance proposal that follow from the chain's state alone.
 ///
 /// # Errors
 /// Fails if the proposal is invalid on the chain as it is now, would change no setting, or has parameter
 /// values that could prevent a vote to change them back. An irreversible protocol upgrade only causes a
 /// warning.
-pub(super) fn review(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
+pub(super) fn review<S: Source<Error: Into<Error>>>(
+    subject: Subject<'_>,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
     match subject {
         Subject::Decision(Decision::Parameters(parameters, rules)) => {
             review_parameters(parameters, rules, chain)
@@ -38,17 +49,36 @@ pub(super) fn review(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<Str
     }
 }
 
+/// Returns the warnings about a governance proposal that depend on the validators' nodes. It refuses a service that would stop
+/// the queried node.
+pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
+    match subject {
+        Subject::Decision(Decision::Parameters(_, rules)) if rules > chain.rules.version && rules >= 3 => {
+            outdated_validators(chain, rules)
+        }
+        Subject::Decision(Decision::Seat(change)) => Ok(missing_quorum(change, chain)?.into_iter().collect()),
+        Subject::Setting(Setting::Service(id)) if !chain.available_services()?.contains(&id) => {
+            reject(format!(
+                "the node at {} does not have the service {id}, and would stop. Start it with a program that has this version, and \
+             check --rpc",
+                chain.node.url()
+            ))
+        }
+        _ => Ok(Vec::new()),
+    }
+}
+
 /// Explains why new approvals are of no use for a governance proposal, if that is so. It skips validator set changes, whose
 /// own commands check them.
 pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
     let is_in_effect = match subject {
         Subject::Decision(Decision::Seat(_)) => return Ok(None),
-        Subject::Setting(setting) => is_set(setting, chain)?,
+        Subject::Setting(setting) => is_set(setting, &chain.governance())?,
         Subject::Decision(Decision::Parameters(parameters, rules)) => {
             (parameters, rules) == (&chain.parameters, chain.rules.version)
         }
         Subject::Decision(Decision::Contracts(settings)) => {
-            require_contract_support(chain).is_ok() && settings == chain.contracts()?
+            require_contract_support(chain.rules.version).is_ok() && settings == chain.contracts()?
         }
         Subject::Decision(Decision::Admin(address)) => chain.node.account(address).is_ok_and(|account| {
             account.roles.has(Roles::ADMIN)
@@ -61,15 +91,15 @@ pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<O
             "the proposal is already in effect, so there is nothing to approve or submit".to_owned(),
         ));
     }
-    match review(subject, chain) {
+    match review_online(subject, chain) {
         Err(Error::Usage(why)) => Ok(Some(format!("the proposal cannot be approved now: {why}"))),
         reviewed => reviewed.map(|_| None),
     }
 }
 
 /// Fails unless the chain's protocol version supports contracts.
-fn require_contract_support(chain: &ChainState) -> Result<(), Error> {
-    match chain.rules.version {
+fn require_contract_support(version: u16) -> Result<(), Error> {
+    match version {
         3.. => Ok(()),
         version => reject(format!(
             "the chain uses protocol version {version}, but contracts need version 3. First approve and apply the upgrade: \
@@ -84,7 +114,7 @@ pub fn changed_contracts(
     mode: Option<ContractMode>,
     id: Option<u64>,
 ) -> Result<ContractSettings, Error> {
-    require_contract_support(chain)?;
+    require_contract_support(chain.rules.version)?;
     let current = chain.contracts()?;
     match id.unwrap_or(current.evm_chain_id) {
         0 => Err(missing_chain_id()),
@@ -92,10 +122,13 @@ pub fn changed_contracts(
     }
 }
 
-fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Vec<String>, Error> {
-    require_contract_support(chain)?;
+fn review_contracts<S: Source<Error: Into<Error>>>(
+    settings: ContractSettings,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
+    require_contract_support(chain.rules.version)?;
     settings.check().or_else(|error| reject(error.to_string()))?;
-    let current = chain.contracts()?;
+    let current = chain.contracts().map_err(Into::into)?;
     if settings == current {
         return reject("nothing would change, because the chain already has these settings");
     }
@@ -110,32 +143,30 @@ fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Ve
     Ok(warnings)
 }
 
-fn is_set(setting: Setting, chain: &ChainState) -> Result<bool, Error> {
+fn is_set<S: Source<Error: Into<Error>>>(setting: Setting, chain: &Governance<'_, S>) -> Result<bool, Error> {
     Ok(match setting {
-        Setting::Service(id) => chain.service()? == Some(id),
-        _ => setting == Setting::ExplicitConsent(chain.explicit_consent()?),
+        Setting::Service(id) => chain.service().map_err(Into::into)? == Some(id),
+        _ => setting == Setting::ExplicitConsent(chain.explicit_consent().map_err(Into::into)?),
     })
 }
 
-/// Refuses a service that would stop the approver's own node.
-fn review_service(id: ServiceId, chain: &ChainState) -> Result<Vec<String>, Error> {
-    if !chain.available_services()?.contains(&id) {
-        return reject(format!(
-            "the node at {} does not have the service {id}, and would stop. Start it with a program that has this version, and \
-             check --rpc",
-            chain.node.url()
-        ));
-    }
+fn review_service<S: Source<Error: Into<Error>>>(
+    id: ServiceId,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
     let mut warnings =
         vec![format!("every node whose program lacks the service {id} will stop until it has it")];
-    if let Some(old) = chain.service()?.filter(|old| old.name() != id.name() || old.version() > id.version())
-    {
+    let current = chain.service().map_err(Into::into)?;
+    if let Some(old) = current.filter(|old| old.name() != id.name() || old.version() > id.version()) {
         warnings.push(format!("{id} will get the data that {old} has stored"));
     }
     Ok(warnings)
 }
 
-fn review_setting(setting: Setting, chain: &ChainState) -> Result<Vec<String>, Error> {
+fn review_setting<S: Source<Error: Into<Error>>>(
+    setting: Setting,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
     if chain.rules.version < 4 {
         return reject("this setting needs protocol version 4. Run `quorate validator upgrade`");
     }
@@ -173,7 +204,11 @@ fn outdated_validators(chain: &ChainState, version: u16) -> Result<Vec<String>, 
     Ok(chain.set.validators().iter().filter_map(warning).collect())
 }
 
-fn review_parameters(parameters: &Parameters, rules: u16, chain: &ChainState) -> Result<Vec<String>, Error> {
+fn review_parameters<S>(
+    parameters: &Parameters,
+    rules: u16,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
     let (current, version) = (&chain.parameters, chain.rules.version);
     if (parameters, rules) == (current, version) {
         return reject("nothing would change, because the chain already has these settings");
@@ -207,9 +242,6 @@ fn review_parameters(parameters: &Parameters, rules: u16, chain: &ChainState) ->
              the programs with `quorate validator status` first"
         ));
     }
-    if rules > version && rules >= 3 {
-        warnings.extend(outdated_validators(chain, rules)?);
-    }
     Ok(warnings)
 }
 
@@ -233,14 +265,17 @@ fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = Str
     changes.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned())
 }
 
-fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
+fn review_validator_change<S: Source<Error: Into<Error>>>(
+    change: SeatChange<'_>,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
     if change.is_renewal(&chain.set) {
         return reject(
             "this proposal only rotates a validator's keys, which needs no approval. That member runs \
              `quorate validator renew` instead",
         );
     }
-    let next = chain.after(change)?;
+    let next = chain.after(change).map_err(Into::into)?;
     if let Some(card) = change.card {
         card.verify().map_err(GenesisError::from)?;
         member::check_newcomer(card, &next).map_err(|error| match error {
@@ -252,18 +287,8 @@ fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result
             error => error.into(),
         })?;
     }
-    let (mut warnings, size, heard) = (Vec::new(), next.quorum(), Reachability::ask(chain)?);
-    let staying = next.validators().iter().filter(|seat| chain.set.validators().contains(seat));
-    let not_voting: Vec<_> = staying.filter(|seat| !heard.votes(seat)).collect();
-    if size.n() - not_voting.len() < size.q() {
-        warnings.push(format!(
-            "after this change a quorum is {} of {}, but {} cannot vote now. The change will be refused until that is repaired",
-            size.q(),
-            size.n(),
-            validator_names(not_voting)
-        ));
-    }
-    if size.f() < chain.set.quorum().f() {
+    let mut warnings = Vec::new();
+    if next.quorum().f() < chain.set.quorum().f() {
         warnings.push(format!(
             "after this change the chain tolerates fewer faults. A quorum is {}",
             describe_quorum(&next)
@@ -272,15 +297,30 @@ fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result
     Ok(warnings)
 }
 
-fn review_admin(address: AccountId, chain: &ChainState) -> Result<Vec<String>, Error> {
-    let account = match chain.node.ask(&Account::new(address)) {
-        Ok(found) => found.value,
-        Err(error) if error.reason() == Some("not_found") => {
-            return Ok(vec![format!(
-                "there is no account {address}. This proposal creates it as an admin, so check the address with its owner"
-            )]);
-        }
-        Err(error) => return Err(error.into()),
+/// Returns a warning if too few validators would be voting after a validator set change.
+fn missing_quorum(change: SeatChange<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
+    let (next, heard) = (chain.after(change)?, Reachability::ask(chain)?);
+    let staying = next.validators().iter().filter(|seat| chain.set.validators().contains(seat));
+    let not_voting: Vec<_> = staying.filter(|seat| !heard.votes(seat)).collect();
+    let size = next.quorum();
+    Ok((size.n() - not_voting.len() < size.q()).then(|| {
+        format!(
+            "after this change a quorum is {} of {}, but {} cannot vote now. The change will be refused until that is repaired",
+            size.q(),
+            size.n(),
+            validator_names(not_voting)
+        )
+    }))
+}
+
+fn review_admin<S: Source<Error: Into<Error>>>(
+    address: AccountId,
+    chain: &Governance<'_, S>,
+) -> Result<Vec<String>, Error> {
+    let Some(account) = chain.source.state(Account::new(address)).map_err(Into::into)? else {
+        return Ok(vec![format!(
+            "there is no account {address}. This proposal creates it as an admin, so check the address with its owner"
+        )]);
     };
     if account.organisation.is_some() {
         return reject(format!(

@@ -26,8 +26,8 @@ struct Sender {
 
 #[derive(Debug, Args)]
 pub(crate) struct JoinArgs {
-    /// The approval files (*.yes) of a quorum of the members.
-    #[arg(required = true, value_name = "FILE")]
+    /// The approval files (*.yes) of a quorum of the members [default: the approvals on the chain's board].
+    #[arg(value_name = "FILE")]
     approvals: Vec<PathBuf>,
     /// The new validator's node directory, with its keys. Its node must be running, and --rpc must point to
     /// it.
@@ -48,8 +48,8 @@ pub(crate) struct JoinArgs {
 pub(crate) struct RemoveArgs {
     /// The name of the validator to remove.
     name: String,
-    /// The approval files (*.yes) of a quorum of the members.
-    #[arg(required = true, value_name = "FILE")]
+    /// The approval files (*.yes) of a quorum of the members [default: the approvals on the chain's board].
+    #[arg(value_name = "FILE")]
     approvals: Vec<PathBuf>,
     #[command(flatten)]
     sender: Sender,

@@ -1,9 +1,15 @@
 //! `quorate validator`, which handles governance proposals that members sign with their identity keys.
 
+mod board;
 mod change;
+mod offline;
 mod proposal;
+mod proposed;
 mod status;
+mod submission;
 mod upgrade;
+
+pub(crate) use board::{approve_proposal, show_proposal};
 
 use super::node_address::NodeAddress;
 use crate::error::CliError;
@@ -18,17 +24,37 @@ pub(crate) enum ValidatorCommand {
     /// clients pass as --trust. The `first start` line is the command for a node that has no ledger yet.
     #[command(visible_alias = "list")]
     Status(NodeAddress),
+    /// List the pending governance proposals and who has approved them.
+    ///
+    /// The command reads the approvals on the chain's board, and verifies every signature. With --genesis, it also verifies
+    /// the validator set and the settings that each proposal is compared with.
+    Proposals(board::ProposalsArgs),
     /// Sign a governance proposal with your identity key.
     ///
     /// A proposal adds, removes or replaces a validator, changes chain parameters, the protocol version or
-    /// settings, or appoints an admin. The command writes your approval to a file. One member collects the files of a
-    /// quorum and submits them with `join`, `remove` or `apply`.
+    /// settings, or appoints an admin. With --key, the command posts your approval on the chain's board, where the other
+    /// members find it. Otherwise it writes a file. Once a quorum has approved, `join`, `remove` or `apply` submits the proposal.
     ///
     /// An approval is valid for 30 days and cannot be revoked. An approval of parameters, a protocol version,
     /// settings or an admin expires early when any proposal of these kinds is applied. When you approve a new
     /// validator, the node in --home starts to accept its connections.
     #[command(visible_aliases = ["propose", "vote"])]
     Approve(proposal::ApproveArgs),
+    /// Export a proposal for a signer without a network.
+    ///
+    /// The file has the proposal, its approvals, and proofs of the validator set and of the settings that it changes. It
+    /// contains no secret. The options that describe the proposal are those of `approve`.
+    Export(offline::ExportArgs),
+    /// Sign an exported proposal without a network.
+    ///
+    /// The command verifies the file against your genesis document, shows the proposal's effect and warnings, and writes an
+    /// approval file for `post`. The approval is valid for 30 days from the block at which the file was exported.
+    Sign(offline::SignArgs),
+    /// Post an approval file on the chain's board.
+    ///
+    /// Any account can post any member's approval. The command also deletes the account's earlier posts that are no longer
+    /// valid.
+    Post(board::PostArgs),
     /// Join the validator set with a quorum's approvals.
     ///
     /// The new validator runs this command against its own node, and needs an account on the chain for --key.
@@ -58,7 +84,7 @@ pub(crate) enum ValidatorCommand {
     ///
     /// The upgrade has up to three proposals: the version, the contract mode `deployers` if the chain never had contracts, and
     /// `explicit_consent`. Without options, the command lists those that remain. With --home, it signs your approval of the next
-    /// one. With --key and a quorum's files, it submits that one and goes on to the next. Repeat it until the upgrade is
+    /// one. With --key, it posts that approval, or with a quorum submits the proposal and goes on. Repeat it until the upgrade is
     /// complete. The version cannot be reversed.
     Upgrade(upgrade::UpgradeArgs),
     /// Write a final signed statement and erase the consensus key.
@@ -75,6 +101,10 @@ pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), CliE
     match command {
         ValidatorCommand::Status(node) => status::run(node, output),
         ValidatorCommand::Approve(args) => proposal::approve(args, output),
+        ValidatorCommand::Proposals(args) => board::list(args, output),
+        ValidatorCommand::Export(args) => offline::export(args, output),
+        ValidatorCommand::Sign(args) => offline::sign(args, output),
+        ValidatorCommand::Post(args) => board::post(args, output),
         ValidatorCommand::Join(args) => change::join(args, output),
         ValidatorCommand::Remove(args) => change::remove(args, output),
         ValidatorCommand::Renew(args) => change::renew(args, output),

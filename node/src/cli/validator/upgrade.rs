@@ -5,9 +5,11 @@ use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::Args;
-use quorate_governance::ChainState;
+use quorate_governance::{ChainState, Rows};
 use quorate_platform::output::{Output, quoted, table};
-use quorate_procedures::validator::{Decided, Member, decision_json, remaining_upgrades, verify_parameters};
+use quorate_procedures::validator::{
+    Decided, Member, Signed, decision_json, default_file, post_signed, remaining_upgrades, verify_parameters,
+};
 use quorate_procedures::{Session, tx};
 use quorate_types::Instruction;
 use serde_json::json;
@@ -15,7 +17,8 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct UpgradeArgs {
-    /// The other members' approval files (*.yes). Files for other proposals are skipped.
+    /// Other members' approval files (*.yes), in addition to the approvals on the chain's board. Files for other proposals are
+    /// skipped.
     #[arg(value_name = "FILE")]
     approvals: Vec<PathBuf>,
     /// Your validator's node directory. With this option or --identity, the command signs your approval.
@@ -24,10 +27,11 @@ pub(crate) struct UpgradeArgs {
     /// Your identity key file [default: HOME/keys/identity.json].
     #[arg(long, value_name = "FILE")]
     identity: Option<PathBuf>,
-    /// The approval file to write [default: NAME.yes, where NAME is your validator's name].
+    /// Write your approval to this file instead of posting it [default without --key: NAME.yes, where NAME is your validator's
+    /// name].
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// The key file of any account, which submits each proposal that a quorum has approved.
+    /// The key file of any account, which posts your approval and submits each proposal that a quorum has approved.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// Upgrade although this validator is outdated or not connected. An outdated validator stops until it is upgraded, so the
@@ -40,31 +44,22 @@ pub(crate) struct UpgradeArgs {
 
 pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let key = args.key.as_ref().map(|path| Unlocking::default().open(path)).transpose()?;
     loop {
         let chain = ChainState::ask(&session.node)?;
         let remaining = remaining_upgrades(&chain)?;
         let Some(next) = remaining.first() else { return report_end(&chain, output) };
-        let mut own = None;
-        if args.home.is_some() || args.identity.is_some() {
-            let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref())?;
-            if let (Some(home), Instruction::SetParameters { .. }) = (&args.home, next) {
-                verify_parameters(&chain, home)?;
-            }
-            let changes = chain.changes(next)?.into_iter().map(|(name, change)| format!("{name} {change}"));
-            let notice = format!(
-                "an approval cannot be revoked. This one is for: {}",
-                changes.collect::<Vec<_>>().join(", ")
-            );
-            own = Some(member.approve(&chain, next, args.out.clone(), Some(&notice), &*session.user)?.file);
+        let mut own = sign(args, &session, &chain, next)?;
+        if let (Some(own), Some(key), None) = (&mut own, &key, &args.out) {
+            post_signed(&session, &chain, key, own)?;
         }
-        let files: Vec<_> = args.approvals.iter().chain(&own).cloned().collect();
-        let decided = Decided::read_matching(&chain, &files, next, &*session.user)?;
-        match (&decided, &args.key) {
+        let decided = Decided::collect(&session, &chain, next, &args.approvals, own.as_ref())?;
+        match (&decided, &key) {
             (Some(decided), Some(key)) if let Ok(instruction) = decided.complete() => {
                 output.progress(&table(&decided.rows(&chain)?));
                 decided.check_releases(&chain, &args.without)?;
-                let key = Unlocking::default().open(key)?;
-                let committed = tx::commit(&session, key.public().into(), &[key], instruction)?;
+                let committed =
+                    tx::commit(&session, key.public().into(), std::slice::from_ref(key), instruction)?;
                 output.progress(&format!("applied at height {}", committed.height));
             }
             _ => return report_next(&chain, &remaining, decided.as_ref(), own, output),
@@ -72,12 +67,35 @@ pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
     }
 }
 
+/// Signs the next proposal, if the arguments name an identity key.
+fn sign(
+    args: &UpgradeArgs,
+    session: &Session,
+    chain: &ChainState,
+    next: &Instruction,
+) -> Result<Option<Signed>, CliError> {
+    if args.home.is_none() && args.identity.is_none() {
+        return Ok(None);
+    }
+    let member = Member::load(chain, args.identity.as_deref(), args.home.as_deref())?;
+    if let (Some(home), Instruction::SetParameters { .. }) = (&args.home, next) {
+        verify_parameters(chain, home)?;
+    }
+    let confirm = |rows: &Rows| {
+        let changes: Vec<_> = rows.iter().map(|(name, change)| format!("{name} {change}")).collect();
+        let notice = format!("an approval cannot be revoked. This one is for: {}", changes.join(", "));
+        session.user.warn_or_ask(&notice, "Sign it?")
+    };
+    let out = args.out.clone().or_else(|| args.key.is_none().then(|| default_file(&member.seat)));
+    member.approve(chain, next, out, &*session.user, confirm).map(Some)
+}
+
 /// Shows the remaining proposals, and what the members do next.
 fn report_next(
     chain: &ChainState,
     remaining: &[Instruction],
     decided: Option<&Decided>,
-    file: Option<PathBuf>,
+    own: Option<Signed>,
     output: Output,
 ) -> Result<(), CliError> {
     let mut text = String::new();
@@ -89,16 +107,24 @@ fn report_next(
         text +=
             &format!("{}\n{}\n", if index == 0 { "The next proposal:" } else { "After that:" }, table(&rows));
     }
-    if let Some(file) = &file {
-        text +=
-            &format!("Your approval is in {}. Send it to the member who collects the files.\n", quoted(file));
+    let file = own.as_ref().and_then(|own| own.file.as_ref());
+    match file {
+        Some(file) => {
+            text += &format!(
+                "Your approval is in {0}. Post it with `quorate validator post {0} --key ACCOUNT.json`, or send it to the member \
+                 who collects the files.\n",
+                quoted(file)
+            );
+        }
+        None if own.is_some() => text += "Your approval is on the chain's board.\n",
+        None => {}
     }
     let needed = chain.set.quorum().q();
     text += &format!(
         "The upgrade is not complete. Each member approves the next proposal through its own node with:\n  \
-         quorate validator upgrade --home DIR [--identity FILE] --rpc URL\n\
-         With {needed} approval files, any account submits it with:\n  \
-         quorate validator upgrade *.yes --key ACCOUNT.json --rpc URL"
+         quorate validator upgrade --home DIR [--identity FILE] --key ACCOUNT.json --rpc URL\n\
+         That command also submits the proposal once it has {needed} approvals. So does this one, which can add files:\n  \
+         quorate validator upgrade [*.yes] --key ACCOUNT.json --rpc URL"
     );
     let remaining: Vec<_> = remaining.iter().map(decision_json).collect();
     let json = json!({ "complete": false, "remaining": remaining, "approvals": decided.map(Decided::json), "file": file });

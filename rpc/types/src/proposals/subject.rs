@@ -1,17 +1,21 @@
 //! Gives the released kinds of governance proposal and the registry's settings one interface.
 
-use crate::error::Error;
-use quorate_governance::ChainState;
-use quorate_types::codec::List;
-use quorate_types::crypto::SecretKey;
-use quorate_types::decision::{APPROVAL_AHEAD_MS, Approval, Approvals, Decision};
+use quorate_types::codec::{DecodeError, List, encode};
+use quorate_types::decision::{Approval, Approvals, Decision};
 use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::validator::SeatChange;
-use quorate_types::{Instruction, TimestampMs, ValidatorIndex};
+use quorate_types::{ChainId, Digest, Instruction, ValidatorSet};
+
+/// The number of hexadecimal digits by which people name a proposal. With fewer, a member could craft another proposal with
+/// the same ones.
+pub const ID_DIGITS: usize = 32;
+
+pub(super) fn shortened(id: Digest) -> String {
+    id.to_string().chars().take(ID_DIGITS).collect()
+}
 
 /// The change that validators approve in a governance proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Subject<'a> {
     /// A change that has an instruction of its own.
     Decision(Decision<'a>),
@@ -33,21 +37,26 @@ impl From<Setting> for Subject<'_> {
 
 impl<'a> Subject<'a> {
     /// Returns the change that an instruction proposes and its approvals, or `None` if it is no governance proposal.
-    pub(super) fn split(instruction: &'a Instruction) -> Option<(Self, Approvals)> {
+    #[must_use]
+    pub fn split(instruction: &'a Instruction) -> Option<(Self, Approvals)> {
         if let Some(RegistryCall::SetSetting(setting, approvals)) = RegistryCall::of(instruction) {
             return Some((setting.into(), approvals));
         }
         instruction.decision().map(|(decision, approvals)| (decision.into(), approvals.clone()))
     }
 
-    pub(super) fn of(instruction: &'a Instruction) -> Option<Self> {
+    /// Returns the change that an instruction proposes, or `None` if it is no governance proposal.
+    #[must_use]
+    pub fn of(instruction: &'a Instruction) -> Option<Self> {
         Self::split(instruction).map(|(subject, _)| subject)
     }
 
     /// Returns the proposal's instruction with these approvals and no other signature.
-    pub(super) fn with(self, approvals: Vec<Approval>) -> Result<Instruction, Error> {
-        let approvals = List::new(approvals)
-            .map_err(|error| Error::Usage(format!("invalid list of approvals: {}", error.0)))?;
+    ///
+    /// # Errors
+    /// Fails if there is no approval, or more than a validator set has members.
+    pub fn with(self, approvals: Vec<Approval>) -> Result<Instruction, DecodeError> {
+        let approvals = List::new(approvals)?;
         Ok(match self {
             Self::Setting(setting) => RegistryCall::SetSetting(setting, approvals).instruction(),
             Self::Decision(Decision::Parameters(parameters, rules)) => {
@@ -66,36 +75,34 @@ impl<'a> Subject<'a> {
         })
     }
 
-    pub(super) fn approve(
-        self,
-        chain: &ChainState,
-        seat: ValidatorIndex,
-        now: TimestampMs,
-        identity: &SecretKey,
-    ) -> Approval {
+    /// Returns the proposal's id, which is a hash of the chain id and of the whole change.
+    #[must_use]
+    pub fn id(self, chain: ChainId) -> Digest {
+        let unsigned = self.with(vec![Approval::default()]).ok();
+        Digest(blake3::derive_key("quorate governance proposal", &encode(&(chain, unsigned))))
+    }
+
+    /// Returns the digits of the id that commands show and accept.
+    #[must_use]
+    pub fn short_id(self, chain: ChainId) -> String {
+        shortened(self.id(chain))
+    }
+
+    /// Checks whether the validator that `approval` names has signed this proposal. It does not check the approval's time.
+    #[must_use]
+    pub fn is_approved_by(self, approval: &Approval, chain: ChainId, set: &ValidatorSet) -> bool {
         match self {
-            Self::Decision(decision) => decision.approve(chain.id, seat, now, identity),
-            Self::Setting(setting) => {
-                // No mempool holds a setting back until the date of its approvals, so they allow for a fast clock (V6).
-                let earliest = chain.rules.decided_ms.0.saturating_add(1);
-                let time = earliest.clamp(now.0.saturating_sub(APPROVAL_AHEAD_MS), now.0 + APPROVAL_AHEAD_MS);
-                setting.approve(chain.id, seat, TimestampMs(time), identity)
-            }
+            Self::Decision(decision) => decision.is_approved_by(approval, chain, set),
+            Self::Setting(setting) => setting.is_approved_by(approval, chain, set),
         }
     }
 
-    pub(super) fn is_approved_by(self, approval: &Approval, chain: &ChainState) -> bool {
+    /// Returns the number of approvals that the proposal needs.
+    #[must_use]
+    pub fn needed(self, set: &ValidatorSet) -> usize {
         match self {
-            Self::Decision(decision) => decision.is_approved_by(approval, chain.id, &chain.set),
-            Self::Setting(setting) => setting.is_approved_by(approval, chain.id, &chain.set),
+            Self::Decision(decision) => decision.approvers(set),
+            Self::Setting(_) => set.quorum().q(),
         }
-    }
-
-    /// Returns the number of approvals that the proposal needs, and the time after which they must be dated.
-    pub(super) fn needs(self, chain: &ChainState) -> Result<(usize, TimestampMs), Error> {
-        Ok(match self {
-            Self::Decision(decision) => (decision.approvers(&chain.set), chain.approved_after(decision)?),
-            Self::Setting(_) => (chain.set.quorum().q(), chain.rules.decided_ms),
-        })
     }
 }

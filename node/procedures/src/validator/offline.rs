@@ -1,0 +1,236 @@
+//! Proposal files, from which a member signs on a machine without a network.
+//!
+//! The export runs the signer's review against a node, and saves the proof of everything that the review reads. The signer runs
+//! it again on those proofs. Its approval has the time of the proven block and not that of its own clock, so the chain rejects
+//! it if another proposal has changed the reviewed settings since.
+
+use super::approval::{Approved, Signed, default_file, is_one};
+use super::review::{review, review_nodes};
+use crate::error::{Error, reject};
+use crate::session::User;
+use crate::trust::Trust;
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_governance::{ChainState, Rows};
+use quorate_input::{FileKind, json};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::{check_out, read_json, write_out};
+use quorate_platform::output::table;
+use quorate_rpc_client::types::board::Source;
+use quorate_rpc_client::types::proposals::{Governance, Subject};
+use quorate_rpc_client::types::state::{Rules, StateCall};
+use quorate_rpc_client::{Client, SavedProof, Verified};
+use quorate_types::decision::{APPROVAL_AHEAD_MS, APPROVAL_MS};
+use quorate_types::text::shown;
+use quorate_types::{ChainId, Height, Instruction, TimestampMs};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+
+/// The age of the latest block from which an export is refused, because an approval's 30 days start at that block.
+const BLOCK_AGE_MS: u64 = 7 * 24 * 3_600_000;
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ProposalFile {
+    chain_id: ChainId,
+    /// The proposal with the approvals that it already has.
+    instruction: Instruction,
+    /// The warnings about the validators' nodes, which nothing proves.
+    node_warnings: Vec<String>,
+    /// The proofs of the state, all at one height. Only the first one has the validator set changes.
+    proofs: Vec<SavedProof>,
+}
+
+/// The result of reviewing a proposal against proven state.
+struct Reviewed {
+    rows: Rows,
+    warnings: Vec<String>,
+    /// The time that an approval gets.
+    date: TimestampMs,
+}
+
+fn review_at<S: Source<Error = Error>>(
+    chain: &Governance<'_, S>,
+    instruction: &Instruction,
+    block_time: TimestampMs,
+) -> Result<Reviewed, Error> {
+    let Some((subject, approvals)) = Subject::split(instruction) else {
+        return reject("this is not a governance proposal");
+    };
+    let warnings = review(subject, chain)?;
+    let since = chain.approved_after(subject)?;
+    let date = block_time.max(TimestampMs(since.0.saturating_add(1)));
+    let valid = || {
+        let current = approvals.iter().filter(|one| one.counts(since, date.max(one.time_ms)));
+        current.filter(|one| subject.is_approved_by(one, chain.id, &chain.set))
+    };
+    let approvers = chain.set.seats().filter(|(index, _)| valid().any(|one| one.seat == *index));
+    let names: Vec<_> = approvers.map(|(_, seat)| &*seat.name).collect();
+    let mut rows = vec![("proposal", subject.short_id(chain.id))];
+    rows.extend(chain.effect(subject)?);
+    rows.extend([
+        ("approved by", if names.is_empty() { "nobody yet".to_owned() } else { names.join(", ") }),
+        ("needed", format!("{} of {}", subject.needed(&chain.set), chain.set.validators().len())),
+        ("state of", block_time.utc()),
+        ("valid until", TimestampMs(date.0.saturating_add(APPROVAL_MS)).utc()),
+    ]);
+    Ok(Reviewed { rows, warnings, date })
+}
+
+/// Returns the parameters of a call for a proof at one height.
+fn params_at(call: &impl StateCall, height: Height) -> Value {
+    let mut params = json!(call);
+    params["height"] = json!(height);
+    params["prove"] = json!(true);
+    params
+}
+
+/// Reads the state at one height from a node, and keeps the proofs without verifying them.
+struct Recorder<'a> {
+    node: &'a Client,
+    height: Height,
+    proofs: RefCell<Vec<SavedProof>>,
+}
+
+impl Source for Recorder<'_> {
+    type Error = Error;
+
+    fn state<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
+        let mut saved = json!(self.node.save_proof(C::METHOD, params_at(&call, self.height))?);
+        let mut proofs = self.proofs.borrow_mut();
+        if !proofs.is_empty() {
+            saved["light"] = json!([]);
+        }
+        let saved: SavedProof = serde_json::from_value(saved).map_err(Error::other)?;
+        let value = call.replay(&saved.proof()?).map_err(Error::other)?;
+        if !proofs.iter().any(|other| (&other.method, &other.params) == (&saved.method, &saved.params)) {
+            proofs.push(saved);
+        }
+        Ok(value)
+    }
+
+    fn invalid(message: String) -> Error {
+        Error::Usage(message)
+    }
+}
+
+/// The verified state in a proposal file.
+struct Proven<'a> {
+    answers: Vec<(&'a SavedProof, Verified<Value>)>,
+    height: Height,
+}
+
+impl Source for Proven<'_> {
+    type Error = Error;
+
+    fn state<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
+        // The request names the height, so all answers that are used belong to one block.
+        let params = params_at(&call, self.height);
+        match self.answers.iter().find(|(saved, _)| saved.method == C::METHOD && saved.params == params) {
+            Some((_, answer)) => serde_json::from_value(answer.value.clone()).map_err(Error::other),
+            None => reject(format!(
+                "nothing was signed, because the proposal file has no proof of the {}. Export it again",
+                call.name()
+            )),
+        }
+    }
+
+    fn invalid(message: String) -> Error {
+        Error::Usage(message)
+    }
+}
+
+/// Writes a proposal file with everything that an offline signer checks. Returns the proposal's description and the warnings.
+pub fn export(chain: &ChainState, proposal: &Instruction, out: &Path) -> Result<(Rows, Vec<String>), Error> {
+    let latest = chain.node.ask(&Rules::new())?;
+    if latest.height == Height::ZERO || latest.age_ms > BLOCK_AGE_MS {
+        return reject(
+            "the chain has no block from the last 7 days, and an offline approval gets the time of the latest block. Send any \
+             transaction, and export again",
+        );
+    }
+    let recorder = Recorder { node: &chain.node, height: latest.height, proofs: RefCell::default() };
+    let Reviewed { rows, mut warnings, .. } =
+        review_at(&Governance::read(&recorder, chain.id)?, proposal, latest.timestamp_ms)?;
+    let node_warnings =
+        Subject::of(proposal).map_or(Ok(Vec::new()), |subject| review_nodes(subject, chain))?;
+    warnings.extend(node_warnings.iter().cloned());
+    let proofs = recorder.proofs.into_inner();
+    let file = ProposalFile { chain_id: chain.id, instruction: proposal.clone(), node_warnings, proofs };
+    let is_older = |text: &str| json::parse::<ProposalFile>(text, FileKind::PROOF).is_ok();
+    write_out(out, format!("{}\n", json!(file)).as_bytes(), is_older)?;
+    Ok((rows, warnings))
+}
+
+/// Returns a warning if this machine's clock contradicts the time of an approval.
+fn clock_warning(date: TimestampMs) -> Option<String> {
+    let now = now();
+    let problem = if date.0 > now.0.saturating_add(APPROVAL_AHEAD_MS) {
+        "is from the future"
+    } else if now.0 >= date.0.saturating_add(APPROVAL_MS) {
+        "is over 30 days old"
+    } else {
+        return None;
+    };
+    Some(format!(
+        "by this machine's clock ({}), the proposal file {problem}. If the clock is right, do not sign, and export the file again",
+        now.utc()
+    ))
+}
+
+/// Verifies a proposal file against `trust`, shows it, and writes an approval to `out`, which defaults to `NAME.yes`. It uses
+/// no network.
+pub fn sign(
+    path: &Path,
+    identity: &Path,
+    trust: Trust,
+    out: Option<PathBuf>,
+    user: &dyn User,
+) -> Result<Signed, Error> {
+    let file: ProposalFile = read_json(path, FileKind::PROOF)?;
+    let trust = trust.check_kept()?;
+    let (mut trusted, _) = trust.load()?;
+    if file.chain_id != trusted.chain() {
+        let (other, own) = (file.chain_id, trusted.chain());
+        return Err(Error::in_file(
+            path,
+            format!("this proposal is for chain {other}, but the genesis document is for {own}"),
+        ));
+    }
+    let mut answers = Vec::new();
+    for saved in &file.proofs {
+        let answer = saved.verify_learning(&mut trusted).map_err(|error| {
+            Error::in_file(
+                path,
+                format!("nothing was signed, because a proof in this file is invalid: {error}"),
+            )
+        })?;
+        answers.push((saved, answer));
+    }
+    let Some(&(_, Verified { height, timestamp_ms, .. })) = answers.first() else {
+        return Err(Error::in_file(path, "this file has no proofs. Export it again"));
+    };
+    let proven = Proven { answers, height };
+    let chain = Governance::read(&proven, trusted.chain())?;
+    let Reviewed { mut rows, mut warnings, date } = review_at(&chain, &file.instruction, timestamp_ms)?;
+    let unproven =
+        |warning: &String| format!("the exporting machine reports, without proof: {}", shown(warning));
+    warnings.extend(file.node_warnings.iter().map(unproven).chain(clock_warning(date)));
+
+    let key = KeyFile::load(identity, KeyKind::Identity)?;
+    let (Some((_, seat)), Some(subject)) = (chain.set.seat_of(key.public()), Subject::of(&file.instruction))
+    else {
+        return Err(Error::in_file(
+            identity,
+            "this identity key does not belong to any current validator of the chain",
+        ));
+    };
+    let out = out.unwrap_or_else(|| default_file(seat));
+    check_out(&out, is_one)?;
+    rows.extend(warnings.iter().map(|warning| ("warning", warning.clone())));
+    user.confirm(&table(&rows), &format!("Approve it as {}? An approval cannot be revoked.", &*seat.name))?;
+    let mut signed = Signed::new(Approved::sign(&chain, subject, &key, date)?, warnings);
+    signed.write(out).map(|()| signed)
+}

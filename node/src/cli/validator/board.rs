@@ -1,0 +1,153 @@
+//! `quorate validator proposals` and `post`, and the proposals in `quorate inbox`.
+
+use super::submission::{how_to_submit, sent_by};
+use crate::cli::account_keys::Unlocking;
+use crate::cli::node_address::NodeAddress;
+use crate::cli::terminal::Terminal;
+use crate::cli::trust::Trust;
+use crate::error::{CliError, reject};
+use clap::Args;
+use quorate_governance::{ChainState, Rows};
+use quorate_keys::OpenKey;
+use quorate_platform::output::{Output, command_line, table};
+use quorate_procedures::validator::{
+    Decided, Member, Signed, chain_state, pending, pending_by_id, post_file, post_signed,
+};
+use quorate_procedures::{Session, tx};
+use quorate_rpc_client::types::proposals::{PendingProposal, Subject};
+use quorate_types::Instruction;
+use serde_json::json;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct ProposalsArgs {
+    /// Show only the proposal with this id.
+    id: Option<String>,
+    #[command(flatten)]
+    node: NodeAddress,
+    #[command(flatten)]
+    trust: Trust,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct PostArgs {
+    /// The approval file (NAME.yes).
+    file: PathBuf,
+    /// The key file of any account, whose quota pays for the post.
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    /// Your validator's node directory. If the proposal adds a validator, that node starts to accept its connections.
+    #[arg(long, value_name = "DIR")]
+    home: Option<PathBuf>,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+/// Describes a pending proposal and its next step.
+fn described(chain: &ChainState, proposal: &PendingProposal) -> String {
+    let next = if proposal.missing() == 0 {
+        format!("To submit it, run:  {}", sent_by(chain, &proposal.instruction, false))
+    } else {
+        let id = proposal.short_id();
+        format!(
+            "To approve it, run:  quorate validator approve --proposal {id} --home DIR --key ACCOUNT.json"
+        )
+    };
+    format!("{}{next}\n", table(&proposal.rows()))
+}
+
+pub(super) fn list(args: &ProposalsArgs, output: Output) -> Result<(), CliError> {
+    let session = args.trust.session(&args.node)?.reporting(Terminal::new(output));
+    if let Some(id) = &args.id {
+        return show_proposal(&session, id, output);
+    }
+    let (proposals, chain) = (pending(&session)?, ChainState::ask(&session.node)?);
+    let texts: Vec<_> = proposals.iter().map(|proposal| described(&chain, proposal)).collect();
+    let text = if texts.is_empty() { "No proposal is pending.".to_owned() } else { texts.join("\n") };
+    Ok(output.answer(&text, &json!({ "proposals": proposals }))?)
+}
+
+/// Prints the pending proposal with this id.
+pub(crate) fn show_proposal(session: &Session, id: &str, output: Output) -> Result<(), CliError> {
+    let proposal = pending_by_id(session, id)?;
+    Ok(output.answer(&described(&ChainState::ask(&session.node)?, &proposal), &json!(proposal))?)
+}
+
+/// Shows the proposed changes, and fails unless the user agrees to them.
+pub(super) fn confirm(session: &Session, member: &Member<'_>, rows: &Rows) -> Result<(), CliError> {
+    let question = format!("Approve it as {}? An approval cannot be revoked.", &*member.seat.name);
+    session.user.confirm(&table(rows), &question)
+}
+
+/// Approves the pending proposal with this id, and posts the approval from the account of `key`. With `submit`, that account
+/// also submits the proposal if it then has a quorum and changes no validator.
+pub(crate) fn approve_proposal(
+    session: &Session,
+    id: &str,
+    identity: Option<&Path>,
+    home: Option<&Path>,
+    key: &OpenKey,
+    submit: bool,
+    output: Output,
+) -> Result<(), CliError> {
+    let chain = chain_state(session)?;
+    let member = Member::load(&chain, identity, home)?;
+    let proposal = pending_by_id(session, id)?.instruction;
+    let mut signed =
+        member.approve(&chain, &proposal, None, &*session.user, |rows| confirm(session, &member, rows))?;
+    post_signed(session, &chain, key, &mut signed)?;
+    report_posted(session, &chain, &signed, submit.then_some(key), output)
+}
+
+pub(super) fn post(args: &PostArgs, output: Output) -> Result<(), CliError> {
+    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let (chain, key) = (ChainState::ask(&session.node)?, Unlocking::default().open(&args.key)?);
+    let signed = post_file(&session, &chain, &key, &args.file, args.home.as_deref())?;
+    report_posted(&session, &chain, &signed, None, output)
+}
+
+/// Prints the state of the proposal whose approval has been posted. If it has a quorum, `submitter` submits it first.
+pub(super) fn report_posted(
+    session: &Session,
+    chain: &ChainState,
+    signed: &Signed,
+    submitter: Option<&OpenKey>,
+    output: Output,
+) -> Result<(), CliError> {
+    let proposal = signed.proposal();
+    let decided = Decided::collect(session, chain, proposal, &[], Some(signed))?;
+    let (Some(subject), Some(decided)) = (Subject::of(proposal), decided) else {
+        return reject("this is not an approval of a governance proposal");
+    };
+    let mut rows = vec![("proposal", subject.short_id(chain.id))];
+    rows.extend(decided.rows(chain)?);
+    rows.extend(signed.rows.iter().filter(|(name, _)| *name == "admitted").cloned());
+    let mut json = decided.json();
+    json["id"] = json!(subject.id(chain.id));
+    json["file"] = json!(signed.file);
+    json["validator"] = json!(signed.validator());
+    json["warnings"] = json!(signed.warnings);
+    json["applied"] = json!(false);
+
+    let mut text = format!("{}\nThe approval is on the chain's board.\n", table(&rows));
+    if let Instruction::ChangeSeat { card: Some(card), .. } = proposal {
+        let (name, options) = (&*card.validator.name, command_line(&signed.start_with));
+        text += &format!(
+            "Send genesis.json to {name}, which starts its node with:\n  quorate node --home DIR {options}\n"
+        );
+    }
+    text += &match (decided.complete(), submitter) {
+        (Err(missing), _) => missing.to_string(),
+        // Validator set changes have their own commands, which check that the next set can commit.
+        (Ok(instruction), Some(key))
+            if !matches!(instruction, Instruction::ChangeSeat { .. })
+                && decided.check_releases(chain, &[]).is_ok() =>
+        {
+            let committed = tx::commit(session, key.public().into(), std::slice::from_ref(key), instruction)?;
+            json["applied"] = json!(true);
+            format!("A quorum has approved, and the proposal was applied at height {}.", committed.height)
+        }
+        (Ok(instruction), _) => how_to_submit(chain, &instruction, false)?,
+    };
+    Ok(output.answer(&text, &json)?)
+}

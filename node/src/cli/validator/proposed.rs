@@ -1,0 +1,97 @@
+//! The options that describe a governance proposal, which `approve` and `export` share.
+
+use crate::cli::parsing::chain_id_parser;
+use crate::error::{CliError, reject};
+use clap::Args;
+use quorate_devnet::mode_parser;
+use quorate_governance::ChainState;
+use quorate_procedures::Session;
+use quorate_procedures::chain_settings::changed_parameters;
+use quorate_procedures::validator::{changed_contracts, pending_by_id, proposal, proposal_in};
+use quorate_types::contracts::ContractMode;
+use quorate_types::decision::Decision;
+use quorate_types::registry::Setting;
+use quorate_types::service::ServiceId;
+use quorate_types::validator::SeatChange;
+use quorate_types::{AccountId, Instruction};
+use std::path::PathBuf;
+
+/// The arguments that cannot be part of a proposal to change a setting.
+const OTHER_PROPOSALS: [&str; 6] = ["file", "replaces", "remove", "parameters", "rules", "admin"];
+
+#[derive(Debug, Args)]
+pub(super) struct Proposed {
+    /// Approve the pending proposal with this id, which `quorate validator proposals` shows.
+    #[arg(long, value_name = "ID", conflicts_with_all = OTHER_PROPOSALS)]
+    #[arg(conflicts_with_all = ["contracts", "evm_chain_id", "explicit_consent", "service"])]
+    pub(super) proposal: Option<String>,
+    /// The descriptor (card.json) of a validator to add, or another member's approval file to approve the
+    /// same proposal.
+    #[arg(value_name = "FILE", conflicts_with_all = ["parameters", "rules", "admin"])]
+    file: Option<PathBuf>,
+    /// The existing validator that the new validator replaces.
+    #[arg(long = "for", value_name = "NAME", requires = "file")]
+    replaces: Option<String>,
+    /// Approve the removal of this validator.
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["file", "replaces", "parameters", "rules", "admin"])]
+    remove: Option<String>,
+    /// Approve the chain parameter changes in this JSON file, such as {"open": false}. `quorate genesis
+    /// parameters` lists all parameters.
+    #[arg(long, value_name = "FILE")]
+    parameters: Option<PathBuf>,
+    /// Approve an upgrade of the chain to this protocol version.
+    #[arg(long, visible_alias = "protocol-version", value_name = "VERSION")]
+    rules: Option<u16>,
+    /// Approve making this account an admin of the chain.
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["parameters", "rules"])]
+    admin: Option<AccountId>,
+    /// Approve this contract mode. The chain must use protocol version 3 or later.
+    #[arg(long, value_name = "MODE", value_parser = mode_parser(), conflicts_with_all = OTHER_PROPOSALS)]
+    contracts: Option<ContractMode>,
+    /// Approve this EVM chain id, which wallets sign. It is required when contracts are first enabled [default: the
+    /// chain's current id].
+    #[arg(long, value_name = "ID", value_parser = chain_id_parser(), conflicts_with_all = OTHER_PROPOSALS)]
+    evm_chain_id: Option<u64>,
+    /// Approve whether accounts consent to their organisation only explicitly, and not by their first transaction. The chain
+    /// must use protocol version 4.
+    #[arg(long, value_name = "BOOL", conflicts_with_all = OTHER_PROPOSALS, conflicts_with_all = ["contracts", "evm_chain_id"])]
+    explicit_consent: Option<bool>,
+    /// Approve running this service, such as kv:2. Your node's program must have it.
+    #[arg(long, value_name = "NAME:VERSION", conflicts_with_all = OTHER_PROPOSALS)]
+    #[arg(conflicts_with_all = ["contracts", "evm_chain_id", "explicit_consent"])]
+    service: Option<ServiceId>,
+}
+
+/// Builds the governance proposal that the arguments describe.
+pub(super) fn wanted(
+    args: &Proposed,
+    session: &Session,
+    chain: &ChainState,
+) -> Result<Instruction, CliError> {
+    let leaver = args.remove.as_ref().or(args.replaces.as_ref());
+    let leaves = leaver.map(|name| chain.named(name)).transpose()?.map(|seat| seat.identity);
+    let rules = args.rules.unwrap_or(chain.rules.version);
+    if let Some(id) = &args.proposal {
+        Ok(pending_by_id(session, id)?.instruction)
+    } else if let Some(path) = &args.file {
+        proposal_in(path, leaves, chain)
+    } else if let Some(account) = args.admin {
+        proposal(Decision::Admin(account))
+    } else if let Some(is_on) = args.explicit_consent {
+        proposal(Setting::ExplicitConsent(is_on))
+    } else if let Some(id) = args.service {
+        proposal(Setting::Service(id))
+    } else if args.remove.is_some() {
+        proposal(Decision::Seat(SeatChange { leaves, card: None }))
+    } else if args.contracts.is_some() || args.evm_chain_id.is_some() {
+        proposal(Decision::Contracts(changed_contracts(chain, args.contracts, args.evm_chain_id)?))
+    } else if let Some(path) = &args.parameters {
+        proposal(Decision::Parameters(&changed_parameters(&chain.parameters, path)?, rules))
+    } else if args.rules.is_some() {
+        proposal(Decision::Parameters(&chain.parameters, rules))
+    } else {
+        let what = "no proposal was given. Pass a validator descriptor, another member's approval \
+                    file, --proposal, --remove, --parameters, --rules, --contracts, --explicit-consent, --service or --admin";
+        reject(what)
+    }
+}

@@ -1,0 +1,48 @@
+//! The pending governance proposals, `/explorer/proposals`.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{full, time};
+use crate::components::layout::{self, facts};
+use crate::context::Explorer;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_rpc_types::proposals::{ListProposals, PendingProposal};
+use quorate_types::text::shown;
+
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+    let found = explorer.call_large(&ListProposals::default()).await?;
+    let content = html! {
+        h1 { "Proposals" }
+        p {
+            "These governance proposals have at least one valid approval on the chain's board. To verify them on your own "
+            "machine, run " code { "quorate validator proposals --genesis genesis.json" } "."
+        }
+        @if !found.complete {
+            p role="alert" {
+                strong { "This list may be incomplete," } " because the board has more posts than a node examines."
+            }
+        }
+        @if found.proposals.is_empty() { p { "No proposal is pending." } }
+        @for proposal in &found.proposals { (section(proposal)) }
+        p.neighbours { a href="/v1/proposals" { "JSON" } }
+    };
+    Ok(layout::page("Proposals", &content))
+}
+
+fn section(proposal: &PendingProposal) -> Markup {
+    let id = proposal.short_id();
+    let names = |names: &[String]| html! { (shown(&names.join(", "))) };
+    let effect = html! {
+        @for effect in &proposal.effect { div { (effect.name) " " strong { (shown(&effect.change)) } } }
+    };
+    let mut rows = vec![("Effect", effect), ("Approved by", names(&proposal.approved))];
+    if !proposal.not_approved.is_empty() {
+        rows.push(("Not approved by", names(&proposal.not_approved)));
+    }
+    rows.extend([("First approval expires", time(proposal.expires_ms)), ("Id", full(&id))]);
+    let title = match proposal.missing() {
+        0 => "Ready to submit".to_owned(),
+        _ => format!("{} of {} approvals", proposal.approved.len(), proposal.needed),
+    };
+    layout::part(&format!("proposal-{id}"), &title, &facts(&rows))
+}

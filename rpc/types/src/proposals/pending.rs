@@ -1,0 +1,205 @@
+//! Verifies the approvals on the chain's board, and groups them by proposal.
+
+use super::governance::Governance;
+use super::subject::{Subject, shortened};
+use crate::board::{Source, Topic};
+use crate::call::call;
+use crate::lists::Page;
+use crate::node::Trust;
+use crate::publishers::{ListPublishers, PublisherRow};
+use quorate_types::codec::{decode, encode};
+use quorate_types::decision::{APPROVAL_MS, Approval, Decision};
+use quorate_types::{Digest, Instruction, PublicKey, TimestampMs, ValidatorIndex};
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The maximum size of a posted approval, in bytes.
+const APPROVAL_BYTES_MAX: usize = 2048;
+/// The maximum number of proposals that are listed for one validator's approvals. The newest ones are chosen.
+const APPROVALS_MAX: usize = 16;
+
+call! {
+    /// Returns the governance proposals that have a valid approval on the chain's board, with their effect and approvers.
+    #[derive(Default)]
+    #[non_exhaustive]
+    ListProposals = "proposals" -> ProposalsView {}
+}
+
+/// The pending governance proposals, as returned by `proposals`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ProposalsView {
+    /// The proposals, with the most approvals first.
+    pub proposals: Vec<PendingProposal>,
+    /// Whether every post on the board was examined. If it is `false`, valid approvals may be missing.
+    pub complete: bool,
+    /// Always `node`, because nothing proves that the list is correct and complete.
+    pub trust: Trust,
+}
+
+/// A governance proposal that at least one current validator has approved.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct PendingProposal {
+    /// The hash of the chain id and of the proposed change.
+    pub id: Digest,
+    /// The changes that the proposal would make, in words.
+    pub effect: Vec<Effect>,
+    /// The names of the validators that have approved.
+    pub approved: Vec<String>,
+    /// The identity keys of the validators that have approved.
+    pub identities: Vec<PublicKey>,
+    /// The names of the validators that have not approved.
+    pub not_approved: Vec<String>,
+    /// The number of approvals that the proposal needs.
+    pub needed: u32,
+    /// The time at which the oldest approval expires, in Unix milliseconds.
+    pub expires_ms: TimestampMs,
+    /// The proposal's instruction with its valid approvals.
+    #[cfg_attr(feature = "schema", schemars(with = "quorate_types::Step"))]
+    pub instruction: Instruction,
+}
+
+/// One change that a governance proposal would make.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "ProposalEffect"))]
+#[non_exhaustive]
+pub struct Effect {
+    /// The kind of change, such as `parameter` or `joins`.
+    pub name: String,
+    /// The change in words, such as `max_idle_ms: 0 becomes 60000`.
+    pub change: String,
+}
+
+impl PendingProposal {
+    /// Returns the digits of the id that commands show and accept.
+    #[must_use]
+    pub fn short_id(&self) -> String {
+        shortened(self.id)
+    }
+
+    /// Returns the number of further approvals that the proposal needs.
+    #[must_use]
+    pub const fn missing(&self) -> usize {
+        (self.needed as usize).saturating_sub(self.approved.len())
+    }
+
+    /// Returns the effect as one line.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        let changes: Vec<_> =
+            self.effect.iter().map(|effect| format!("{} {}", effect.name, effect.change)).collect();
+        changes.join(", ")
+    }
+
+    /// Returns the names and values of a table with the id, the effect and the approvers.
+    #[must_use]
+    pub fn rows(&self) -> Vec<(&str, String)> {
+        let mut rows = vec![("proposal", self.short_id())];
+        rows.extend(self.effect.iter().map(|effect| (&*effect.name, effect.change.clone())));
+        rows.push(("approved by", self.approved.join(", ")));
+        if self.missing() > 0 {
+            rows.push(("missing", format!("{} more of {}", self.missing(), self.not_approved.join(", "))));
+        }
+        rows.push(("expires", self.expires_ms.utc()));
+        rows
+    }
+}
+
+/// Returns the post for an instruction whose one approval is by `identity`. The post names the key, because a validator's index
+/// shifts when another validator is removed.
+#[must_use]
+pub fn encode_post(identity: PublicKey, instruction: &Instruction) -> Vec<u8> {
+    encode(&(identity, instruction))
+}
+
+impl<S: Source> Governance<'_, S> {
+    /// Returns the proposal and the approval in a post, if a current validator has signed it and it is valid at `now`.
+    ///
+    /// # Errors
+    /// Fails if the source does.
+    pub fn verify_post(
+        &self,
+        post: &[u8],
+        now: TimestampMs,
+    ) -> Result<Option<(Instruction, Approval)>, S::Error> {
+        let Ok((identity, instruction)) = decode::<(PublicKey, Instruction)>(post) else { return Ok(None) };
+        let Some((subject, approvals)) = Subject::split(&instruction) else { return Ok(None) };
+        let (Some((seat, _)), [approval]) = (self.set.seat_of(identity), &approvals[..]) else {
+            return Ok(None);
+        };
+        let approval = Approval { seat, ..approval.clone() };
+        if !subject.is_approved_by(&approval, self.id, &self.set)
+            || !approval.counts(self.approved_after(subject)?, now)
+        {
+            return Ok(None);
+        }
+        if let Subject::Decision(Decision::Seat(change)) = subject
+            && !self.is_open(change)?
+        {
+            return Ok(None);
+        }
+        Ok(Some((instruction, approval)))
+    }
+
+    /// Reads the board, and returns the proposals that have an approval which is valid at `now`. `list` runs the method
+    /// `list_publishers`.
+    ///
+    /// # Errors
+    /// Fails if the source or `list` does.
+    pub fn pending(
+        &self,
+        list: impl Fn(&ListPublishers) -> Result<Page<PublisherRow>, S::Error>,
+        now: TimestampMs,
+    ) -> Result<ProposalsView, S::Error> {
+        let board = Topic::governance().read(self.source, list, APPROVAL_BYTES_MAX, now)?;
+        let mut valid = Vec::new();
+        for post in &board.posts {
+            valid.extend(self.verify_post(post, now)?);
+        }
+        valid.sort_by_key(|(_, approval)| Reverse(approval.time_ms));
+
+        let mut complete = board.is_complete;
+        let mut approved = BTreeMap::<ValidatorIndex, BTreeSet<Digest>>::new();
+        let mut groups = BTreeMap::new();
+        for (instruction, approval) in &valid {
+            let Some(subject) = Subject::of(instruction) else { continue };
+            let (id, own) = (subject.id(self.id), approved.entry(approval.seat).or_default());
+            if own.len() == APPROVALS_MAX {
+                complete &= own.contains(&id);
+            } else if own.insert(id) {
+                groups.entry(id).or_insert((subject, Vec::new())).1.push(approval.clone());
+            }
+        }
+        let proposals = groups.into_values().map(|(subject, approvals)| self.describe(subject, approvals));
+        let mut proposals = proposals.collect::<Result<Vec<_>, _>>()?;
+        proposals.sort_by_key(|proposal| Reverse(proposal.approved.len()));
+        Ok(ProposalsView { proposals, complete, trust: Trust::Node })
+    }
+
+    /// Describes a proposal with verified approvals of distinct validators.
+    fn describe(
+        &self,
+        subject: Subject<'_>,
+        mut approvals: Vec<Approval>,
+    ) -> Result<PendingProposal, S::Error> {
+        approvals.sort_by_key(|approval| approval.seat);
+        let (yes, no): (Vec<_>, Vec<_>) =
+            self.set.seats().partition(|(index, _)| approvals.iter().any(|approval| approval.seat == *index));
+        let oldest = approvals.iter().map(|approval| approval.time_ms).min().unwrap_or_default();
+        let effect = self.effect(subject)?.into_iter();
+        Ok(PendingProposal {
+            id: subject.id(self.id),
+            effect: effect.map(|(name, change)| Effect { name: name.to_owned(), change }).collect(),
+            approved: yes.iter().map(|(_, seat)| seat.name.to_string()).collect(),
+            identities: yes.iter().map(|(_, seat)| seat.identity).collect(),
+            not_approved: no.iter().map(|(_, seat)| seat.name.to_string()).collect(),
+            needed: u32::try_from(subject.needed(&self.set)).unwrap_or(u32::MAX),
+            expires_ms: TimestampMs(oldest.0.saturating_add(APPROVAL_MS)),
+            instruction: subject.with(approvals).map_err(|error| S::invalid(error.0))?,
+        })
+    }
+}
