@@ -23,7 +23,17 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from devnet import ENVIRONMENT, FIRST_PORT, Devnet, call, free_ports, post, run, started, until
+from devnet import (
+    ENVIRONMENT,
+    FIRST_PORT,
+    Devnet,
+    call,
+    free_ports,
+    post,
+    run,
+    started,
+    until,
+)
 from signing import Key
 
 BECH32 = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
@@ -94,7 +104,7 @@ def paying(net: Devnet, file: Path) -> Iterator[subprocess.Popen[bytes]]:
     key = net.directory / "accounts/demo-1.json"
     command = [net.program, "pay", file, "--key", key, "--rpc", net.urls[1], "--genesis", net.genesis, "--allow-new-accounts", "--yes"]
     with file.with_suffix(".log").open("a") as log:
-        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
+        process = subprocess.Popen(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
     try:
         yield process
     finally:
