@@ -14,17 +14,14 @@ use quorate_types::{AccountId, Address, Word};
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
+pub use quorate_rpc_client::types::address::visible as name;
+
 /// The width of an address, in columns.
 pub const ADDRESS_COLUMNS: usize = 66;
 
 /// Names the issuer of an asset. The native asset has none.
 pub fn issuer_name(issuer: Option<AccountId>) -> String {
-    issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m)
-}
-
-/// Returns the address that an account's user knows, which for a wallet or a contract is the Ethereum address.
-pub fn name(account: AccountId) -> String {
-    account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
+    issuer.map_or_else(|| "the genesis document".to_owned(), name)
 }
 
 /// An account as the user gives it on the command line.

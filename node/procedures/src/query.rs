@@ -3,6 +3,7 @@
 
 use crate::error::{Error, reject};
 use crate::session::Session;
+use quorate_rpc_client::types::account_names::{AccountName, AccountNameView};
 use quorate_rpc_client::types::block::HeaderAt;
 use quorate_rpc_client::types::contracts::{
     AnyAddress, ContractSettingsOf, EthereumAddress, EthereumAddressView,
@@ -119,6 +120,24 @@ pub fn validator_names(session: &Session, epoch: Epoch) -> Option<Vec<String>> {
     }
     let found = session.node.ask(&Epochs { before: Some(epoch.next()), per_page: 1 }).ok()?;
     Some(found.epochs.into_iter().find(|one| one.epoch == epoch)?.names)
+}
+
+/// Returns an account's display name at a height. It is `None` if the node runs a release without display names.
+pub fn display_name(
+    session: &Session,
+    account: AccountId,
+    height: Height,
+) -> Result<Option<AccountNameView>, Error> {
+    let mut call = AccountName::new(account);
+    call.height = At::Height(height);
+    match session.find(call) {
+        Err(Error::Client(ClientError::Rpc(error)) | Error::Refused(error))
+            if error.reason() == "unknown_method" =>
+        {
+            Ok(None)
+        }
+        found => found,
+    }
 }
 
 /// Returns the request for an Ethereum address and its owner at a height.

@@ -17,7 +17,7 @@ use quorate_platform::output::Output;
 use quorate_procedures::Session;
 use quorate_procedures::amounts::{AssetArg, Units};
 use quorate_procedures::links::AccountArg;
-use quorate_procedures::query::{address_at, token_address, validator_names, validators};
+use quorate_procedures::query::{address_at, display_name, token_address, validator_names, validators};
 use quorate_procedures::system_state::{Rows, account_rows, asset_rows};
 use quorate_procedures::tx::awaiting_consent;
 use quorate_rpc_client::types::block::{Block, BlockView, TransactionAnswer, Tx, parse_id_or_hash};
@@ -67,7 +67,7 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         source: Source,
     },
-    /// Show an account's balances, keys, roles and remaining quota.
+    /// Show an account's balances, name, keys, roles and quota.
     ///
     /// The quota is counted in work units. A work unit measures the cost of processing a transaction, much
     /// like gas in Ethereum, except that nobody buys it.
@@ -268,7 +268,9 @@ fn account(address: AccountArg, moment: &Moment, source: &Source, output: Output
     let text = |view: &AccountView| {
         let mut standing = Vec::from_iter(consent_row(view, height, &session));
         standing.extend(or_warning(account_rows(&session, address, At::Height(height)), "consent and holds"));
-        Ok(text_output::account(view, standing, &Units::of(&session)?))
+        let name = view.organisation.map_or(Ok(None), |_| display_name(&session, address, height));
+        let name = name.map(|found| Rows::from_iter(found.map(|found| ("name", found.to_string()))));
+        Ok(text_output::account(view, or_warning(name, "display name"), standing, &Units::of(&session)?))
     };
     source.show(&account, text, output)
 }

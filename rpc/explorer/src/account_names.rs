@@ -1,10 +1,27 @@
-//! Display names of accounts, read from the genesis document. The chain's state stores no account names.
+//! The names of accounts, which come from their organisations or from the genesis document.
 
+use crate::components::labels::Labels;
+use quorate_rpc_types::account_names::AccountNameView;
 use quorate_types::AccountId;
+use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// The display names of the accounts that the genesis document names.
+/// Returns the display name that an account's organisation has given it. Its text starts with the organisation's name.
+pub(crate) fn display_name(labels: &Labels<'_>, account: AccountId) -> Option<AccountNameView> {
+    AccountNameView::read(&PageState(labels), account).ok().flatten()
+}
+
+/// The state entries that one page has read.
+struct PageState<'a>(&'a Labels<'a>);
+
+impl StateReader for PageState<'_> {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        Ok(self.0.entry(key.clone()))
+    }
+}
+
+/// The names of the accounts that the genesis document names.
 #[derive(Debug, Default, Deserialize)]
 pub(crate) struct Names {
     #[serde(default)]

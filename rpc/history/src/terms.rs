@@ -12,6 +12,7 @@ use crate::keys::{Position, Table, short_hash};
 use crate::store::{Batch, Store};
 use hashbrown::HashMap;
 use quorate_ledger::accounts_of;
+use quorate_rpc_types::idempotency::{IdempotencyKey, keyed_payments};
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{AccountId, AssetId, Digest, Transaction};
@@ -55,6 +56,11 @@ impl Term {
 
     pub(crate) fn document(digest: Digest) -> Self {
         Self(short_hash(7, &[&digest.0]))
+    }
+
+    /// Returns the search term for successful transactions that have a payment with this reference.
+    pub(crate) fn reference(key: &IdempotencyKey) -> Self {
+        Self(short_hash(8, &[&key.entry_key()]))
     }
 
     /// Records that the transaction at `position` has this search term.
@@ -113,6 +119,11 @@ impl TermFinder {
             });
         }
         terms.extend(row.documents.iter().copied().map(Term::document));
+        if row.success {
+            terms.extend(
+                keyed_payments(transaction.body()).iter().map(|payment| Term::reference(&payment.key)),
+            );
+        }
         for movement in &row.movements {
             terms.extend(movement.from.filter(|from| *from != row.sender).map(Term::sender));
             terms.extend(movement.to.map(|id| known(id, |it| &mut it.receiver, Term::receiver)));

@@ -4,6 +4,7 @@ use super::{Api, not_found};
 use crate::errors::ApiError;
 use crate::mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 use quorate_ledger::StateAt;
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::status::{PendingNonce, PendingNonceView};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::{StateKey, StateValue};
@@ -41,7 +42,7 @@ impl Api {
         let queue = self.queue_of(call.address).await?;
         match self.committed_nonce(call.address)? {
             (height, Some(nonce)) => Ok(nonces(&queue, nonce, height)),
-            (_, None) => Err(not_found(&self.view.reader, format!("account {}", call.address.bech32m()))),
+            (_, None) => Err(not_found(&self.view.reader, format!("account {}", visible(call.address)))),
         }
     }
 }

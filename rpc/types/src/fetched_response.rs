@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 
 /// The rules for recognising a response. Each has a field that identifies the method, the method's name, and
 /// the response fields that hold its parameters.
-const METHODS: [(&str, &str, &[&str]); 23] = [
+const METHODS: [(&str, &str, &[&str]); 24] = [
+    ("display_name", "account_name", &["address"]),
     ("installed", "registry_settings", &[]),
     ("consented", "membership", &["address"]),
     ("office", "asset_controls", &["id", "holder"]),

@@ -13,6 +13,7 @@
 //! ```
 
 use crate::call::call;
+use crate::idempotency::IdempotencyKey;
 use crate::movements::TransactionRow;
 use crate::node::Trust;
 use crate::state::{AssetView, OrganisationView};
@@ -49,8 +50,8 @@ call! {
 }
 
 call! {
-    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract,
-    /// collection, action or hold.
+    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, reference, document,
+    /// contract, collection, action or hold.
     #[derive(Default)]
     #[non_exhaustive]
     ListTransactions = "list_transactions" -> Page<TransactionRow> {
@@ -70,6 +71,10 @@ call! {
         /// any order and case.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         memo: Option<String>,
+        /// The exact reference (idempotency key) of one of the payments in a successful transaction. Each payer has its own
+        /// references, so give the payer as `sender`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<IdempotencyKey>,
         /// The digest of a document that the transaction anchored.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         digest: Option<Digest>,
@@ -82,6 +87,10 @@ call! {
         #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         topic: Option<quorate_types::Word>,
+        /// An Ethereum address that a `Transfer` log of a Solidity token (ERC-20 or ERC-721) names as the sender or the receiver.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        token_holder: Option<quorate_types::Address>,
         /// A collection whose terms the transaction set, or in which it committed or erased a private record.
         #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -8,6 +8,7 @@
 //!           / "account" "=" ADDRESS                              who acted, or was touched
 //!           / "asset" "=" ID
 //!           / "data" "=" HEX                                     what the key of a data entry begins with
+//!           / "reference" "=" TEXT                               the idempotency key of a successful payment
 //!           / "collection" "=" ID                                a collection of private records
 //!           / "commitment" "=" HEX                               a private record
 //!           / "status" "=" ( "success" / "failed" )
@@ -19,6 +20,7 @@
 //! `type = transaction` can accompany another type. An action of protocol version 4 is matched like an event.
 
 use crate::block::TransactionAnswer;
+use crate::idempotency::{IdempotencyKey, keyed_payments};
 #[cfg(feature = "v0_5")]
 use crate::movements::{Action, ActionKind};
 use crate::search::{Cursor, Notice};
@@ -48,6 +50,7 @@ pub struct Filter {
     event: Option<String>,
     asset: Option<AssetId>,
     data: Option<Vec<u8>>,
+    reference: Option<IdempotencyKey>,
     collection: Option<Digest>,
     commitment: Option<Digest>,
     success: Option<bool>,
@@ -71,6 +74,7 @@ impl Default for Filter {
             event: None,
             asset: None,
             data: None,
+            reference: None,
             collection: None,
             commitment: None,
             success: None,
@@ -125,6 +129,13 @@ impl Filter {
             return false;
         }
         let body = transaction.body();
+        let is_paid = |reference: &IdempotencyKey| {
+            receipt.status == ReceiptStatus::Success
+                && keyed_payments(body).iter().any(|payment| payment.key == *reference)
+        };
+        if !self.reference.as_ref().is_none_or(is_paid) {
+            return false;
+        }
         let acts = |account: &AccountId| {
             *account == body.account || body.sponsor == Some(*account) || body.parties().contains(account)
         };
@@ -211,6 +222,7 @@ impl Filter {
             "account" => self.accounts.push(value.parse().map_err(|error| said(&error))?),
             "asset" => once(name, &mut self.asset, value.parse().map_err(|error| said(&error))?)?,
             "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| said(&error))?)?,
+            "reference" => once(name, &mut self.reference, value.parse().map_err(|error| said(&error))?)?,
             "collection" => once(name, &mut self.collection, value.parse().map_err(|error| said(&error))?)?,
             "commitment" => once(name, &mut self.commitment, value.parse().map_err(|error| said(&error))?)?,
             #[cfg(feature = "v0_5")]
@@ -230,7 +242,7 @@ impl Filter {
             }
             _ => {
                 return Err(format!(
-                    "unknown condition {name} = {value:?}. The fields are type, account, asset, data, \
+                    "unknown condition {name} = {value:?}. The fields are type, account, asset, data, reference, \
                      collection, commitment, hold, height and status (success or failed)"
                 ));
             }
@@ -360,6 +372,27 @@ mod tests {
         assert!(fits(&format!("account = {alice} AND data = 'ab'")) && !fits("data = 'ac'"));
         assert!(fits("status = 'success'") && !fits("status = 'failed'"));
         assert!(!fits(&format!("account = {}", AccountId([4; 32]))));
+    }
+
+    #[test]
+    fn a_reference_matches_only_a_whole_key_of_a_successful_payment() {
+        let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([7; 32]));
+        let (payer, step) =
+            (AccountId(key.public().0), Instruction::RequireHeightBelow { height: Height(9) });
+        let mut body = TransactionBody::new(chain, payer, Nonce(0), vec![step]).unwrap();
+        let reference: IdempotencyKey = "INV 7=a".parse().unwrap();
+        body.instructions = List::new(reference.guard(payer, &body.instructions)).unwrap();
+        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
+        let mut receipt = Receipt {
+            transaction: transaction.id(),
+            status: ReceiptStatus::Success,
+            events: List::default(),
+        };
+        assert!(filter("reference = 'INV 7=a'").matches(&transaction, &receipt));
+        assert!(!filter("reference = 'INV 7'").matches(&transaction, &receipt));
+        let error = quorate_types::receipt::ExecutionError::ConditionData;
+        receipt.status = ReceiptStatus::Failed { instruction: 0, error };
+        assert!(!filter("reference = 'INV 7=a'").matches(&transaction, &receipt));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Methods that read the settings, consent, issuer's controls and holds of protocol version 4. All of them support proofs.
 
+use crate::address::visible;
 use crate::state::{After, state_call};
 use quorate_types::contracts::{REGISTRY, account_address, asset_address};
 use quorate_types::service::ServiceId;
@@ -28,7 +29,7 @@ state_call! {
         /// The account's address.
         address: AccountId,
     }
-    named |this| format!("account {}", this.address);
+    named |this| format!("account {}", visible(this.address));
     read membership
 }
 
@@ -67,7 +68,7 @@ state_call! {
         #[serde(default)]
         offset: u64,
     }
-    named |this| format!("account {}", this.address);
+    named |this| format!("account {}", visible(this.address));
     read holds
 }
 

@@ -137,7 +137,7 @@ fn cases(
             case(json!({ "evidence": evidence }), json!({ "evidence": "01" }), "bad_parameters"),
         ),
     ]);
-    let plain = ["health", "status", "links", "net_info", "recovery", "sync", "genesis"];
+    let plain = ["proposals", "health", "status", "links", "net_info", "recovery", "sync", "genesis"];
     all.extend(plain.map(|method| (method, case(json!({}), no(), "bad_parameters"))));
     all.insert("trace_tx", case(json!({ "id": sent.id() }), json!({ "id": "00".repeat(32) }), "not_found"));
     all.extend(of_members(node).into_iter().chain(of_lists(node, address)));
@@ -388,6 +388,8 @@ fn every_method_and_every_route_answers_and_refuses() {
     // These need a collection, which `disclosures.rs` has.
     let of_collections = BTreeSet::from(["vaults", "collection", "collection_record", "collection_records"]);
     let methods = &methods ^ &of_collections;
+    // This needs an organisation's admin, which `tests/books/names.py` has.
+    let methods = &methods ^ &BTreeSet::from(["account_name"]);
     // These need a service, which `services.rs` has.
     let methods = &methods ^ &BTreeSet::from(["available_services", "service_query"]);
     let methods =

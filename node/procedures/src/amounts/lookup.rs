@@ -1,8 +1,8 @@
 //! Looks up the symbols and decimals of assets, and formats amounts with them.
 
 use crate::error::{Error, reject};
-use crate::links;
 use crate::session::Session;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::amount::{Unit, WrittenAmount};
 use quorate_rpc_client::types::description::AssetLabel;
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
@@ -73,7 +73,7 @@ impl Units {
         self.label(asset)
             .ok()
             .flatten()
-            .map_or_else(String::new, |label| format!(" issued by {}", label.issuer.bech32m()))
+            .map_or_else(String::new, |label| format!(" issued by {}", visible(label.issuer)))
     }
 
     /// Formats an amount with its asset's decimals and symbol. If the lookup fails, the amount is shown in
@@ -120,7 +120,7 @@ impl Units {
                         }
                         ("supply" | "supply_max", Some(amount), _, Some(unit)) => Some(unit.count(amount)),
                         _ if ADDRESS_FIELDS.contains(&name.as_str()) => {
-                            value.as_str().and_then(|text| text.parse().ok()).map(AccountId::bech32m)
+                            value.as_str().and_then(|text| text.parse().ok()).map(visible)
                         }
                         _ => None,
                     };
@@ -162,7 +162,7 @@ impl Units {
             [] if !exists => reject(format!(
                 "the account {} does not exist, so it holds no asset with the symbol {symbol:?}. If the keys sign for \
                  another account, name it with --account ADDRESS",
-                links::name(holder)
+                visible(holder)
             )),
             [] => reject(format!(
                 "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \

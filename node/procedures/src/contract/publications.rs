@@ -8,6 +8,7 @@ use crate::tx::commit;
 use quorate_abi::published::{Blob, HashCheck, Head, Key, Kind, Publication, Value, check_hash, head_key};
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::contracts::ContractCode;
 use quorate_rpc_client::types::state::{DATA_KEYS_MAX, DataMany};
 use quorate_types::codec::List;
@@ -134,7 +135,7 @@ impl Publications {
     /// Removes the account's publication from the state.
     pub fn unpublish(&self, account: AccountId, signers: &[OpenKey]) -> Result<(), Error> {
         let head = self.head(account)?.ok_or_else(|| {
-            let (account, address) = (account.bech32m(), self.address.checksummed());
+            let (account, address) = (visible(account), self.address.checksummed());
             Error::Usage(format!("{account} has published nothing for {address}. Check --key"))
         })?;
         // The head goes last, so that another call finds the remaining entries after an interruption.

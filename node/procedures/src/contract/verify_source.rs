@@ -4,6 +4,7 @@ use super::publications::Publications;
 use crate::error::{Error, reject};
 use quorate_abi::published::{Comparison, Compiled, HashCheck, Kind, Metadata, Sources, check_hash};
 use quorate_platform::ErrorContext;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::publishers::ListPublishers;
 use quorate_rpc_client::types::state::PER_PAGE_MAX;
 use quorate_types::AccountId;
@@ -46,7 +47,7 @@ pub fn verify_source(
     let (path, name) = metadata.target();
     let contract = shown(&format!("{path}:{name}")).into_owned();
     let wanted = shown(metadata.compiler());
-    chain.session.user.progress(&format!("compiling {contract}, as published by {}", publisher.bech32m()));
+    chain.session.user.progress(&format!("compiling {contract}, as published by {}", visible(publisher)));
 
     let compiled = Compiled::parse(&compile(solc, &input)?, &metadata).map_err(|error| {
         let program = solc.display();
@@ -88,7 +89,7 @@ fn choose(chain: &Publications, wanted: Option<AccountId>) -> Result<Complete, E
         }
     }
     fallback.ok_or_else(|| {
-        let nobody = wanted.map_or("nobody has".to_owned(), |one| format!("{} has not", one.bech32m()));
+        let nobody = wanted.map_or("nobody has".to_owned(), |one| format!("{} has not", visible(one)));
         Error::Usage(format!(
             "{nobody} published the complete sources of {}. Ask its deployer to run `quorate contract publish`",
             chain.address.checksummed()

@@ -10,6 +10,7 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files::{check_out, folder_of, unnamed_in, write_out};
 use quorate_platform::output::table;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::private::{
     CollectionStatus, FieldValue, Fields, MemberVault, PRIVATE_PAGE_MAX, PrivateErase, PrivateEraseView,
     PrivateList, PrivateListView, PrivatePut, PrivatePutView, PrivateRecord, PrivateStatus,
@@ -80,7 +81,7 @@ pub fn erase(vault: &Client, call: &PrivateErase, user: &dyn User) -> Result<Pri
 
 /// Fails unless the account exists and has the keys. Call it before [`put`], whose record the account must commit.
 pub fn check_keys(node: &Client, id: AccountId, keys: &[OpenKey]) -> Result<(), Error> {
-    let address = id.bech32m();
+    let address = visible(id);
     let account = node.account(id).map_err(|error| match error.reason() {
         Some("not_found") => {
             Error::Usage(format!("the chain has no account {address}. Check --key and --account"))
@@ -259,7 +260,7 @@ pub fn facts(record: &PrivateRecord, node: &Client) -> String {
     rows.extend(record.time_ms.map(|time| ("committed", time.utc())));
     rows.extend(record.expiry_ms.map(|time| ("expires", time.utc())));
     if let Some(pending) = &record.pending {
-        rows.push(("actor", pending.actor.bech32m()));
+        rows.push(("actor", visible(pending.actor)));
         rows.extend(pending.replaces.map(|old| ("replaces", old.to_string())));
         rows.push(("deadline", pending.until_ms.utc()));
     }

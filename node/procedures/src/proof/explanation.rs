@@ -9,6 +9,7 @@ use crate::system_state::{controls_text, hold_text, holds_text, membership_text,
 use quorate_abi::storage::{Layout, read_proven};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::Call;
+use quorate_rpc_client::types::account_names::{AccountName, AccountNameView};
 use quorate_rpc_client::types::block::{TransactionAnswer, Tx};
 use quorate_rpc_client::types::contracts::{
     ContractCode, ContractCodeView, ContractStorage, ContractStorageView,
@@ -130,20 +131,29 @@ pub(crate) fn explain_code(result: &Value) -> Result<Explanation, Error> {
     Ok(Explanation { text: table(&rows), fields: Vec::new() })
 }
 
-/// Explains a verified proof of the settings, an account's consent, an asset's controls or holds. Returns `None` for any
-/// other method, and for an item that is proven not to exist.
+/// Explains a verified proof of the settings, an account's consent or display name, an asset's controls or holds. Returns `None`
+/// for any other method, and for an item that is proven not to exist.
 pub fn explain_system_state(method: &str, verified: &Verified<Value>) -> Option<Explanation> {
     let Verified { value, timestamp_ms, .. } = verified;
     let units = Units::unknown();
     let text = match method {
         RegistrySettings::METHOD => settings_text(&view(value).ok()?),
         Membership::METHOD => membership_text(&view(value).ok()?),
+        AccountName::METHOD => name_text(&view(value).ok()?),
         AssetControls::METHOD => controls_text(&view(value).ok()?, &units),
         HoldOf::METHOD => hold_text(&view(value).ok()?, *timestamp_ms, &units),
         HoldsOf::METHOD => holds_text(&view(value).ok()?, *timestamp_ms, &units),
         _ => return None,
     };
     Some(Explanation { text, fields: Vec::new() })
+}
+
+fn name_text(found: &AccountNameView) -> String {
+    table(&[
+        ("account", crate::links::name(found.address)),
+        ("name", found.to_string()),
+        ("organisation", found.organisation.to_string()),
+    ])
 }
 
 const LIMITS: &str = "The file proves who wrote the fields and when, but not that they are true. A storage receipt does \

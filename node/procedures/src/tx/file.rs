@@ -15,7 +15,7 @@ use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
 use quorate_sdk::{Approvals, check_claim_is_alone, find_mistakes, merge_files, signer_name};
 use quorate_types::crypto::Domain;
 use quorate_types::transaction::KeyWitness;
-use quorate_types::{AccountId, Instruction, PublicKey, Transaction, TransactionBody};
+use quorate_types::{PublicKey, Transaction};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -157,25 +157,12 @@ pub fn update(path: &Path, file: &TransactionFile) -> Result<(), Error> {
     Ok(replace(path, file.to_json().as_bytes())?)
 }
 
-/// Returns the Ethereum address of each wallet that signs or is paid, because the description has only their native form.
-fn wallets(body: &TransactionBody) -> Vec<String> {
-    let paid = body.instructions.iter().filter_map(|step| match &step.instruction {
-        Instruction::Transfer { to, .. } | Instruction::Mint { to, .. } => Some(*to),
-        _ => None,
-    });
-    let accounts: BTreeSet<_> =
-        paid.chain([body.account]).chain(body.parties()).chain(body.sponsor).collect();
-    let line = |id: AccountId| Some(format!("{} is {}", id.bech32m(), id.wallet_address()?.checksummed()));
-    accounts.into_iter().filter_map(line).collect()
-}
-
 /// Returns a file's content, its signers and the next steps as text and as JSON, and reports its warnings to the user.
 pub fn describe(path: &Path, file: &TransactionFile, review: &Review, user: &dyn User) -> (String, Value) {
     let Review { description, approvals } = review;
     let (valid, invalid) = file.signers();
     let names = |keys: &[PublicKey]| keys.iter().copied().map(signer_name).collect::<Vec<_>>().join("\n");
     let mut rows = vec![("chain", file.chain.to_string()), ("content", description.lines.join("\n"))];
-    rows.extend(wallets(&file.body).into_iter().map(|line| ("wallet", line)));
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });
     let holds = created_holds(&file.body);

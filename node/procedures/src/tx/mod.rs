@@ -10,6 +10,7 @@ pub mod bytecode;
 mod checks;
 mod consent;
 mod control_failures;
+mod display_names;
 pub mod file;
 pub mod holds;
 mod report;

@@ -10,6 +10,7 @@ use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::table;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::Call;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{created_address, revert_data, revert_reason};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
@@ -88,7 +89,7 @@ pub fn status<C: Call<Answer = TxStatusView>>(session: &Session, call: &C) -> Re
     let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
     if let Some(transaction) = &status.transaction {
         rows.push(("id", transaction.id.to_string()));
-        rows.extend([("account", transaction.account.bech32m()), ("nonce", transaction.nonce.to_string())]);
+        rows.extend([("account", visible(transaction.account)), ("nonce", transaction.nonce.to_string())]);
     }
     rows.push(("details", status.message));
     Ok((table(&rows), answer))

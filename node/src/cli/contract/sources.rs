@@ -11,6 +11,7 @@ use quorate_platform::output::{Output, table};
 use quorate_procedures::contract::build_output;
 use quorate_procedures::contract::publications::Publications;
 use quorate_procedures::contract::verify_source::{VerifiedSource, verify_source};
+use quorate_rpc_client::types::address::visible;
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Address};
 use serde_json::json;
@@ -83,7 +84,7 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
     let contents = if publication.kind == Kind::Abi { "ABI" } else { "ABI and sources" };
     let text = table(&[
         ("published", format!("{contents}, {bytes} bytes")),
-        ("publisher", account.bech32m()),
+        ("publisher", visible(account)),
         ("check", meaning.to_owned()),
         ("page", page.clone()),
     ]);
@@ -111,7 +112,7 @@ pub(super) fn verify(args: &VerifySourceArgs, output: Output) -> Result<(), CliE
     let mut rows = vec![
         ("result", verdict(&comparison).to_owned()),
         ("contract", contract.clone()),
-        ("publisher", publisher.bech32m()),
+        ("publisher", visible(publisher)),
         ("compiler", compiler.clone()),
     ];
     let origin =

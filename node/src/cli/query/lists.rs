@@ -10,6 +10,7 @@ use quorate_procedures::Session;
 use quorate_procedures::amounts::{AssetArg, Unit, Units};
 use quorate_procedures::links::{ADDRESS_COLUMNS, issuer_name, name};
 use quorate_procedures::query::{bad_response, explain_pruned, fetch};
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
     ListOrganisations, ListTransactions, Page,
@@ -111,6 +112,9 @@ pub(crate) struct Filter {
     /// Whole words that all occur in the memo of one transfer or the reason of a forced one, in any order and case.
     #[arg(long, value_name = "WORDS")]
     memo: Option<String>,
+    /// The exact reference (idempotency key) of a payment. Each payer has its own references, so add --sender.
+    #[arg(long, value_name = "TEXT")]
+    reference: Option<IdempotencyKey>,
     /// The digest of a document that the transaction anchored, in hexadecimal.
     #[arg(long)]
     digest: Option<Digest>,
@@ -183,6 +187,7 @@ fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), 
     call.receiver = filter.receiver;
     call.asset = filter.asset.as_ref().map(|asset| asset.find(&paging.node.client()?)).transpose()?;
     call.memo.clone_from(&filter.memo);
+    call.reference.clone_from(&filter.reference);
     call.digest = filter.digest;
     call.action = filter.action;
     call.hold = filter.hold;
@@ -201,7 +206,7 @@ fn transaction(row: &TransactionRow, units: &Units) -> String {
         vec![format!("{}.{}  {}  {}  {status}", row.height, row.index, row.timestamp_ms.utc(), row.id)];
     let mut kinds = row.instructions.clone();
     kinds.dedup();
-    lines.push(format!("  {} sent by {}", shown(&kinds.join(", ")), row.sender.bech32m()));
+    lines.push(format!("  {} sent by {}", shown(&kinds.join(", ")), name(row.sender)));
     lines.extend(row.movements.iter().map(|one| movement(one, units)));
     lines.extend(row.actions.iter().map(|one| action(one, units)));
     lines.extend(row.documents.iter().map(|digest| format!("  document {digest}")));
@@ -216,8 +221,8 @@ fn movement(movement: &Movement, units: &Units) -> String {
         _ => "",
     };
     let mut lines = vec![format!("  {verb}{}", shown(&units.words(movement.asset, movement.amount)))];
-    lines.extend(movement.from.map(|from| format!("    from  {}", from.bech32m())));
-    lines.extend(movement.to.map(|to| format!("    to    {}", to.bech32m())));
+    lines.extend(movement.from.map(|from| format!("    from  {}", name(from))));
+    lines.extend(movement.to.map(|to| format!("    to    {}", name(to))));
     if !movement.memo.is_empty() {
         lines.push(format!("    memo  {}", display_text(&movement.memo)));
     }
@@ -240,11 +245,17 @@ fn asset(asset: &AssetView) -> String {
 fn account(row: &AccountRow) -> String {
     let roles = row.roles.names().collect::<Vec<_>>().join(", ");
     let balance = Unit::native().count(row.balance);
-    format!("{}  {:6}  {balance:>20}  {roles}", row.address.bech32m(), word(&row.status))
+    format!("{:ADDRESS_COLUMNS$}  {:6}  {balance:>20}  {roles}", name(row.address), word(&row.status))
 }
 
 fn entry(row: &DataRow) -> String {
-    format!("{}  {:>9}  {:>7}  {}", row.owner.bech32m(), row.written.0, row.size, display_text(&row.key))
+    format!(
+        "{:ADDRESS_COLUMNS$}  {:>9}  {:>7}  {}",
+        name(row.owner),
+        row.written.0,
+        row.size,
+        display_text(&row.key)
+    )
 }
 
 #[derive(Debug, Args)]
@@ -336,6 +347,6 @@ mod tests {
         let units = Units::unknown();
         units.learn(euro);
         let text = action(&serde_json::from_value(hold).unwrap(), &units);
-        assert!(text.ends_with(&format!("amount  5.25 EUR issued by {}", issuer.bech32m())), "{text}");
+        assert!(text.ends_with(&format!("amount  5.25 EUR issued by {}", name(issuer))), "{text}");
     }
 }

@@ -8,23 +8,26 @@ use quorate_procedures::links::issuer_name;
 use quorate_procedures::receipts::{failure, private_event_row};
 use quorate_procedures::system_state::Rows;
 use quorate_procedures::tx::signer_name;
-use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
+use quorate_rpc_client::types::address::visible;
+use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
+use quorate_rpc_client::types::idempotency::{KeyedPayment, keyed_payments};
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
 use quorate_rpc_client::types::status::PendingNonceView;
 use quorate_rpc_client::types::sync::{Searched, SyncView};
+use quorate_types::codec::List;
 use quorate_types::crypto::KeyKind;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
 use quorate_types::receipt::Event;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{AccountId, Instruction, Nonce, ValidatorIndex};
+use quorate_types::{AccountId, ChainId, Instruction, Nonce, TransactionBody, ValidatorIndex};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -114,10 +117,18 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
         ("height", committed.height.to_string()),
         ("index", committed.index.to_string()),
         ("receipt", receipt(answer)),
-        ("account", said.account.bech32m()),
+        ("account", visible(said.account)),
         ("nonce", said.nonce.to_string()),
     ];
-    for instruction in &said.instructions {
+    rows.extend(said.sponsor.map(|sponsor| ("sponsor", visible(sponsor))));
+    let payments = payments(said);
+    for (position, instruction) in said.instructions.iter().enumerate() {
+        if let Some(payment) = payments.iter().find(|payment| payment.steps.start == position) {
+            rows.push((
+                "reference",
+                format!("{} (of {})", shown(&payment.key.to_string()), visible(payment.payer)),
+            ));
+        }
         rows.push(("instruction", units.in_words(&json!(instruction)).to_string()));
         if let Instruction::Transfer { memo, .. } = &instruction.instruction
             && !memo.is_empty()
@@ -129,17 +140,25 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     table(&rows)
 }
 
-pub(super) fn account(account: &AccountView, standing: Rows, units: &Units) -> String {
-    let mut rows = vec![
-        ("address", account.address.bech32m()),
+/// Returns a transaction's payments that have a reference. Those do not depend on the chain.
+fn payments(said: &TransactionView) -> Vec<KeyedPayment> {
+    let &TransactionView { account, nonce, valid_until, sponsor, .. } = said;
+    let Ok(instructions) = List::new(said.instructions.clone()) else { return Vec::new() };
+    let chain = ChainId([0; 32]).into();
+    keyed_payments(&TransactionBody { chain, account, nonce, valid_until, sponsor, instructions })
+}
+
+pub(super) fn account(account: &AccountView, name: Rows, standing: Rows, units: &Units) -> String {
+    let mut rows = vec![("address", visible(account.address))];
+    rows.extend(name);
+    rows.extend([
         ("in hex", account.address.to_string()),
         ("nonce", account.nonce.to_string()),
         ("status", word(&account.status)),
         ("roles", account.roles.names().collect::<Vec<_>>().join(", ")),
         ("work left", format!("{} work units", account.quota.work_left)),
         ("storage", format!("{} bytes of state", account.quota.state_bytes)),
-    ];
-    rows.extend(account.address.wallet_address().map(|address| ("ethereum", address.checksummed())));
+    ]);
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
     }
@@ -211,10 +230,10 @@ fn readable(bytes: &[u8]) -> String {
 
 pub(super) fn data(data: &DataView) -> String {
     table(&[
-        ("namespace", data.namespace.bech32m()),
+        ("namespace", visible(data.namespace)),
         ("key", readable(&data.key)),
         ("value", readable(&data.value)),
-        ("owner", data.owner.bech32m()),
+        ("owner", visible(data.owner)),
         ("written at", data.written.to_string()),
     ])
 }
@@ -291,7 +310,7 @@ pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option
         let gap = missing.get(&one.account).filter(|missing| one.nonce > **missing);
         let whose = if view.total > view.transactions.len() { "" } else { ", which is not in the mempool" };
         let gap = gap.map_or_else(String::new, |nonce| format!("; waits for nonce {nonce}{whose}"));
-        lines.push(format!("{}  nonce {} of {}{gap}", one.id, one.nonce, one.account.bech32m()));
+        lines.push(format!("{}  nonce {} of {}{gap}", one.id, one.nonce, visible(one.account)));
     }
     lines.join("\n")
 }
@@ -337,7 +356,7 @@ pub(super) fn address(view: &EthereumAddressView) -> String {
     };
     let owner = match view.asset {
         Some(asset) => ("asset", asset.to_string()),
-        None => ("account", view.account.map_or_else(|| "none".to_owned(), AccountId::bech32m)),
+        None => ("account", view.account.map_or_else(|| "none".to_owned(), visible)),
     };
     let contract =
         view.code_hash.map_or_else(|| "no".to_owned(), |hash| format!("yes, with the code hash {hash}"));
@@ -374,7 +393,7 @@ fn contract_rows(answer: &TransactionAnswer, units: &Units) -> Vec<(&'static str
                 for change in balances.iter() {
                     let [before, after] =
                         [change.before, change.after].map(|amount| units.words(change.asset, amount));
-                    rows.push(("balance", format!("{} from {before} to {after}", change.account.bech32m())));
+                    rows.push(("balance", format!("{} from {before} to {after}", visible(change.account))));
                 }
             }
             Event::ContractFailed { gas_used, revert_data } => {

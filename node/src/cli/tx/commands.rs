@@ -83,7 +83,7 @@ pub(crate) enum InstructionCommand {
         /// The address of the account to change [default: the sending account].
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: Option<AccountId>,
-        /// The name or Ethereum address of a key that can sign for the account, with an optional weight (1 if
+        /// The name or address of a key that can sign for the account, with an optional weight (1 if
         /// omitted). Repeat the option for up to 16 keys. Without it, only the key in the account's address can sign.
         #[arg(long, value_name = "KEY[=WEIGHT]")]
         with: Vec<KeyArg>,
@@ -295,6 +295,8 @@ impl FromStr for KeyArg {
             key.parse::<Address>()
                 .map(|address| PublicKey(address.account().0))
                 .map_err(|error| error.to_string())
+        } else if key.starts_with("quorate1") {
+            key.parse::<AccountId>().map(|account| PublicKey(account.0)).map_err(|error| error.to_string())
         } else {
             key.parse::<PublicKey>().map_err(|error| error.to_string())
         };

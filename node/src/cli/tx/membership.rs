@@ -4,6 +4,7 @@ use super::arguments::{SigningArgs, account_id};
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_procedures::tx::StepBuilder;
+use quorate_rpc_client::types::account_names::DisplayName;
 use quorate_rpc_client::types::operations::Operation;
 use quorate_types::{AccountId, Address, OrganisationId, Step};
 
@@ -65,6 +66,24 @@ pub(crate) enum MembershipCommand {
         #[command(flatten)]
         signing: SigningArgs,
     },
+    /// Give an account a public display name, or remove it.
+    ///
+    /// The sender must be an admin of the account's organisation. The first time that an admin names an account, the account
+    /// signs too, so repeat --key or collect its signature with --out. The name is shown for as long as the sender is an
+    /// active admin of the account's organisation.
+    NameAccount {
+        /// The address of the account to name [default: the sending account].
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+        address: Option<AccountId>,
+        /// The name, of at most 64 bytes. It stays in the chain's history for ever.
+        #[arg(long, value_name = "TEXT", required_unless_present = "remove")]
+        name: Option<DisplayName>,
+        /// Remove the name. The admin that gave it and the account can each do this alone.
+        #[arg(long, conflicts_with = "name")]
+        remove: bool,
+        #[command(flatten)]
+        signing: SigningArgs,
+    },
 }
 
 impl MembershipCommand {
@@ -72,7 +91,8 @@ impl MembershipCommand {
         let (Self::AdmitWallet { signing, .. }
         | Self::Consent { signing, .. }
         | Self::MoveAccount { signing, .. }
-        | Self::DismissAccount { signing, .. }) = self;
+        | Self::DismissAccount { signing, .. }
+        | Self::NameAccount { signing, .. }) = self;
         signing
     }
 
@@ -85,6 +105,11 @@ impl MembershipCommand {
             }
             Self::DismissAccount { address, .. } => {
                 builder.steps(Operation::DismissAccount { account: address })
+            }
+            Self::NameAccount { address, ref name, .. } => {
+                let account = address.unwrap_or(builder.sender);
+                name.as_ref()
+                    .map_or_else(|| builder.remove_name(account), |name| builder.name_account(account, name))
             }
         }
     }

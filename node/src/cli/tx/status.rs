@@ -9,7 +9,8 @@ use clap::{ArgGroup, Args};
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
 use quorate_procedures::tx::{Sender, file, status};
-use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::idempotency::{CANCELLED, IdempotencyKey};
+use quorate_rpc_client::types::state::Data;
 use quorate_rpc_client::types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
 use quorate_types::{AccountId, Nonce, TransactionId};
 use serde_json::json;
@@ -64,6 +65,12 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
             status(&session, &SignedTxStatus { tx, wait_ms: 0, prove: false })?
         }
         (.., Some((address, idempotency_key))) => {
+            // A node of release 0.5.0 would report a cancelled key as committed.
+            if let Ok(entry) = session.node.ask(&Data::new(address, idempotency_key.entry_key()))
+                && entry.value.value[..] == *CANCELLED
+            {
+                return reject(idempotency_key.cancellation_message(entry.value.written));
+            }
             status(&session, &PaymentStatus { address, idempotency_key, min_height: None, prove: false })?
         }
         _ => return reject("give a transaction id, --file or --idempotency-key"),

@@ -55,7 +55,14 @@ pub(crate) async fn page(
     let other = found.filter(|place| !results.places.contains(place));
     match (&other, results.places.as_slice()) {
         (Some(place), []) | (None, [place]) => return redirect(place),
-        (None, []) if !text.is_empty() => results.add_transactions(&explorer, &text).await,
+        (None, []) if !text.is_empty() => {
+            // Quotes keep a reference or a memo of digits from being read as a height.
+            let words = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(&text);
+            if !is_id {
+                results.add_accounts(&explorer, words).await;
+            }
+            results.add_transactions(&explorer, words).await;
+        }
         _ => {}
     }
     let shown: String = text.chars().take(SHOWN_MAX).collect();
@@ -75,8 +82,8 @@ pub(crate) async fn page(
             p {
                 "Nothing was found for “" bdi { (shown) } "”. You can search for a block height, for a hash, id, address, "
                 "commitment or document digest of 64 hex digits, for an Ethereum address or hash, for an asset's symbol, "
-                "for the name of an organisation, a validator or "
-                "a genesis account, or for whole words in a memo."
+                "for the name of an organisation, a validator or an account, for a payment's reference, "
+                "or for whole words in a memo. Put a number in double quotes to search references and memos instead of blocks."
             }
             @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
         } @else {
@@ -132,6 +139,14 @@ fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, Explo
         let owner = owner.map_err(LedgerError::from)?;
         if owner.code_hash.is_some() && owner.asset.is_none() {
             return Ok(Some(format!("contracts/{}", owner.ethereum_address.checksummed())));
+        }
+        // An address without an account can still hold Solidity tokens.
+        if owner.asset.is_none()
+            && owner.account.is_none()
+            && !address.is_reserved()
+            && reader.get(&StateKey::Contracts)?.is_some()
+        {
+            return Ok(Some(format!("accounts/{}/tokens", address.account())));
         }
         return Ok(owner
             .asset

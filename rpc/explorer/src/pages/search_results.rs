@@ -1,6 +1,7 @@
-//! The searches of the search box that can have several results: asset symbols, organisations' names, memos,
-//! document hashes and the commitments of private records.
+//! The searches of the search box that can have several results: asset symbols, the names of organisations and
+//! accounts, references, memos, document hashes and the commitments of private records.
 
+use crate::account_names::display_name;
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
 use crate::context::Explorer;
@@ -8,12 +9,14 @@ use crate::error::ExplorerError;
 use crate::filters::Filters;
 use crate::pages::{asset_list, transaction_list};
 use maud::{Markup, html};
-use quorate_rpc_types::lists::ListOrganisations;
+use quorate_rpc_types::lists::{ListAccounts, ListOrganisations};
 use quorate_rpc_types::state::{OrganisationView, PER_PAGE_MAX};
-use quorate_types::Digest;
+use quorate_types::{AccountId, Digest};
 
 /// The number of pages of organisations whose names are compared. Names have no index.
 const ORGANISATION_PAGES: u32 = 10;
+/// The number of pages of organisations' accounts whose display names are compared. They have no index either.
+const ACCOUNT_PAGES: usize = 50;
 
 /// The results of a search.
 #[derive(Default)]
@@ -62,9 +65,43 @@ impl Results {
         });
     }
 
-    /// Adds the transactions that recorded the document with the digest `text`, that committed or erased the
-    /// private record with that commitment, or that have its words in a memo.
+    /// Adds the accounts whose display name, together with the organisation's, contains `text` in any case. Display names are not
+    /// unique, so the search box lists even a single match.
+    pub(crate) async fn add_accounts(&mut self, explorer: &Explorer, text: &str) {
+        let (accounts, is_complete) = match members(explorer).await {
+            Ok(found) => found,
+            Err(error) => return self.sections.push(notice("Cannot search the names of accounts", &error)),
+        };
+        let (part, shared) = (text.to_lowercase(), explorer.clone());
+        let search = move |_: &_| {
+            let labels = shared.labels();
+            let names = accounts.into_iter().filter_map(|account| display_name(&labels, account));
+            let found = names.filter(|name| name.to_string().to_lowercase().contains(&part));
+            Ok(found
+                .take(PER_PAGE_MAX as usize)
+                .map(|name| (name.address, labels.account(name.address)))
+                .collect())
+        };
+        let found: Vec<_> = match explorer.read(search).await {
+            Ok(found) => found,
+            Err(error) => return self.sections.push(notice("Cannot search the names of accounts", &error)),
+        };
+        self.places.extend(found.iter().map(|(account, _)| format!("accounts/{account}")));
+        self.sections.push(html! {
+            @if !found.is_empty() {
+                h2 { "Accounts" }
+                ul { @for (_, link) in &found { li { (link) } } }
+            }
+            @if !is_complete || found.len() == PER_PAGE_MAX as usize {
+                p.note { "Only some accounts' display names were searched. To find another account, enter its address." }
+            }
+        });
+    }
+
+    /// Adds the transactions that have a payment with the reference `text`, that recorded the document with that digest, that
+    /// committed or erased the private record with that commitment, or that have its words in a memo.
     pub(crate) async fn add_transactions(&mut self, explorer: &Explorer, text: &str) {
+        self.add_matches(explorer, "reference", text, "Transactions that paid this reference").await;
         let text = text.to_ascii_lowercase();
         if text.parse::<Digest>().is_err() {
             return self
@@ -86,14 +123,41 @@ impl Results {
             Ok(page) => {
                 self.places.extend(page.items.iter().map(|row| format!("transactions/{}", row.id)));
                 let list =
-                    transaction_list::results(explorer, "/explorer/transactions", &filters, &page, None);
+                    transaction_list::results(explorer, "/explorer/transactions", &filters, page, None).await;
                 self.sections.push(html! { h2 { (heading) } (list) });
             }
-            // The text has no words, or too many.
+            // The text is no reference, or has no words or too many.
             Err(ExplorerError::BadParameters(_)) => {}
+            Err(error) if name == "reference" => {
+                self.sections.push(notice("Cannot search references", &error))
+            }
             Err(error) => self.sections.push(notice("Cannot search memos and documents", &error)),
         }
     }
+}
+
+/// Returns accounts that belong to an organisation, and whether those are all of them.
+async fn members(explorer: &Explorer) -> Result<(Vec<AccountId>, bool), ExplorerError> {
+    let (organisations, is_complete) = organisations(explorer, "").await?;
+    let mut pages = 0..ACCOUNT_PAGES;
+    let mut found = Vec::new();
+    for organisation in organisations {
+        let mut call = ListAccounts::default();
+        call.organisation = Some(organisation.id);
+        call.limit = Some(PER_PAGE_MAX);
+        loop {
+            if pages.next().is_none() {
+                return Ok((found, false));
+            }
+            let page = explorer.call(&call).await?;
+            found.extend(page.items.iter().map(|row| row.address));
+            call.cursor = page.next;
+            if call.cursor.is_none() {
+                break;
+            }
+        }
+    }
+    Ok((found, is_complete))
 }
 
 /// Returns the matching organisations, and whether all organisations were compared.

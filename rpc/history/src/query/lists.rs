@@ -4,6 +4,7 @@ use super::{Query, invalid_cursor, is_reverse, page_size};
 use crate::error::Result;
 use crate::keys::{Table, symbol_hash};
 use quorate_ledger::StateAt;
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::lists::{
     AccountRow, DataRow, HolderRow, ListAccounts, ListAssets, ListData, ListHolders, ListOrganisations,
     Order, Page,
@@ -105,7 +106,7 @@ impl Query<'_> {
     }
 
     pub(super) fn require_account(&self, id: AccountId) -> Result<()> {
-        self.require(&StateKey::Account(id), || format!("account {id}"))
+        self.require(&StateKey::Account(id), || format!("account {}", visible(id)))
     }
 
     pub(super) fn require_asset(&self, id: AssetId) -> Result<()> {

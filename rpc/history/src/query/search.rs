@@ -44,6 +44,9 @@ impl<'a> Filter<'a> {
         terms.extend(call.sender.map(Term::sender));
         terms.extend(call.receiver.map(Term::receiver));
         terms.extend(call.digest.map(Term::document));
+        terms.extend(call.reference.as_ref().map(Term::reference));
+        #[cfg(feature = "v0_5")]
+        terms.extend(call.token_holder.map(Term::token_holder));
         #[cfg(feature = "v0_5")]
         match (call.contract, call.topic) {
             (Some(address), Some(topic)) => terms.push(Term::log(address, topic)),

@@ -3,6 +3,7 @@
 use super::Term;
 use crate::keys::short_hash;
 use crate::logs;
+use quorate_types::contracts::TRANSFER_TOPIC;
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{Address, Transaction, Word};
 use std::collections::BTreeSet;
@@ -29,6 +30,17 @@ impl Term {
         Self(short_hash(35, &[&topic.0]))
     }
 
+    /// Returns the search term for transactions in which a Solidity token reports a transfer from or to this address.
+    pub(crate) fn token_holder(address: Address) -> Self {
+        Self(short_hash(36, &[&address.0]))
+    }
+
+    /// Returns the search term for transactions in which a call moved the asset at `token` from or to `holder`, whatever the net
+    /// effect.
+    pub(crate) fn call_transfer(token: Address, holder: Address) -> Self {
+        Self(short_hash(80, &[&token.0, &holder.0]))
+    }
+
     /// Returns a transaction's search terms for contracts and logs.
     pub(super) fn of_contracts(transaction: &Transaction, receipt: &Receipt) -> Vec<Self> {
         let sources = log_sources([receipt]);
@@ -37,7 +49,12 @@ impl Term {
         addresses.extend(steps.iter().filter_map(|step| step.instruction.called_address()));
         addresses.extend(receipt.events.iter().flat_map(Event::new_contracts));
         let logs = sources.into_iter().filter_map(|(address, topic)| Some(Self::log(address, topic?)));
-        addresses.into_iter().map(Self::contract).chain(logs).collect()
+        let transfers = receipt.events.iter().flat_map(Event::logs);
+        let transfers =
+            transfers.filter(|log| !log.address.is_asset() && log.topics.first() == Some(&TRANSFER_TOPIC));
+        let holders = transfers.flat_map(|log| log.topics.iter().skip(1).take(2));
+        let holders = holders.map(|topic| Self::token_holder(Address::from_word(*topic)));
+        addresses.into_iter().map(Self::contract).chain(logs).chain(holders).collect()
     }
 
     /// Returns the search terms for logs that are stored once per block, because log queries read whole

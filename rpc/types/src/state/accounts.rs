@@ -1,6 +1,7 @@
 //! Methods that read accounts, assets and organisations.
 
 use super::read::{After, state_call};
+use crate::address::visible;
 use crate::call::is_false;
 use quorate_types::codec::Text;
 use quorate_types::execution::work_left;
@@ -19,7 +20,7 @@ state_call! {
         /// The address of the account, in hexadecimal or bech32m.
         address: AccountId,
     }
-    named |this| format!("account {}", this.address);
+    named |this| format!("account {}", visible(this.address));
     read account
 }
 

@@ -1,6 +1,7 @@
 //! Methods that read data entries, recorded document hashes and raw state entries.
 
 use super::read::{After, state_call};
+use crate::address::visible;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use quorate_types::proof::Hexed;
@@ -19,7 +20,7 @@ state_call! {
         /// The entry's key within the namespace, in hexadecimal.
         key: Bytes<DATA_KEY_BYTES_MAX>,
     }
-    named |this| format!("data entry with this key in the namespace of account {}", this.namespace);
+    named |this| format!("data entry with this key in the namespace of account {}", visible(this.namespace));
     read data
 }
 
@@ -31,7 +32,7 @@ state_call! {
         /// The entries' keys within the namespace, in hexadecimal.
         keys: List<Bytes<DATA_KEY_BYTES_MAX>, 1, DATA_KEYS_MAX>,
     }
-    named |this| format!("namespace {}", this.namespace);
+    named |this| format!("namespace {}", visible(this.namespace));
     read data_many
 }
 
@@ -43,7 +44,7 @@ state_call! {
         /// The hash of the document.
         digest: Digest,
     }
-    named |this| format!("document {} anchored by account {}", this.digest, this.account);
+    named |this| format!("document {} anchored by account {}", this.digest, visible(this.account));
     read document
 }
 

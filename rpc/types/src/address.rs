@@ -1,0 +1,23 @@
+//! The form in which an account's address is shown to people.
+
+use quorate_types::AccountId;
+
+/// Returns the address of an account with a checksum: `0x…` in mixed case (EIP-55) for an Ethereum wallet or a contract, and
+/// `quorate1…` (bech32m) for any other account. [`AccountId`] parses both.
+///
+/// ```
+/// use quorate_rpc_types::address::visible;
+/// use quorate_types::AccountId;
+///
+/// let account = AccountId([7; 32]);
+/// assert!(visible(account).starts_with("quorate1"));
+/// assert_eq!(visible(account).parse(), Ok(account));
+/// ```
+#[must_use]
+pub fn visible(account: AccountId) -> String {
+    #[cfg(feature = "v0_5")]
+    if let Some(address) = account.wallet_address() {
+        return address.checksummed();
+    }
+    account.bech32m()
+}
