@@ -36,6 +36,9 @@ PRIVATE_STEPS = {"require_private", "set_vaults", "set_collection", "put_private
 #: The workload runs on protocol version 3. `register.py` checks these tables and queries.
 ACTION_TABLES = {"actions", "holds"}
 ACTION_QUERIES = [query for query in QUERIES if any(f"FROM {name}" in query for name in ACTION_TABLES)]
+#: The workload has no references and no display names. `names.py` checks these tables and queries.
+NAME_TABLES = {"payment_references", "account_names"}
+NAME_QUERIES = [query for query in QUERIES if ":reference" in query or ":address" in query]
 LAST_MS = 4 * 10**12
 ROLES = ("admin", "issuer", "member", "auditor", "deployer")
 
@@ -51,7 +54,7 @@ def same(what: object, found: Any, expected: Any) -> None:
     assert found == expected, f"{what}:\n   found {found}\nexpected {expected}"
 
 
-def read_tables(database: Database, may_be_empty: Container[str] = PRIVATE_TABLES | ACTION_TABLES) -> Tables:
+def read_tables(database: Database, may_be_empty: Container[str] = PRIVATE_TABLES | ACTION_TABLES | NAME_TABLES) -> Tables:
     """Returns all rows, except for the indexer's status. Checks that the manual lists every column."""
     tables = {}
     for name, (columns, key) in TABLES.items():
@@ -142,6 +145,9 @@ def check_records(workload: Workload, tables: Tables) -> None:
             net[row["height"], row["tx_index"]][row["account"], row["asset"]] += row["amount"] * (1 if row["direction"] == "in" else -1)
     same("the net effects of contract calls", net, workload.contract_changes)
     assert any(row["kind"] == "contract" and row["asset"] != NATIVE for row in tables["movements"]), "no contract has moved a linked asset"
+    calls = [row for row in tables["payments"] if row["kind"] == "contract" and row["asset"] != NATIVE]
+    sent_in_calls = sorted((one for one in workload.token_transfers if one[-1]), key=lambda transfer: transfer[:2])
+    same("the transfers within contract calls", [picked(row, *columns[:-1]) for row in calls], sent_in_calls)
     for table, column in (("movements", "memo"), ("data_entries", "key"), ("data_entries", "value"), ("documents", "metadata")):
         for row in tables[table]:
             try:
@@ -161,7 +167,7 @@ def check_manual(databases: list[Database], tables: Tables) -> int:
     parameters = {"account": busiest[0], "asset": busiest[1], "start": "2000-01-01", "end": sql_time(LAST_MS)}
     count = 0
     for query in QUERIES:
-        if query in ACTION_QUERIES:
+        if query in ACTION_QUERIES + NAME_QUERIES:
             continue
         if query.startswith("-- sqlite3 shell"):
             shown = run("sqlite3", "-json", "-readonly", databases[0].location, input=query).stdout
@@ -216,7 +222,8 @@ class Periods:
         if verify:
             options = [f"--{name}={value}" for name, value in period.items()]
             checked = json.loads(self.net.cli("statement", account, "--asset", asset, *options, "--genesis", self.net.genesis, "--json").stdout)
-            same("a verified statement", {name: checked[name] for name in [*whole, "verified"]}, {**whole, "verified": True})
+            gross = json.loads(self.download("json", account, asset=asset, gross="true", **period))
+            same("a verified statement", {name: checked[name] for name in [*gross, "verified"]}, {**gross, "verified": True})
             self.counts["verified statements"] += 1
         return whole
 

@@ -80,7 +80,15 @@ def check_false_blocks(net: Devnet, database: Database, port: int) -> None:
         assert indexed_height(database) == height - 1
 
 
-UNDO_VERSION_5 = "DROP TABLE actions; DROP TABLE holds; DROP TABLE ethereum_addresses; DELETE FROM quorate_migrations WHERE version = 5"
+UNDO_VERSION_6 = (
+    "DROP VIEW payments; DROP VIEW account_names; DROP TABLE payment_references; DROP TABLE call_transfers; "
+    "DROP INDEX accounts_by_display_address; ALTER TABLE accounts DROP COLUMN display_address; "
+    "ALTER TABLE data_entries DROP COLUMN display_name; DELETE FROM quorate_migrations WHERE version = 6"
+)
+UNDO_VERSION_5 = (
+    f"{UNDO_VERSION_6}; "
+    "DROP TABLE actions; DROP TABLE holds; DROP TABLE ethereum_addresses; DELETE FROM quorate_migrations WHERE version = 5"
+)
 UNDO_VERSION_3 = (
     f"{UNDO_VERSION_5}; "
     "DROP TABLE collections; DROP TABLE private_records; DELETE FROM quorate_migrations WHERE version = 4; "

@@ -88,6 +88,8 @@ class Draft:
     changes: list[tuple[str, int]] = field(default_factory=list)
     #: The sender, recipient, asset and amount of each ERC-20 transfer that its contract calls should make.
     token_transfers: list[tuple[str, str, str, int]] = field(default_factory=list)
+    #: Without a nonce, the node chooses one and adds a step that makes the transaction unique.
+    nonce: int | None = None
 
 
 def step(kind: str, /, **fields: Any) -> Step:
@@ -137,7 +139,7 @@ class Workload:
 
     def submit(self, draft: Draft) -> Any:
         sponsor = draft.sponsor and draft.sponsor.address
-        prepared = self.net.call("prepare_tx", account=draft.sender.address, instructions=draft.steps, sponsor=sponsor)
+        prepared = self.net.call("prepare_tx", account=draft.sender.address, instructions=draft.steps, sponsor=sponsor, nonce=draft.nonce)
         message = bytes.fromhex(prepared["signing_bytes"])
         keys = [key for account in (draft.sender, *draft.co_signers) for key in account.keys]
         signatures = [{"key": key.public, "signature": key.sign(message).hex()} for key in keys]

@@ -3,7 +3,7 @@
 use crate::private_data::PrivateChange;
 use crate::store::Change;
 use crate::tables::{Row, Table, Value};
-use quorate_rpc_client::types::movements::Action;
+use quorate_rpc_client::types::movements::{Action, CallTransfer};
 use quorate_rpc_client::types::system_state::HoldView;
 use quorate_types::contracts::{account_address, asset_address};
 use quorate_types::{AccountId, Address, AssetId, BlockHash, Height, ResultHash};
@@ -44,7 +44,7 @@ pub(crate) enum Implicit {
     Preinstalled(AccountId, Height),
 }
 
-/// A fact from which the indexer derives the tables of actions and holds.
+/// A fact from which the indexer derives the tables of actions, holds and call transfers.
 #[derive(Debug)]
 pub(crate) enum ActionFact {
     /// An Ethereum address is reserved for the account or asset with this id.
@@ -55,6 +55,8 @@ pub(crate) enum ActionFact {
     InheritedHold(Box<HoldView>),
     /// A block has an action. Its place is the index of its transaction, of its event, and within that event.
     Action(Height, [usize; 3], Box<Action>),
+    /// An amount moved during a contract call. Its place is given like that of an action.
+    CallTransfer(Height, [usize; 3], CallTransfer),
 }
 
 impl ActionFact {
@@ -123,12 +125,13 @@ pub(crate) struct Rows {
     pub(crate) transactions: Vec<Row>,
     pub(crate) events: Vec<Row>,
     pub(crate) movements: Vec<Movement>,
+    pub(crate) references: Vec<Row>,
     pub(crate) changes: Changes,
     /// The facts about accounts that exist without an `account_registered` event, in the order of the chain.
     pub(crate) implicit: Vec<Implicit>,
     /// The changes to collections and private records, in the order of the chain.
     pub(crate) private: Vec<PrivateChange>,
-    /// The facts about actions and holds, in the order of the chain.
+    /// The facts about actions, holds and call transfers, in the order of the chain.
     pub(crate) actions: Vec<ActionFact>,
 }
 
@@ -156,6 +159,7 @@ impl Batch {
         self.rows.transactions.extend(next.rows.transactions);
         self.rows.events.extend(next.rows.events);
         self.rows.movements.extend(next.rows.movements);
+        self.rows.references.extend(next.rows.references);
         self.rows.implicit.extend(next.rows.implicit);
         self.rows.private.extend(next.rows.private);
         self.rows.actions.extend(next.rows.actions);

@@ -50,9 +50,7 @@ impl<'a> Database<'a> {
             database.store.execute(sql)?;
             database.store.execute(&format!("INSERT INTO quorate_migrations VALUES ({version})"))?;
         }
-        if (1..backfill::SCHEMA_VERSION).contains(&applied) {
-            backfill::run(&mut *database.store)?;
-        }
+        backfill::run(&mut *database.store, applied)?;
         database.store.execute("COMMIT")?;
         Ok(database)
     }

@@ -32,6 +32,7 @@ mod genesis;
 mod implicit_accounts;
 mod libpq;
 mod location;
+mod payments;
 mod postgres;
 mod private_data;
 mod rows;

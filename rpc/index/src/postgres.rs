@@ -11,12 +11,16 @@ use std::sync::atomic::AtomicBool;
 use tokio_postgres::SimpleQueryMessage;
 use tokio_postgres::types::Type;
 
-const MIGRATIONS: [&str; 5] = [
+const MIGRATIONS: [&str; 6] = [
     include_str!("../migrations/postgres/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/postgres/0003_contracts.sql"),
     include_str!("../migrations/postgres/0004_private_data.sql"),
     include_str!("../migrations/postgres/0005_actions.sql"),
+    concat!(
+        include_str!("../migrations/postgres/0006_books.sql"),
+        include_str!("../migrations/0006_payments.sql")
+    ),
 ];
 /// The statements that start a write transaction. The advisory lock's key is "quorate" in ASCII. The timeouts
 /// keep a hanging indexer from blocking another one for ever.

@@ -4,9 +4,12 @@
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
 use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, Movement, NO_ORGANISATION, Rows};
+use crate::payments::add_details;
 use crate::private_data::PrivateChange;
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
+use quorate_rpc_client::types::account_names::DisplayName;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::movements::{Action, ActionKind, Movement as Moved};
 use quorate_types::contracts::PREINSTALLED;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
@@ -49,6 +52,7 @@ pub(crate) fn account_row(address: AccountId, account: &Account, height: Height)
         Value::integer(account.threshold),
         Value::height(height),
         is_deployer,
+        Text(visible(address)),
     ]);
     row
 }
@@ -79,6 +83,7 @@ pub(crate) fn data_row(namespace: AccountId, key: &[u8], entry: &DataEntry) -> R
         Bytes(entry.value.to_vec()),
         Value::text_of(&entry.value),
         Value::height(entry.height),
+        DisplayName::of_entry(key, &entry.value).map_or(Null, |name| Text(name.to_string())),
     ]
 }
 
@@ -177,6 +182,7 @@ fn add_transaction(
             None => apply_event(&mut rows.changes, height, event),
         }
     }
+    add_details(rows, height, index, body, &receipt.events);
     Some(())
 }
 

@@ -10,12 +10,16 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-const MIGRATIONS: [&str; 5] = [
+const MIGRATIONS: [&str; 6] = [
     include_str!("../migrations/sqlite/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/sqlite/0003_contracts.sql"),
     include_str!("../migrations/sqlite/0004_private_data.sql"),
     include_str!("../migrations/sqlite/0005_actions.sql"),
+    concat!(
+        include_str!("../migrations/sqlite/0006_books.sql"),
+        include_str!("../migrations/0006_payments.sql")
+    ),
 ];
 /// How long a statement waits for another writer before it fails and the indexer retries.
 const LOCK_WAIT: Duration = Duration::from_secs(10);

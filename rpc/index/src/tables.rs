@@ -137,6 +137,25 @@ pub(crate) const MOVEMENTS: Table = Table {
         "memo_text",
     ],
 };
+pub(crate) const PAYMENT_REFERENCES: Table = Table {
+    name: "payment_references",
+    key_length: 3,
+    columns: &["height", "tx_index", "event_index", "payer", "reference"],
+};
+pub(crate) const CALL_TRANSFERS: Table = Table {
+    name: "call_transfers",
+    key_length: 4,
+    columns: &[
+        "height",
+        "tx_index",
+        "event_index",
+        "transfer_index",
+        "asset",
+        "sender",
+        "recipient",
+        "amount",
+    ],
+};
 pub(crate) const BALANCES: Table =
     Table { name: "balances", key_length: 2, columns: &["account", "asset", "amount"] };
 pub(crate) const FROZEN_HOLDERS: Table =
@@ -158,6 +177,7 @@ pub(crate) const ACCOUNTS: Table = Table {
         "threshold",
         "height",
         "is_deployer",
+        "display_address",
     ],
 };
 /// The names from the genesis document. They are written separately, so that an adopted account keeps its name.
@@ -182,7 +202,7 @@ pub(crate) const ASSETS: Table = Table {
 pub(crate) const DATA_ENTRIES: Table = Table {
     name: "data_entries",
     key_length: 2,
-    columns: &["namespace", "key", "key_text", "owner", "value", "value_text", "height"],
+    columns: &["namespace", "key", "key_text", "owner", "value", "value_text", "height", "display_name"],
 };
 pub(crate) const DOCUMENTS: Table = Table {
     name: "documents",

@@ -6,8 +6,8 @@ use crate::private_data::{PrivateChange, PrivateChangeKind, collection_row, reco
 use crate::store::{Change, Store, parsed};
 use crate::tables::Value::{self, Bool, Id, Null, Number};
 use crate::tables::{
-    ACCOUNTS, ASSETS, BALANCES, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PRIVATE_RECORDS, Row, TRANSACTIONS,
-    Table,
+    ACCOUNTS, ASSETS, BALANCES, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PAYMENT_REFERENCES, PRIVATE_RECORDS,
+    Row, TRANSACTIONS, Table,
 };
 use crate::{actions, implicit_accounts};
 use quorate_types::private::RecordEntry;
@@ -16,14 +16,19 @@ use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 
 pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError> {
-    let Rows { blocks, transactions, events, movements, mut changes, implicit, private, actions } = rows;
+    let Rows { blocks, transactions, events, movements, references, mut changes, implicit, private, actions } =
+        rows;
     implicit_accounts::write(store, &implicit)?;
     let movements = settle(store, movements, &mut changes)?;
     add_private_rows(store, &private, &mut changes)?;
     actions::add_rows(store, actions, &mut changes)?;
-    for (table, rows) in
-        [(&BLOCKS, blocks), (&TRANSACTIONS, transactions), (&EVENTS, events), (&MOVEMENTS, movements)]
-    {
+    for (table, rows) in [
+        (&BLOCKS, blocks),
+        (&TRANSACTIONS, transactions),
+        (&EVENTS, events),
+        (&MOVEMENTS, movements),
+        (&PAYMENT_REFERENCES, references),
+    ] {
         if !rows.is_empty() {
             store.append(table, &rows)?;
         }

@@ -1,4 +1,4 @@
--- Forced transfers and holds. An earlier release can have indexed blocks with them, so `backfill.rs` fills these tables.
+-- Forced transfers and holds. An earlier release can have indexed blocks with them, so `backfill/actions.rs` fills these tables.
 
 CREATE TABLE ethereum_addresses (
     address TEXT COLLATE "C" PRIMARY KEY,

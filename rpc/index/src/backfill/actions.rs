@@ -3,6 +3,7 @@
 //! Release 0.5.0 can index blocks of protocol version 4. It stores their logs, but misses their actions, the system accounts,
 //! and that an account has left its organisation.
 
+use super::{for_each_id, from_json};
 use crate::batch::{ActionFact, NO_ORGANISATION, Rows};
 use crate::error::IndexError;
 use crate::rows::{SYSTEM_CONTRACTS_VERSION, add_actions};
@@ -11,43 +12,24 @@ use crate::tables::ACCOUNTS;
 use crate::tables::Value::Id;
 use crate::writer::write;
 use quorate_types::receipt::Event;
-use quorate_types::{AccountId, AssetId, Digest, Height};
+use quorate_types::{AccountId, AssetId, Height};
 use std::collections::BTreeSet;
 
-/// The schema version whose migration needs the backfill.
-pub(crate) const SCHEMA_VERSION: u64 = 5;
-/// The number of accounts or assets that are read at a time.
-const IDS_PER_PAGE: usize = 5_000;
+/// The schema version whose migration needs this backfill.
+pub(super) const SCHEMA_VERSION: u64 = 5;
 /// The number of events that are read at a time. One can have 4 MiB of logs.
 const EVENTS_PER_PAGE: usize = 100;
 
-/// Writes the missing rows, in several parts.
-pub(crate) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
-    add_addresses(store, "accounts", "address", |id| ActionFact::of_account(AccountId(id.0)))?;
-    add_addresses(store, "assets", "id", |id| ActionFact::of_asset(AssetId(id.0)))?;
+pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+    for_each_id(store, "accounts", "address", |rows, id| {
+        rows.actions.extend(ActionFact::of_account(AccountId(id.0)))
+    })?;
+    for_each_id(store, "assets", "id", |rows, id| rows.actions.extend(ActionFact::of_asset(AssetId(id.0))))?;
     let vote = store.first_row(&format!(
         "SELECT height FROM events WHERE type = 'parameters_set' AND height < (SELECT height FROM chain) \
          AND CAST(data AS TEXT) LIKE '%\"rules\":{SYSTEM_CONTRACTS_VERSION}%' ORDER BY height LIMIT 1"
     ))?;
     if vote.is_empty() { Ok(()) } else { replay(store, Height(parsed(vote.first())?).next()) }
-}
-
-fn add_addresses(
-    store: &mut dyn Store,
-    table: &str,
-    key: &str,
-    fact: fn(Digest) -> Option<ActionFact>,
-) -> Result<(), IndexError> {
-    let mut after = String::new();
-    loop {
-        let page = store.rows(&format!(
-            "SELECT {key} FROM {table} WHERE {key} > '{after}' ORDER BY {key} LIMIT {IDS_PER_PAGE}"
-        ))?;
-        let ids = page.iter().map(|row| parsed(row.first())).collect::<Result<Vec<Digest>, _>>()?;
-        let Some(last) = ids.last() else { return Ok(()) };
-        after = last.to_string();
-        write(store, Rows { actions: ids.into_iter().filter_map(fact).collect(), ..Rows::default() })?;
-    }
 }
 
 /// Reads the stored events again, from the first block of protocol version 4.
@@ -68,10 +50,7 @@ fn replay(store: &mut dyn Store, first: Height) -> Result<(), IndexError> {
             let height = Height(parsed(row.first())?);
             let place: (usize, usize) = (parsed(row.get(1))?, parsed(row.get(2))?);
             after = format!("{height}, {}, {}", place.0, place.1);
-            let event = row.get(3).and_then(|json| serde_json::from_str(json).ok());
-            match event
-                .ok_or_else(|| IndexError::Inconsistent(format!("an event of block {height} is invalid")))?
-            {
+            match from_json(row.get(3))? {
                 Event::AccountRegistered { account, .. } | Event::AccountOrganisationSet { account, .. } => {
                     departed.remove(&account);
                 }
