@@ -29,7 +29,7 @@
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
 //! | `service.rs` | the interface for other JSON-RPC methods on their own port, such as Ethereum's |
 //! | `admin_server.rs` | the admin API for the operator |
-//! | `server.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, access control |
+//! | `server.rs` `listener.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, access control |
 //!
 //! The parameter and response types are in the crate `quorate-rpc-types`, which the client also uses.
 //! `docs/reference/api.md` lists the calls.
@@ -50,6 +50,7 @@ mod events;
 mod explorer_backend;
 mod handlers;
 mod json_rpc_transport;
+mod listener;
 mod live_tokens;
 mod mempool_access;
 mod metrics;
@@ -93,6 +94,8 @@ pub use handlers::bulk::{
     BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
 };
 pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
+#[doc(hidden)]
+pub use listener::Listener;
 pub use live_tokens::LiveTokens;
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 pub use openapi::{call_table, openapi_document};
