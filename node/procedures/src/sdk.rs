@@ -1,12 +1,15 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
+use quorate_keys::OpenKey;
 use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
-use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, block_on};
+use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, Signer, block_on};
 use quorate_types::proof::{LightClient, Proof};
+use quorate_types::{PublicKey, Signature};
 use std::cell::RefCell;
 use std::future::ready;
 use std::hash::{BuildHasher, RandomState};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// How long a command keeps trying to get a free nonce, or to learn the outcome of a transaction.
@@ -64,6 +67,28 @@ pub(crate) fn run<T>(call: impl Future<Output = Result<T, impl Into<Error>>>) ->
         }
         error => error,
     })
+}
+
+/// Returns an SDK signer for each key. Unlike the SDK's own signers, they need no async runtime.
+pub(crate) fn signers(keys: &Arc<[OpenKey]>) -> Vec<Arc<dyn Signer>> {
+    let signer = |index| Arc::new(KeySigner { keys: Arc::clone(keys), index }) as Arc<dyn Signer>;
+    (0..keys.len()).map(signer).collect()
+}
+
+struct KeySigner {
+    keys: Arc<[OpenKey]>,
+    index: usize,
+}
+
+impl Signer for KeySigner {
+    fn public_key(&self) -> PublicKey {
+        self.keys[self.index].public()
+    }
+
+    fn sign(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<Signature>, quorate_sdk::Error>> {
+        let key = &self.keys[self.index];
+        Box::pin(async move { messages.iter().map(|message| Ok(key.sign(message)?)).collect() })
+    }
 }
 
 fn cause(error: &quorate_sdk::Error) -> Error {

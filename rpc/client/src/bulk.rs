@@ -82,7 +82,20 @@ impl Client {
     /// Fails if no complete response arrives within the size limits, or if an HTTP error is not one of the API.
     pub fn post(&self, path: &str, content_type: &str, body: &[u8]) -> Result<(u16, Vec<u8>), ClientError> {
         let request = self.authorised(self.agent.post(self.path(path.trim_start_matches('/'))));
-        let (status, body) = self.read(request.content_type(content_type).send(body))?;
+        self.checked(self.read(request.content_type(content_type).send(body))?)
+    }
+
+    /// Sends a GET request to a path that starts with a slash, and returns the response's HTTP status and body.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::post`].
+    pub fn get(&self, path: &str) -> Result<(u16, Vec<u8>), ClientError> {
+        let request = self.authorised(self.agent.get(self.path(path.trim_start_matches('/'))));
+        self.checked(self.read(request.call())?)
+    }
+
+    /// Rejects an HTTP error that is not one of the API.
+    fn checked(&self, (status, body): (u16, Vec<u8>)) -> Result<(u16, Vec<u8>), ClientError> {
         if status >= 300 {
             serde_json::from_slice::<Failed>(&body)
                 .map_err(|error| self.not_a_node(status, error.to_string()))?;

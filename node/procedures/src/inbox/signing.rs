@@ -1,0 +1,111 @@
+//! Approves, declines, posts and submits a request.
+
+use super::reading::write_file;
+use super::{Inbox, Reviewed};
+use crate::error::{Error, reject};
+use crate::links::name;
+use crate::sdk::{run, signers};
+use crate::tx::check_consent;
+use quorate_keys::OpenKey;
+use quorate_sdk::Signer;
+use quorate_sdk::requests::RequestState;
+use quorate_types::PublicKey;
+use std::sync::Arc;
+
+impl Reviewed {
+    /// Checks whether a key is one of the payer's.
+    pub fn is_approver(&self, key: PublicKey) -> bool {
+        self.review.signed.contains(&key) || self.review.missing.contains(&key)
+    }
+
+    /// Fails unless the keys can approve the request, so that nobody is asked to confirm in vain.
+    pub fn check_approvers(&self, keys: &[OpenKey]) -> Result<(), Error> {
+        let (review, id) = (&self.review, self.short_id());
+        if review.is_overdue || !review.state.is_open() {
+            let state = if review.is_overdue { RequestState::Expired } else { review.state };
+            return reject(format!("nothing was signed, because the state of the request {id} is: {state}"));
+        }
+        keys.iter().find(|key| !self.is_approver(key.public())).map_or(Ok(()), |key| {
+            reject(format!(
+                "nothing was signed, because {} is not a key of the account {}, which pays the request {id}. Check --key",
+                name(key.public().into()),
+                name(review.payer)
+            ))
+        })
+    }
+
+    /// Fails unless the request has taken effect completely.
+    pub fn check_done(&self) -> Result<(), Error> {
+        let wanted = if self.review.is_cancellation { RequestState::Cancelled } else { RequestState::Paid };
+        if self.review.state == wanted {
+            return Ok(());
+        }
+        reject(format!(
+            "the request did not take effect completely. Its state is: {}. For details, run: quorate inbox show {}",
+            self.review.state,
+            self.short_id()
+        ))
+    }
+}
+
+impl Inbox<'_> {
+    /// Adds the approvals of `keys` to the reviewed request and saves them. Nothing is submitted.
+    pub fn approve(&self, reviewed: Reviewed, keys: &Arc<[OpenKey]>) -> Result<Reviewed, Error> {
+        self.approve_with(reviewed, &signers(keys), keys.first())
+    }
+
+    pub(super) fn approve_with(
+        &self,
+        mut reviewed: Reviewed,
+        signers: &[Arc<dyn Signer>],
+        poster: Option<&OpenKey>,
+    ) -> Result<Reviewed, Error> {
+        let keys: Vec<_> = signers.iter().map(|signer| signer.public_key()).collect();
+        check_consent(self.session, [reviewed.request.payer()], &keys)?;
+        for signer in signers {
+            run(self.session.sdk()?.approve_request(&mut reviewed.request, &**signer))?;
+        }
+        self.save(reviewed, poster)
+    }
+
+    /// Adds the declines of `keys` to the reviewed request and saves them.
+    pub fn decline(
+        &self,
+        mut reviewed: Reviewed,
+        keys: &Arc<[OpenKey]>,
+        reason: &str,
+    ) -> Result<Reviewed, Error> {
+        for signer in signers(keys) {
+            run(self.session.sdk()?.decline_request(&mut reviewed.request, &*signer, reason))?;
+        }
+        self.save(reviewed, keys.first())
+    }
+
+    /// Writes a request to its file and to the board, and returns it with the signatures that others have added meanwhile.
+    /// Only the chain's board needs a `poster`.
+    pub fn save(&self, reviewed: Reviewed, poster: Option<&OpenKey>) -> Result<Reviewed, Error> {
+        let Reviewed { request, file, .. } = reviewed;
+        if let Some(path) = &file {
+            write_file(path, request.clone())?;
+        }
+        if let Some(board) = &self.board {
+            board.post(self.session, &request, poster)?;
+        }
+        // Of two approvers who sign at the same time, at least one sees both signatures here, and can submit.
+        self.refresh(request, file)
+    }
+
+    /// Submits an approved request, and returns its new state, which [`Reviewed::check_done`] checks. It is safe to repeat.
+    pub fn submit(&self, reviewed: Reviewed) -> Result<Reviewed, Error> {
+        let review = run(self.session.sdk()?.submit_request(&reviewed.request)).map_err(|error| match error {
+            // The usual advice, not to repeat the command, does not apply to a request.
+            Error::Unknown { source, .. } => Error::Usage(format!(
+                "cannot tell whether the request was carried out: {}. It is safe to repeat: quorate inbox submit {}",
+                source.to_string().trim_end_matches('.'),
+                reviewed.short_id()
+            )),
+            error => error,
+        })?;
+        Ok(Reviewed { review, ..reviewed })
+    }
+}
