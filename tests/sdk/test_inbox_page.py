@@ -202,6 +202,18 @@ def test_an_approval_is_kept_when_the_payer_lacks_funds_and_a_withdrawn_request_
     assert page.browser.run("return wallet.prompts") == 1
 
 
+def test_the_last_approval_of_a_cancellation_cancels_the_payment(office, page):
+    request = office.request("J-1", "1 EUR")
+    cancellation = office.inbox(0, "cancel", request["id"], "--key", office.admin)
+    approve_by_command(office, cancellation)
+    page.refresh()
+    assert re.search(r"J-1\s+Effect\s+This reference can never be paid", page.text(card(cancellation)))
+    assert page.approve(cancellation) == "Done: Cancellation of 1 payment."
+    page.refresh()
+    page.show("Finished")
+    assert [page.text(f"{card(one)} .title .tag") for one in (request, cancellation)] == ["Cancelled", "Done"]
+
+
 def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_browser(office, page):
     outcomes = []
 

@@ -25,6 +25,7 @@ const STATES = {
   waiting: ["Waiting", "warn"],
   approved: ["Ready to submit", "ok"],
   paid: ["Paid", "ok"],
+  done: ["Done", "ok"],
   partly_paid: ["Partly paid", "bad"],
   unpaid: ["Not paid", "bad"],
   cancelled: ["Cancelled", "faint"],
@@ -37,6 +38,16 @@ const STATES = {
 /** @param {string} state */
 export function stateLabel(state) {
   return STATES[state]?.[0] ?? state;
+}
+
+/**
+ * Returns the state to display. A cancellation that has taken effect must not look as if it were itself cancelled.
+ *
+ * @param {Review} review
+ */
+export function stateOf({ state, is_cancellation, is_overdue }) {
+  if (is_overdue) return "expired";
+  return is_cancellation && state === "cancelled" ? "done" : state;
 }
 
 /** @param {string} state */
@@ -236,7 +247,7 @@ function actions(review, { key }, act) {
 export function card(review, viewer, act) {
   const titleId = `title-${review.id}`;
   const count = `${review.weight} of ${review.threshold} ${review.weight > review.signed.length ? "by weight" : "approvals"}`;
-  const state = review.is_overdue ? "expired" : review.state;
+  const state = stateOf(review);
   const status = state === "waiting" ? element("span", { class: "tag warn" }, count) : stateTag(state);
   const buttons = isOpen(review) ? actions(review, viewer, act) : [];
   for (const one of buttons) one.setAttribute("aria-describedby", titleId);

@@ -1,6 +1,6 @@
 // The dialog in which the approver confirms an action. It shows one request, which no refresh of the list can replace.
 
-import { description, grouped, stateLabel, titleOf, warnings } from "./cards.js";
+import { description, grouped, stateLabel, stateOf, titleOf, warnings } from "./cards.js";
 import { messageOf } from "./core.js";
 import { button, counted, element, sentence } from "./dom.js";
 
@@ -41,8 +41,8 @@ function outcome(action, review) {
   const title = titleOf(review);
   if (action === "decline") return [`Declined: ${title}.`, "ok"];
   if (review.state === "waiting") return [`Approved: ${title}. It needs more approvals.`, "ok"];
-  if (review.is_cancellation && review.state === "cancelled") return [`Done: ${title}.`, "ok"];
-  return [[`${stateLabel(review.state)}: ${title}.`, ...review.warnings].join(" "), review.state === "paid" ? "ok" : "bad"];
+  const state = stateOf(review);
+  return [[`${stateLabel(state)}: ${title}.`, ...review.warnings].join(" "), state === "paid" || state === "done" ? "ok" : "bad"];
 }
 
 export class ActionDialog {
