@@ -55,6 +55,7 @@ class Page(HTMLParser):
         self.links: list[str] = []
         self.rows: list[dict[str, Cell]] = []
         self.next: str | None = None
+        self.previous: str | None = None
         self.cell: Cell | None = None
         with contextlib.closing(http.client.HTTPConnection(net.url.removeprefix("http://"), timeout=60)) as connection:
             connection.request("GET", path if path.startswith("/") else f"/explorer/{path}")
@@ -77,6 +78,7 @@ class Page(HTMLParser):
         elif tag == "a":
             self.links.append(values["href"])
             self.next = values["href"] if values.get("rel") == "next" else self.next
+            self.previous = values["href"] if values.get("rel") == "prev" else self.previous
             if self.cell:
                 self.cell.links.append(values["href"])
 
@@ -159,17 +161,17 @@ def check_accounts(net: Devnet, workload: Workload) -> None:
         for asset in workload.issuers:
             expected = changes(workload, member.address, asset)
             assert past.get(asset, 0) == sum(amount for height, amount, _ in expected if height <= middle)
-            opening, *lines, closing = all_rows(net, f"{path}/statement?asset={asset}", "Debit")
+            opening, *lines, closing = all_rows(net, f"{path}/statement?asset={asset}&print=true", "Debit")
             shown = [(row["Credit"].units() - row["Debit"].units(), row["Counterparty"].last_id()) for row in lines]
             assert shown == [change[1:] for change in expected], (path, asset)
             assert (opening["Balance"].units(), closing["Balance"].units()) == (0, workload.balances[member.address, asset])
         asset = next(iter(workload.issuers))
-        issuer = net.call("asset", id=asset)["issuer"]
+        issuer = net.call("account", address=net.call("asset", id=asset)["issuer"])["bech32m"]
         history = all_rows(net, f"{path}?order=asc&asset={asset}", "Direction")
         rows = [row for row in history if not row.get("lead 1", Cell()).text.startswith("Freeze")]
         shown = [(row["Amount"].units(), row["Counterparty"].last_id()) for row in rows if row["Direction"].text != "Self"]
         assert shown == [change[1:] for change in changes(workload, member.address, asset) if change[2] != member.address]
-        assert all(f"issued by account of {COMPANIES[0]} {issuer[:8]}…{issuer[-8:]}" in row["Amount"].text for row in rows)
+        assert all(f"issued by account of {COMPANIES[0]} {issuer[:13]}…{issuer[-8:]}" in row["Amount"].text for row in rows)
         assert all((row["Direction"].text == "Out") == (row["Amount"].units() < 0) for row in rows)
         chart = Page(net, f"{path}?asset={asset}").column("Balance")
         assert (chart[0].units(), chart[-1].units()) == (0, workload.balances[member.address, asset])
@@ -211,11 +213,13 @@ def check_long_statement(net: Devnet, workload: Workload) -> None:
     payer, payee = workload.admin, workload.new_account()
     for _ in range(42):
         workload.must(payer, *[step("transfer", to=payee, asset=NATIVE, amount=1, memo=b"")] * 50)
-    first = Page(net, f"accounts/{payee.address}/statement")
+    Page(net, f"accounts/{payee.address}/statement").says("Carried forward50", "At least 2000 movements", "Print view")
+    first = Page(net, f"accounts/{payee.address}/statement?print=true")
     first.says("only a part of the period's movements", "Carried forward2000", "Provisional")
     assert first.next and "Credits" not in first.text
     Page(net, first.next).says("only a part of the period's movements", "Brought forward2000", "Closing balance2100")
     csv, _, _, proof, verify = (link for link in first.links if re.search(r"statement(\.|\?address|%3F)", link))
+    assert all("gross" in link for link in (csv, proof, verify))
     assert Page(net, csv).source.count("received") == 2100
     assert verify.startswith("/explorer/verify?")
     saved = net.directory / "statement.json"
@@ -229,7 +233,7 @@ def check_statement_periods(net: Devnet, workload: Workload) -> None:
     account = workload.members[0].address
     path, address = f"accounts/{account}/statement", net.call("account", address=account)["bech32m"]
     page = Page(net, f"{path}?from=2001&to=9000-03-31")
-    page.says(account, address)
+    page.says(address)
     assert "has not begun" not in page.text
     Page(net, f"{path}?from=9000").says("This period has not begun")
     offered = [link for link in page.links if re.search(r"/statement\?from=", link)]

@@ -42,7 +42,7 @@ function addCopyButtons(root) {
     const text = hash.title || hash.textContent;
     button.type = "button";
     button.className = "copy";
-    button.setAttribute("aria-label", `Copy ${text.slice(0, 8)}`);
+    button.setAttribute("aria-label", `Copy ${text.slice(0, 13)}`);
     button.title = "Copy to clipboard";
     button.addEventListener("click", async () => {
       await copy(text);

@@ -80,7 +80,14 @@ impl Explorer {
 
     /// Runs an API method through [`Backend::query`].
     pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer, ExplorerError> {
-        let params = serde_json::to_value(call).map_err(unconvertible::<C>)?;
+        self.call_with::<C>(serde_json::to_value(call).map_err(unconvertible::<C>)?).await
+    }
+
+    /// Runs an API method with its parameters in JSON.
+    pub(crate) async fn call_with<C: Call>(
+        &self,
+        params: serde_json::Value,
+    ) -> Result<C::Answer, ExplorerError> {
         serde_json::from_str(&self.backend.query(C::METHOD, params).await?).map_err(unconvertible::<C>)
     }
 

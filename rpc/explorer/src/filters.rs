@@ -11,6 +11,10 @@ use std::str::FromStr;
 
 /// The parameters that hold a cursor. Lists that run backwards in time use `before`, and all others use `after`.
 const CURSORS: [&str; 2] = ["before", "after"];
+/// The parameter that holds the number of the page at a cursor.
+pub(crate) const PAGE: &str = "page";
+/// The parameter that holds the cursors of the pages before the one at a cursor.
+pub(crate) const TRAIL: &str = "trail";
 
 /// The parameters of a query string by name.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -51,6 +55,11 @@ impl Filters {
         CURSORS.iter().find_map(|name| self.get(name)).map(str::to_owned)
     }
 
+    /// Returns whether any of the named parameters has a value.
+    pub(crate) fn has_any(&self, names: &[&str]) -> bool {
+        names.iter().any(|name| self.get(name).is_some())
+    }
+
     /// Returns only the named parameters.
     pub(crate) fn only(&self, names: &[&str]) -> Self {
         let kept = self.0.iter().filter(|(name, _)| names.contains(&name.as_str()));
@@ -65,7 +74,7 @@ impl Filters {
 
     /// Returns the parameters of the list's first page.
     pub(crate) fn without_cursor(&self) -> Self {
-        CURSORS.iter().fold(self.clone(), |parameters, name| parameters.with(name, ""))
+        CURSORS.iter().chain(&[PAGE, TRAIL]).fold(self.clone(), |parameters, name| parameters.with(name, ""))
     }
 
     /// Encodes the parameters that are not empty.

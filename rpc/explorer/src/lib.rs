@@ -34,6 +34,7 @@ mod decoder;
 mod error;
 mod extractors;
 mod filters;
+mod listing;
 mod live_pages;
 mod live_updates;
 mod pages;
@@ -42,6 +43,7 @@ mod security_headers;
 mod static_files;
 #[cfg(feature = "v0_5")]
 mod token_transfers;
+mod usual_asset;
 
 pub use backend::{
     Backend, BlockSigners, HistoryJob, LedgerJob, Pending, SecondStats, ValidatorSets, ValidatorStatus,

@@ -84,10 +84,12 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
     {
         use crate::pages::contract::{holders, logs, overview, source};
         use crate::pages::private_data::{collection, collection_list, record};
-        use crate::pages::{hold, hold_list};
+        use crate::pages::{account_tokens, hold, hold_list, proposals};
         routes = routes
             .route("/accounts/{address}/holds", get(hold_list::page))
+            .route("/accounts/{address}/tokens", get(account_tokens::page))
             .route("/holds/{id}", get(hold::page))
+            .route("/proposals", get(proposals::page))
             .route("/collections", get(collection_list::page))
             .route("/collections/{id}", get(collection::page))
             .route("/collections/{id}/records/{commitment}", get(record::page))

@@ -83,6 +83,7 @@ impl Scene {
             ("filtered", "/explorer/transactions?memo=taken".to_owned()),
             ("accounts", "/explorer/accounts".to_owned()),
             ("statement", format!("/explorer/accounts/{alice}/statement")),
+            ("tokens", format!("/explorer/accounts/{alice}/tokens")),
             ("data-list", format!("/explorer/accounts/{alice}/data")),
             ("assets", "/explorer/assets".to_owned()),
             ("holders", format!("/explorer/assets/{asset}/holders")),
@@ -93,6 +94,7 @@ impl Scene {
             ("consensus", "/explorer/consensus".to_owned()),
             ("mempool", "/explorer/mempool".to_owned()),
             ("network", "/explorer/network".to_owned()),
+            ("proposals", "/explorer/proposals".to_owned()),
             ("recovery", "/explorer/recovery".to_owned()),
             ("parameters", "/explorer/parameters".to_owned()),
             ("verify", "/explorer/verify".to_owned()),
@@ -144,6 +146,30 @@ fn every_page_is_sound_on_every_screen() {
             scene.check(name, look);
         }
     }
+}
+
+#[test]
+#[ignore = "needs Chromium and axe-core: tests/run browser"]
+fn a_phone_shows_the_first_movement_and_opens_the_menu_without_scripts() {
+    /// The height of a phone whose screen is 390 px wide.
+    const SCREEN: f64 = 844.0;
+    let mut scene = Scene::new();
+    scene.transfer(b"rent");
+    let (browser, account) = (&scene.browser, scene.wallets[1].address());
+    browser.look(PHONE);
+    for (tab, first) in [("", ".transactions tbody"), ("/statement", ".ledger tbody tr:nth-child(2)")] {
+        scene.open(&format!("/explorer/accounts/{account}{tab}"));
+        assert_says(&browser.text(first).unwrap(), &["rent"]);
+        let bottom =
+            browser.run(&format!("return document.querySelector('{first}').getBoundingClientRect().bottom"));
+        assert!(bottom.as_f64().unwrap() <= SCREEN, "{tab}: {bottom}");
+    }
+    browser.run_scripts(false);
+    scene.open("/explorer");
+    assert_eq!(browser.text("header nav").unwrap(), "");
+    browser.click(".menu summary");
+    browser.click("header nav a[href='/explorer/blocks']");
+    browser.wait_for_text("h1", "Blocks");
 }
 
 #[test]
@@ -320,16 +346,13 @@ fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
     scene.open(&format!("/explorer/accounts/{payee}/statement"));
     let name = format!("statement-{:.16}", payee.bech32m());
     let proof = browser.download("a[href^='/explorer/proofs/']", &format!("{name}-proof.json"));
-    let plain = browser.download("a[href$='/statement.json']", &format!("{name}.json"));
+    let plain = browser.download("a[href*='/statement.json']", &format!("{name}.json"));
     browser.click("main a[href^='/explorer/verify']");
     browser.wait_for_text("#verdict", "Not verified yet");
     browser.click("#verify button");
     assert_says(&browser.wait_for_text("#verdict", "✓ Verified"), &["Not proven", "provisional"]);
     let shown = browser.text("#statement").unwrap();
-    assert_says(
-        &shown,
-        &[&payee.to_string(), "Opening balance", "<script>", "rent\\nMay", "Closing balance"],
-    );
+    assert_says(&shown, &[&payee.bech32m(), "Opening balance", "<script>", "rent\\nMay", "Closing balance"]);
     assert_says(&shown, &[&payee.bech32m(), "closing balance as of block 2 (20"]);
     for look in [PHONE, WIDE] {
         browser.look(look);

@@ -4,6 +4,7 @@ use crate::components::formatting::full;
 use crate::components::labels::Labels;
 use crate::components::layout::tabs;
 use maud::{Markup, html};
+use quorate_rpc_types::address::visible;
 use quorate_types::AccountId;
 
 /// Shows an account's name and address, and marks the tab that is named `current`.
@@ -17,12 +18,13 @@ pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &
     #[cfg(feature = "v0_5")]
     let places: Vec<_> = places
         .into_iter()
+        .chain(labels.has_contracts().then(|| ("Tokens", format!("{path}/tokens"))))
         .chain(labels.has_system_contracts().then(|| ("Holds", format!("{path}/holds"))))
         .chain(labels.contract(address).map(|_| ("Contract", labels.account_path(address))))
         .collect();
     html! {
         h1 { (current) @if let Some(name) = labels.account_name(address) { " · " bdi { (name) } } }
-        p.subtitle { (full(&address.to_string())) }
+        p.subtitle { (full(&visible(address))) }
         (tabs("Account", &places, current))
     }
 }

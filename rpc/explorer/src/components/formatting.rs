@@ -8,6 +8,9 @@ use quorate_types::{Amount, Height, PublicKey, TimestampMs, TransactionId, Valid
 
 /// The number of digits shown at each end of a shortened hash.
 const ENDS: usize = 8;
+/// The start of every native address, and the number of digits after it that a shortened address shows.
+const ADDRESS_PREFIX: &str = "quorate1";
+const ADDRESS_DIGITS: usize = 5;
 /// The maximum number of characters shown of a memo or key.
 const SHOWN_MAX: usize = 256;
 
@@ -38,10 +41,11 @@ pub(crate) fn signing_key(key: PublicKey) -> Markup {
     full(&key.to_string())
 }
 
-/// Returns both ends of a hash as plain text.
+/// Returns both ends of a hash or an address as plain text.
 pub(crate) fn shortened(hash: &str) -> String {
-    match (hash.get(..ENDS), hash.len().checked_sub(ENDS).and_then(|from| hash.get(from..))) {
-        (Some(head), Some(tail)) if hash.len() > 2 * ENDS + 1 => format!("{head}…{tail}"),
+    let start = if hash.starts_with(ADDRESS_PREFIX) { ADDRESS_PREFIX.len() + ADDRESS_DIGITS } else { ENDS };
+    match (hash.get(..start), hash.len().checked_sub(ENDS).and_then(|from| hash.get(from..))) {
+        (Some(head), Some(tail)) if hash.len() > start + ENDS + 1 => format!("{head}…{tail}"),
         _ => hash.to_owned(),
     }
 }
@@ -97,6 +101,16 @@ pub(crate) fn clipped(text: &str, characters: usize) -> String {
 /// Shows a memo as text, or nothing if it is empty.
 pub(crate) fn memo(bytes: &[u8]) -> Markup {
     html! { @if !bytes.is_empty() { bdi.memo { (display_text(bytes)) } } }
+}
+
+/// Shows a payment's reference, which is its idempotency key.
+pub(crate) fn reference(key: &impl ToString) -> Markup {
+    html! { bdi.reference { (shown(&key.to_string())) } }
+}
+
+/// Shows a payment's reference under its memo in a table cell, if it has one.
+pub(crate) fn reference_line(key: Option<&impl ToString>) -> Markup {
+    html! { @if let Some(key) = key { " " small.line { "Reference " (reference(key)) } } }
 }
 
 /// Renders a sentence, and formats the text between backticks as code.
@@ -179,5 +193,6 @@ mod tests {
         let html = short(&hash).into_string();
         assert!(html.contains("abababab…abababab") && html.contains(&hash));
         assert_eq!(shortened("abc"), "abc");
+        assert_eq!(shortened(&format!("quorate1{}", "qp".repeat(29))), "quorate1qpqpq…qpqpqpqp");
     }
 }

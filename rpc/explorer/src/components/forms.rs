@@ -1,10 +1,9 @@
-//! The fields of filter forms, and the links between the pages of a list.
+//! The fields of filter forms, and the warning about missing history.
 
 use crate::components::labels::Labels;
 use crate::filters::Filters;
 use maud::{Markup, html};
 use quorate_rpc_types::Time;
-use quorate_rpc_types::lists::Page;
 use quorate_types::{AssetId, Height};
 
 /// Wraps fields in a form that loads `action` with their values.
@@ -73,33 +72,6 @@ pub(crate) fn missing_history(first_block: Option<Height>) -> Markup {
                 "⚠ Incomplete: this node has the history only from height " (first) " onwards. Use an archive node for "
                 "earlier blocks."
             }
-        }
-    }
-}
-
-/// Links to the first and the next page of a list that is sorted by id or key.
-pub(crate) fn pager<T>(path: &str, filters: &Filters, page: &Page<T>) -> Markup {
-    page_links(path, filters, ("after", page.next.as_deref()), ["← First page", "Next page →"])
-}
-
-/// Links to the first and the next page of a list that is sorted by time. `has_matches` is false if the search
-/// stopped before it found anything.
-pub(crate) fn time_pager(path: &str, filters: &Filters, next: Option<&str>, has_matches: bool) -> Markup {
-    let (name, labels) = match (filters.is_oldest_first(), has_matches) {
-        (true, true) => ("after", ["← Oldest", "Newer →"]),
-        (true, false) => ("after", ["← Oldest", "Search newer blocks →"]),
-        (false, true) => ("before", ["← Newest", "Older →"]),
-        (false, false) => ("before", ["← Newest", "Search older blocks →"]),
-    };
-    page_links(path, filters, (name, next), labels)
-}
-
-fn page_links(path: &str, filters: &Filters, cursor: (&str, Option<&str>), labels: [&str; 2]) -> Markup {
-    let first = filters.without_cursor();
-    html! {
-        p.neighbours.pager {
-            @if filters.cursor().is_some() { a href=(first.url(path)) { (labels[0]) } }
-            @if let (name, Some(next)) = cursor { a rel="next" href=(first.with(name, next).url(path)) { (labels[1]) } }
         }
     }
 }

@@ -3,12 +3,13 @@
 //! Names and symbols are not unique, so an account's name is always followed by both ends of its address, and a symbol
 //! by its issuer.
 
-use crate::account_names::Names;
+use crate::account_names::{Names, display_name};
 use crate::components::formatting::{decimal, readable, short, shortened};
 #[cfg(feature = "v0_5")]
 use crate::decoder::Decoder;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
 #[cfg(feature = "v0_5")]
@@ -58,6 +59,12 @@ impl<'a> Labels<'a> {
         Some(shown(&known.name).into_owned())
     }
 
+    /// Returns whether the chain has ever enabled contracts.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn has_contracts(&self) -> bool {
+        self.entry(StateKey::Contracts).is_some()
+    }
+
     /// Returns whether the chain has the registry and the escrow, which protocol version 4 installs.
     #[cfg(feature = "v0_5")]
     pub(crate) fn has_system_contracts(&self) -> bool {
@@ -76,12 +83,15 @@ impl<'a> Labels<'a> {
         self.has_system_contracts().then_some(name)
     }
 
-    /// Returns an account's name in the protocol or the genesis document, or else "account of" and the name of its
-    /// organisation.
+    /// Returns an account's name from the protocol, its organisation or the genesis document, or else "account of" and the
+    /// name of its organisation.
     pub(crate) fn account_name(&self, id: AccountId) -> Option<String> {
         #[cfg(feature = "v0_5")]
         if let Some(name) = id.wallet_address().and_then(|address| self.system_name(address)) {
             return Some(name.to_owned());
+        }
+        if let Some(name) = display_name(self, id) {
+            return Some(name.to_string());
         }
         if let Some(name) = self.names.of_account(id) {
             return Some(shown(name).into_owned());
@@ -121,7 +131,7 @@ impl<'a> Labels<'a> {
         html! {
             a href={ "/explorer/accounts/" (id) } {
                 @if let Some(name) = self.account_name(id) { bdi.name { (name) } " " }
-                (short(&id.to_string()))
+                (short(&visible(id)))
             }
         }
     }
@@ -186,7 +196,7 @@ impl<'a> Labels<'a> {
     }
 
     fn issuer_name(&self, issuer: AccountId) -> String {
-        let digits = shortened(&issuer.to_string());
+        let digits = shortened(&visible(issuer));
         self.account_name(issuer).map_or_else(|| digits.clone(), |name| format!("{name} {digits}"))
     }
 
@@ -215,7 +225,10 @@ impl<'a> Labels<'a> {
         html! {
             @if let Some(issuer) = self.unit(asset).issuer {
                 " " small.line {
-                    "issued by " a href={ "/explorer/accounts/" (issuer) } { bdi { (self.issuer_name(issuer)) } }
+                    "issued by " a href={ "/explorer/accounts/" (issuer) } {
+                        @if let Some(name) = self.account_name(issuer) { bdi { (name) } " " }
+                        span.ends { (shortened(&visible(issuer))) }
+                    }
                 }
             } @else if asset == AssetId::NATIVE { " " small.line { "native asset" } }
         }

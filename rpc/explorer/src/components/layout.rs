@@ -7,6 +7,8 @@ use maud::{DOCTYPE, Markup, html};
 /// The title of the navigation entry that appears only on a chain with private data (records that only some
 /// organisations store).
 const COLLECTIONS: &str = "Collections";
+/// The title of the first navigation entry for operators. Those before it are about the ledger.
+const VALIDATORS: &str = "Validators";
 
 tokio::task_local! {
     /// Whether the chain supports private data. `routes.rs` sets it for each request, so that error pages know it too.
@@ -14,7 +16,7 @@ tokio::task_local! {
 }
 
 /// The title and path of each entry in the navigation bar. The current page's entry is highlighted.
-const PLACES: [(&str, &str); 15] = [
+const PLACES: &[(&str, &str)] = &[
     ("Overview", "/explorer"),
     ("Blocks", "/explorer/blocks"),
     ("Transactions", "/explorer/transactions"),
@@ -23,11 +25,13 @@ const PLACES: [(&str, &str); 15] = [
     ("Organisations", "/explorer/organisations"),
     (COLLECTIONS, "/explorer/collections"),
     ("Verify", "/explorer/verify"),
-    ("Validators", "/explorer/validators"),
+    (VALIDATORS, "/explorer/validators"),
     ("Consensus", "/explorer/consensus"),
     ("Mempool", "/explorer/mempool"),
     ("Network", "/explorer/network"),
     ("Recovery", "/explorer/recovery"),
+    #[cfg(feature = "v0_5")]
+    ("Proposals", "/explorer/proposals"),
     ("Parameters", "/explorer/parameters"),
     ("API", "/explorer/api"),
 ];
@@ -35,7 +39,7 @@ const PLACES: [(&str, &str); 15] = [
 /// Renders a complete page around `body`, with the HTML head, navigation bar and search box.
 pub(crate) fn page(title: &str, body: &Markup) -> Markup {
     let has_private_data = HAS_PRIVATE_DATA.try_with(|has| *has).unwrap_or(false);
-    let places = PLACES.into_iter().filter(|(name, _)| has_private_data || *name != COLLECTIONS);
+    let places = PLACES.iter().copied().filter(|(name, _)| has_private_data || *name != COLLECTIONS);
     html! {
         (DOCTYPE)
         // The script uses the node's clock to show how long ago something happened.
@@ -56,10 +60,11 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
                     form role="search" action="/explorer/search" method="get" {
                         input type="search" name="q" required maxlength="128" autocomplete="off"
                             spellcheck="false" aria-label="Search"
-                            placeholder="Address, hash, height, name, symbol or memo";
+                            placeholder="Address, hash, height, name, symbol, reference or memo";
                         button { "Search" }
                     }
-                    nav aria-label="Explorer" { ul { @for (name, path) in places { li {
+                    details.fold.menu { summary { "Menu" } }
+                    nav aria-label="Explorer" { ul { @for (name, path) in places { li.apart[name == VALIDATORS] {
                         a href=(path) aria-current=[(name == title).then_some("page")] { (name) }
                     } } } }
                 }
@@ -79,6 +84,12 @@ pub(crate) fn live_page(title: &str, live: Live, parts: &Markup) -> Markup {
 pub(crate) fn part(id: &str, title: &str, body: &Markup) -> Markup {
     let heading = format!("{id}-title");
     html! { section id=(id) aria-labelledby=(heading) { h2 id=(heading) { (title) } (body) } }
+}
+
+/// Renders content that a phone shows only after a tap on `summary`, unless `is_open`. Wider screens and printers always show it.
+pub(crate) fn fold(summary: &Markup, is_open: bool, content: &Markup) -> Markup {
+    // The content is outside the `details` element, because only new browsers let a stylesheet show a closed one.
+    html! { details.fold open[is_open] { summary { (summary) } } div { (content) } }
 }
 
 /// Renders a page that has only a title and a message.

@@ -21,8 +21,10 @@ pub(crate) mod holds;
 pub(crate) mod instructions_and_events;
 pub(crate) mod labels;
 pub(crate) mod layout;
+pub(crate) mod pager;
 #[cfg(feature = "v0_5")]
 pub(crate) mod private_data;
+pub(crate) mod steps;
 #[cfg(feature = "v0_5")]
 pub(crate) mod system_calls;
 #[cfg(feature = "v0_5")]

@@ -3,19 +3,21 @@
 
 #[cfg(feature = "v0_5")]
 use crate::components::actions;
-use crate::components::formatting::{block_link, count, memo, moment, short};
-use crate::components::instructions_and_events::{CONDITION, kind, kind_of_type};
+use crate::components::formatting::{block_link, count, memo, moment, reference_line, short};
+use crate::components::instructions_and_events::{CONDITION, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
+use crate::components::steps::{Steps, body_of};
 use maud::{Markup, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
+use quorate_rpc_types::idempotency::IdempotencyKey;
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_types::instruction::{Instruction, Step};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::asset_id;
-use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionId};
+use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionBody, TransactionId};
 
 /// The maximum number of movements (amounts transferred, minted or burned) that a list shows for one
 /// transaction. The transaction's page shows all.
@@ -31,12 +33,17 @@ pub(crate) struct Summary {
     pub(crate) directory: &'static str,
     /// The transaction's block, unless it is pending or the list belongs to one block.
     block: Option<(Height, TimestampMs)>,
+    /// The sender, or the payer for which it carries a payment request.
     sender: AccountId,
     kinds: Vec<String>,
     status: Markup,
     /// The reason why the transaction failed, if the list has it.
     error: Option<ExecutionError>,
     movements: Vec<Movement>,
+    /// The reference of each movement. The list is empty if the transaction's steps are not known.
+    references: Vec<Option<IdempotencyKey>>,
+    /// The reference that is shown if there are no movements.
+    first_reference: Option<IdempotencyKey>,
     documents: Vec<Digest>,
     #[cfg(feature = "v0_5")]
     actions: Vec<Action>,
@@ -45,23 +52,52 @@ pub(crate) struct Summary {
 impl Summary {
     /// Summarises a pending transaction with the transfers, mints and burns that it requests.
     pub(crate) fn pending(transaction: &TransactionView) -> Self {
+        Self::with_movements(transaction, requested_movements(transaction.account, &transaction.instructions))
+    }
+
+    fn with_movements(transaction: &TransactionView, movements: Vec<Movement>) -> Self {
         let steps = &transaction.instructions;
         let digest = |step: &Step| match step.instruction {
             Instruction::AnchorDocument { digest, .. } => Some(digest),
             _ => None,
         };
-        Self {
+        let mut summary = Self {
             id: transaction.id,
             directory: "/explorer/transactions",
             block: None,
             sender: transaction.account,
-            kinds: steps.iter().map(|step| kind(&step.instruction)).collect(),
+            kinds: Vec::new(),
             status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
             error: None,
-            movements: requested_movements(transaction.account, steps),
+            movements,
+            references: Vec::new(),
+            first_reference: None,
             documents: steps.iter().filter_map(digest).collect(),
             #[cfg(feature = "v0_5")]
             actions: Vec::new(),
+        };
+        if let Some(body) = body_of(transaction) {
+            summary.read_steps(&body);
+        }
+        summary
+    }
+
+    /// Takes the types, the references and the real payer from the transaction's steps, and leaves out the internal ones.
+    pub(crate) fn read_steps(&mut self, body: &TransactionBody) {
+        let steps = Steps::of(body);
+        self.sender = steps.owner();
+        self.kinds = steps.kinds();
+        self.references = steps.references(&self.movements);
+        self.first_reference = steps.first_reference();
+    }
+
+    /// Removes the movements with other references, if any has this one.
+    pub(crate) fn keep_reference(&mut self, wanted: &str) {
+        let pairs = self.movements.iter().cloned().zip(self.references.iter().cloned());
+        let kept: Vec<_> =
+            pairs.filter(|(_, key)| key.as_ref().is_some_and(|key| key.to_string() == wanted)).collect();
+        if !kept.is_empty() {
+            (self.movements, self.references) = kept.into_iter().unzip();
         }
     }
 
@@ -102,11 +138,14 @@ impl Summary {
     /// Returns the cells of each table row of this transaction. With a `viewpoint`, only the amounts moved to
     /// or from that account are shown.
     fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Markup; 4]> {
-        let concerns = |one: &&Movement| viewpoint.is_none() || one.from == viewpoint || one.to == viewpoint;
-        let movements: Vec<_> = self.movements.iter().filter(concerns).collect();
-        let row = |one: &&Movement| match viewpoint {
-            Some(account) => directed_cells(labels, account, one),
-            None => party_cells(labels, one),
+        let concerns = |one: &Movement| viewpoint.is_none() || one.from == viewpoint || one.to == viewpoint;
+        let movements: Vec<_> = self.movements.iter().enumerate().filter(|(_, one)| concerns(one)).collect();
+        let row = |&(position, one): &(usize, &Movement)| {
+            let reference = self.references.get(position).and_then(Option::as_ref);
+            match viewpoint {
+                Some(account) => directed_cells(labels, account, one, reference),
+                None => party_cells(labels, one, reference),
+            }
         };
         let mut rows: Vec<_> = movements.iter().take(MOVEMENTS_MAX).map(row).collect();
         let note = |note: Markup| [html! {}, html! {}, html! {}, note];
@@ -117,6 +156,7 @@ impl Summary {
             let mut row = note(html! {
                 @if let Some(error) = self.error { small.bad { "The transaction failed: " (error) "." } }
                 @if let Some(digest) = self.documents.first() { "Document " (short(&digest.to_string())) }
+                (reference_line(self.first_reference.as_ref()))
             });
             match viewpoint {
                 Some(account) if account == self.sender => {}
@@ -143,11 +183,10 @@ impl Summary {
 impl From<&TransactionAnswer> for Summary {
     fn from(answer: &TransactionAnswer) -> Self {
         let receipt = &answer.committed.receipt;
-        let mut summary = Self::pending(&answer.transaction);
+        let mut summary = Self::with_movements(&answer.transaction, answer.movements());
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
-        summary.movements = Movement::all_of(&answer.transaction.instructions, &receipt.events);
         #[cfg(feature = "v0_5")]
         summary.actions.extend(answer.actions());
         if receipt.status != Outcome::Success {
@@ -168,6 +207,8 @@ impl From<&TransactionRow> for Summary {
             status: outcome(row.success),
             error: None,
             movements: row.movements.clone(),
+            references: Vec::new(),
+            first_reference: None,
             documents: row.documents.clone(),
             #[cfg(feature = "v0_5")]
             actions: row.actions.clone(),
@@ -204,26 +245,30 @@ pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Move
 
 /// Links to the payer or payee of a moved amount. Without an account, it names the contract call, or else
 /// shows `otherwise`.
-pub(crate) fn party(
-    labels: &Labels<'_>,
-    account: Option<AccountId>,
-    contract: bool,
-    otherwise: &str,
-) -> Markup {
+fn party(labels: &Labels<'_>, account: Option<AccountId>, contract: bool, otherwise: &str) -> Markup {
     let otherwise = if contract { "Contract call" } else { otherwise };
     account.map_or_else(|| html! { span.tag { (otherwise) } }, |account| labels.account(account))
 }
 
-fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
+fn memo_cell(movement: &Movement, reference: Option<&IdempotencyKey>) -> Markup {
+    html! { (memo(&movement.memo)) (reference_line(reference)) }
+}
+
+fn party_cells(labels: &Labels<'_>, movement: &Movement, reference: Option<&IdempotencyKey>) -> [Markup; 4] {
     [
         party(labels, movement.from, movement.contract, "Minted"),
         party(labels, movement.to, movement.contract, "Burned"),
         labels.amount_cell("", movement.amount, movement.asset),
-        memo(&movement.memo),
+        memo_cell(movement, reference),
     ]
 }
 
-fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) -> [Markup; 4] {
+fn directed_cells(
+    labels: &Labels<'_>,
+    account: AccountId,
+    movement: &Movement,
+    reference: Option<&IdempotencyKey>,
+) -> [Markup; 4] {
     let (class, direction, sign, other) = match (movement.from == Some(account), movement.to == Some(account))
     {
         (true, true) => ("tag", "Self", "", party(labels, movement.to, movement.contract, "")),
@@ -231,12 +276,13 @@ fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) 
         (false, _) => ("tag ok", "In", "+", party(labels, movement.from, movement.contract, "Minted")),
     };
     let amount = labels.amount_cell(sign, movement.amount, movement.asset);
-    [html! { span class=(class) { (direction) } }, other, amount, memo(&movement.memo)]
+    [html! { span class=(class) { (direction) } }, other, amount, memo_cell(movement, reference)]
 }
 
 /// Shows all amounts that one transaction transferred, minted or burned.
-pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Markup {
-    table("", PARTIES, movements.iter().map(|movement| party_cells(labels, movement)))
+pub(crate) fn movements(labels: &Labels<'_>, steps: &Steps<'_>, movements: &[Movement]) -> Markup {
+    let rows = movements.iter().zip(steps.references(movements));
+    table("", PARTIES, rows.map(|(movement, reference)| party_cells(labels, movement, reference.as_ref())))
 }
 
 /// Shows a list of transactions. With a `viewpoint`, it shows directions and counterparties for that account.

@@ -5,5 +5,6 @@
 
 pub(crate) mod code;
 pub(crate) mod history;
+pub(crate) mod holdings;
 pub(crate) mod publications;
 pub(crate) mod tokens;

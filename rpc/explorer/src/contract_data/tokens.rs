@@ -1,4 +1,4 @@
-//! Asks Solidity tokens for their symbol and decimals, and computes their holders from their logs.
+//! Asks Solidity tokens for their symbol, decimals and balances, and computes their holders from their logs.
 
 use super::history::{Receipts, logs_of, transactions_of};
 use crate::context::Explorer;
@@ -11,12 +11,12 @@ use quorate_rpc_types::contracts::ContractRead;
 use quorate_rpc_types::lists::Order;
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::TRANSFER_TOPIC;
+use quorate_types::contracts::{TRANSFER_TOPIC, encode_call};
 use quorate_types::{Address, Height, Word};
 
 /// The maximum number of pages of 100 transactions from which a list of holders is computed.
 const HOLDER_PAGES_MAX: usize = 20;
-/// The gas that a token gets to return its symbol or its decimals.
+/// The gas that a token gets to return its symbol, its decimals or a balance.
 const READ_GAS: u64 = 100_000;
 /// The number of digits of the largest 256-bit number.
 const DIGITS: u8 = 78;
@@ -29,13 +29,22 @@ pub(crate) async fn describe(explorer: &Explorer, address: Address) -> Token {
     Token { symbol, decimals: decimals.filter(|decimals| *decimals <= DIGITS) }
 }
 
+/// Calls a token contract for the balance of `holder`. Returns `None` if the token returns no number.
+pub(crate) async fn balance_of(explorer: &Explorer, token: Address, holder: Address) -> Option<Word> {
+    let output = run(explorer, token, encode_call("balanceOf(address)", &[holder.into()], None)).await?;
+    output.first_chunk().copied().map(Word)
+}
+
 async fn read(explorer: &Explorer, address: Address, signature: &str) -> Option<String> {
-    let hash = Word::keccak(signature.as_bytes());
-    let input = &hash.0[..4];
-    let mut call = ContractRead::new(address, Bytes::new(input.to_vec()).ok()?);
+    let input = encode_call(signature, &[], None);
+    let output = run(explorer, address, input.clone()).await?;
+    Abi::asset().decode_output(&input, &output)?.value().as_str().map(str::to_owned)
+}
+
+async fn run(explorer: &Explorer, address: Address, input: Vec<u8>) -> Option<Vec<u8>> {
+    let mut call = ContractRead::new(address, Bytes::new(input).ok()?);
     call.gas = Some(READ_GAS);
-    let output = explorer.call(&call).await.ok().filter(|answer| answer.success)?.output;
-    Abi::asset().decode_output(input, &output)?.value().as_str().map(str::to_owned)
+    Some(explorer.call(&call).await.ok().filter(|answer| answer.success)?.output.to_vec())
 }
 
 /// The balances that follow from a token's `Transfer` logs.

@@ -5,15 +5,15 @@
 
 use crate::components::account_header::account_header;
 use crate::components::consent::Consent;
-#[cfg(feature = "v0_5")]
-use crate::components::contracts;
 use crate::components::error_page::{PageError, notice, section};
-use crate::components::formatting::{as_of, decimal, full, moment, signing_key};
+use crate::components::formatting::{as_of, count, decimal, moment, signing_key};
 use crate::components::forms::{asset_field, date_field, form, order_field, period_fields, text_field};
 use crate::components::history_charts;
 use crate::components::instructions_and_events::{role_names, status_tag};
 use crate::components::labels::Labels;
-use crate::components::layout::{self, number, table, text};
+use crate::components::layout::{self, fold, number, table, text};
+#[cfg(feature = "v0_5")]
+use crate::components::{contracts, formatting::full};
 use crate::context::{CHART_INTERVALS, Explorer};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
@@ -21,13 +21,13 @@ use crate::filters::Filters;
 #[cfg(feature = "v0_5")]
 use crate::pages::hold_list;
 use crate::pages::{shared_folder, transaction_list, verify};
+use crate::usual_asset::usual_asset;
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_rpc_types::At;
 use quorate_rpc_types::history::{BalanceHistory, BlockAt};
-use quorate_rpc_types::lists::Page;
-use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::state::{Account, AccountView, BalanceView, StateAnswer};
+use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, AssetId, Height};
 
 pub(crate) async fn page(
@@ -49,13 +49,11 @@ pub(crate) async fn page(
         Err(error) => notice("Cannot show the past balances", &error),
     };
     let found = transaction_list::search(&explorer, &filters.clone().with("account", address)).await;
+    let recent = found.as_ref().map_or(&[][..], |page| &page.items);
+    let asset = filters.parse("asset")?.unwrap_or_else(|| usual_asset(&answer.value, recent));
     let chart = match filters.cursor() {
         Some(_) => html! {},
-        None => {
-            let recent = found.as_ref().ok().and_then(|page| first_moved_asset(page, address));
-            chart(&explorer, address, filters.parse("asset")?.or(recent).unwrap_or(AssetId::NATIVE), &filters)
-                .await?
-        }
+        None => chart(&explorer, address, asset, &filters).await?,
     };
     let query = format!("account = {address}");
     let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await?;
@@ -81,15 +79,18 @@ pub(crate) async fn page(
             p { "This account is a shared folder. " a href={ "/explorer/folders/" (address) } { "Browse its files" } "." }
         }
         @if filters.cursor().is_none() {
-            div.columns {
-                section #balances { h2 { "Balances" } (held) (form(&path, "Show balances", &when)) }
-                section { h2 { "Details" } (facts(&labels, &answer, consent)) }
-            }
-            (holds)
+            @let overview = html! {
+                div.columns {
+                    section #balances { h2 { "Balances" } (held) (form(&path, "Show balances", &when)) }
+                    section { h2 { "Details" } (facts(&labels, &answer, consent)) }
+                }
+                (holds)
+            };
+            (fold(&main_balance(&labels, &answer.value, asset), filters.has_any(&["at", "height"]), &overview))
         }
         h2 #history { "Transaction history" }
-        (form(&format!("{path}#history"), "Filter", &fields))
-        (chart)
+        @let tools = html! { (form(&format!("{path}#history"), "Filter", &fields)) (chart) };
+        (fold(&html! { "Filter and chart" }, filters.has_any(&["asset", "from", "to", "memo", "order"]), &tools))
         (past)
     };
     Ok(layout::page("Account", &body))
@@ -116,11 +117,22 @@ async fn past_state(
     explorer.backend.account(Account { height: At::Height(height), ..Account::new(address) }).await.map(Some)
 }
 
-/// Returns the first asset that the account sent or received on a page of transactions. It is charted if the
-/// visitor has not chosen an asset.
-fn first_moved_asset(page: &Page<TransactionRow>, address: AccountId) -> Option<AssetId> {
-    let mut movements = page.items.iter().flat_map(|row| &row.movements);
-    movements.find(|one| [one.from, one.to].contains(&Some(address))).map(|one| one.asset)
+/// Names the folded balances and details on a phone, and shows the current balance of one asset.
+fn main_balance(labels: &Labels<'_>, account: &AccountView, asset: AssetId) -> Markup {
+    let shown = account.balances.iter().find(|balance| balance.asset == asset);
+    let others = account.balances.len() - usize::from(shown.is_some());
+    html! {
+        "Balances and details"
+        @if account.status != AccountStatus::Active { " " (status_tag(account.status)) }
+        @if let Some(balance) = shown {
+            span.line.main-balance {
+                strong { (decimal(balance.amount, labels.unit(asset).decimals)) } " "
+                small { bdi { (labels.asset_text(asset)) } }
+                @if balance.frozen { " " span.tag.warn { "frozen" } }
+                @if others > 0 { small { " and " (count(others, "other asset")) } }
+            }
+        }
+    }
 }
 
 async fn chart(
@@ -175,7 +187,6 @@ fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option
     let address = account.address;
     let rows = [
         ("Organisation", organisation(labels, account, consent)),
-        ("Address (bech32m)", full(&account.bech32m)),
         ("Status", status_tag(account.status)),
         ("Roles", html! { (role_names(account.roles)) }),
         ("Signing keys", keys(labels, account)),

@@ -2,18 +2,24 @@
 
 use crate::components::error_page::with_form;
 use crate::components::formatting::decimal;
-use crate::components::forms::pager;
 use crate::components::instructions_and_events::{role_names, status_tag};
 use crate::components::layout::{number, table, text};
-use crate::context::{Explorer, PER_PAGE};
+use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::filters::Filters;
+use crate::listing::{List, Sort};
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
 use quorate_rpc_types::lists::{AccountRow, ListAccounts};
 use quorate_types::{AssetId, OrganisationId};
+
+const SORTS: [Sort<AccountRow>; 1] = [Sort {
+    parameter: "balance",
+    name: "Largest balance first",
+    compare: |one, other| other.balance.cmp(&one.balance),
+}];
 
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
     with_form(
@@ -32,10 +38,8 @@ pub(crate) async fn list(
 ) -> Result<Markup, ExplorerError> {
     let mut call = ListAccounts::default();
     call.organisation = organisation;
-    call.order = filters.order()?;
-    call.cursor = filters.cursor();
-    call.limit = Some(PER_PAGE);
-    let page = explorer.call(&call).await?;
+    let list = List { path, noun: "account", key: "Id", sorts: &SORTS };
+    let page = list.load(explorer, &call, filters).await?;
     let labels = explorer.labels();
     let native = labels.unit(AssetId::NATIVE);
     let columns =
@@ -50,9 +54,10 @@ pub(crate) async fn list(
         ]
     };
     Ok(html! {
+        (page.orders)
         @if page.items.is_empty() { p { "No accounts found." } } @else {
-            (table("Accounts by address", columns, page.items.iter().map(row)))
+            (table("", columns, page.items.iter().map(row)))
         }
-        (pager(path, filters, &page))
+        (page.pager)
     })
 }

@@ -3,14 +3,15 @@
 #[cfg(feature = "v0_5")]
 use crate::components::contracts;
 use crate::components::error_page::{PageError, with_form};
-use crate::components::formatting::{as_of, count, decimal, full};
-use crate::components::forms::{form, order_field, pager, period_fields, text_field};
+use crate::components::formatting::{as_of, decimal, full};
+use crate::components::forms::{form, order_field, period_fields, text_field};
 use crate::components::instructions_and_events::rules;
 use crate::components::layout::{self, number, table, tabs, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
+use crate::listing::{List, Sort};
 #[cfg(feature = "v0_5")]
 use crate::pages::asset_controls;
 use crate::pages::{transaction_list, verify};
@@ -18,9 +19,14 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
 use quorate_rpc_types::lists::{HolderRow, ListHolders};
-use quorate_rpc_types::state::{Asset, AssetView, PER_PAGE_MAX, StateAnswer};
+use quorate_rpc_types::state::{Asset, AssetView, StateAnswer};
 use quorate_types::AssetId;
-use std::cmp::Reverse;
+
+const SORTS: [Sort<HolderRow>; 1] = [Sort {
+    parameter: "balance",
+    name: "Largest balance first",
+    compare: |one, other| other.amount.cmp(&one.amount),
+}];
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
@@ -101,18 +107,9 @@ async fn holder_list(
 ) -> Result<Markup, ExplorerError> {
     let mut call = ListHolders::default();
     call.id = asset.id;
-    call.order = filters.order()?;
-    call.cursor = filters.cursor();
-    call.limit = Some(PER_PAGE_MAX);
-    let mut page = explorer.call(&call).await?;
-    // The index has no order by balance, so only a list that fits on one page can be ranked.
-    let is_ranked = call.order.is_none() && call.cursor.is_none() && page.next.is_none();
-    let caption = if is_ranked {
-        page.items.sort_by_key(|holder| Reverse(holder.amount));
-        format!("{}, largest balance first", count(page.items.len(), "holder"))
-    } else {
-        "Holders by address".to_owned()
-    };
+    let path = format!("/explorer/assets/{}/holders", asset.id);
+    let list = List { path: &path, noun: "holder", key: "Id", sorts: &SORTS };
+    let page = list.load(explorer, &call, filters).await?;
     let labels = explorer.labels();
     let columns = [text("Holder"), number("Balance"), number("Share of supply"), text("Statement")];
     let row = |holder: &HolderRow| {
@@ -125,9 +122,10 @@ async fn holder_list(
         ]
     };
     Ok(html! {
+        (page.orders)
         @if page.items.is_empty() { p { "No holders found." } } @else {
-            (table(&caption, columns, page.items.iter().map(row)))
+            (table("", columns, page.items.iter().map(row)))
         }
-        (pager(&format!("/explorer/assets/{}/holders", asset.id), filters, &page))
+        (page.pager)
     })
 }

@@ -2,8 +2,9 @@
 
 use crate::components::error_page::with_form;
 use crate::components::formatting::{block_link, moment, short};
-use crate::components::forms::{form, missing_history, order_field, period_fields, time_pager};
+use crate::components::forms::{form, missing_history, order_field, period_fields};
 use crate::components::layout::{number, table, text};
+use crate::components::pager::Pager;
 use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
@@ -42,9 +43,16 @@ async fn list(explorer: &Explorer, filters: &Filters) -> Result<Markup, Explorer
         ]
     };
     let caption = if filters.is_oldest_first() { "Blocks, oldest first" } else { "Blocks, newest first" };
+    let pager = Pager::by_time(PATH, filters, page.next.as_deref(), true);
+    let pager = if filters.has_any(&["from", "to"]) {
+        pager.total_if_alone(page.items.len(), "block")
+    } else {
+        let pruned = page.first_block.map_or(0, |first| first.previous().0);
+        pager.total(page.height.0.saturating_sub(pruned) as usize, "block")
+    };
     Ok(html! {
         (missing_history(page.first_block))
         @if page.items.is_empty() { p { "No blocks found." } } @else { (table(caption, columns, page.items.iter().map(row))) }
-        (time_pager(PATH, filters, page.next.as_deref(), true))
+        (pager)
     })
 }

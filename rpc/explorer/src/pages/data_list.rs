@@ -3,12 +3,13 @@
 use crate::components::account_header::account_header;
 use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{as_of, count, readable};
-use crate::components::forms::{form, pager, text_field};
+use crate::components::forms::{form, text_field};
 use crate::components::layout::{number, table, text};
-use crate::context::{Explorer, PER_PAGE};
+use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
+use crate::listing::List;
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
@@ -45,10 +46,7 @@ async fn list(
     let mut call = ListData::default();
     call.namespace = namespace;
     call.prefix = Some(Bytes::new(prefix).map_err(|error| invalid(error.to_string()))?);
-    call.order = filters.order()?;
-    call.cursor = filters.cursor();
-    call.limit = Some(PER_PAGE);
-    let page = explorer.call(&call).await?;
+    let page = List { path, noun: "key", key: "Key", sorts: &[] }.load(explorer, &call, filters).await?;
     let labels = explorer.labels();
     let columns = [text("Key"), text("Owner"), text("Last written"), number("Size")];
     let row = |entry: &DataRow| {
@@ -61,11 +59,12 @@ async fn list(
         ]
     };
     Ok(html! {
+        (page.orders)
         @if page.items.is_empty() {
-            p { "No data entries found" @if page.next.is_some() { " among the keys examined so far" } "." }
+            p { "No data entries found" @if page.has_more { " among the keys examined so far" } "." }
         } @else {
             (table("Data entries by key", columns, page.items.iter().map(row)))
         }
-        (pager(path, filters, &page))
+        (page.pager)
     })
 }

@@ -5,6 +5,7 @@
 use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, moment, short};
 use crate::components::layout::{self, number, table, text};
+use crate::components::pager::Pager;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
@@ -40,7 +41,7 @@ pub(crate) async fn page(
     Ok(layout::page("Validator set changes", &content))
 }
 
-/// Renders a page of the epochs below `before`, or of the latest ones, with a link to older epochs.
+/// Renders a page of the epochs below `before`, or of the latest ones, with links to the other pages.
 pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Markup, ExplorerError> {
     let found = explorer.backend.epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
     let columns = [
@@ -59,10 +60,14 @@ pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Resul
         let quorum = html! { (one.quorum) " of " (one.names.len()) };
         [html! { (one.epoch) }, what, block, time, quorum, short(&one.set_hash.to_string())]
     };
+    let total = explorer.reader().tip().epoch.next().0;
+    let start = before.map_or(0, |before| total.saturating_sub(before.0));
+    let url = |start| format!("/explorer/epochs?before={}", total - start);
+    let pager = Pager::by_position(start, EPOCHS_MAX.into(), total, url).total(total as usize, "epoch");
     Ok(html! {
         (table("Epochs, newest first. Each validator set change starts a new epoch.", columns, found.epochs.iter().map(row)))
+        (pager)
         p.neighbours {
-            @if let Some(next) = found.next { a rel="next" href={ "/explorer/" (place(next.previous())) } { "Older →" } }
             a href={ "/v1/epochs" @if let Some(before) = before { "?before=" (before) } } { "JSON" }
         }
     })

@@ -6,6 +6,7 @@ use crate::components::formatting::as_of;
 use crate::components::holds::{deadline, hold_link, party, state_tag};
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
+use crate::components::pager::Pager;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
@@ -17,7 +18,7 @@ use axum::response::Response;
 use maud::{Markup, html};
 use quorate_rpc_types::At;
 use quorate_rpc_types::state::StateAnswer;
-use quorate_rpc_types::system_state::{HoldView, HoldsOf, HoldsView};
+use quorate_rpc_types::system_state::{HOLDS_MAX, HoldView, HoldsOf, HoldsView};
 use quorate_types::{AccountId, Height};
 
 /// The number of holds that the account's own page shows.
@@ -76,15 +77,12 @@ async fn list(explorer: &Explorer, address: AccountId, filters: &Filters) -> Res
 }
 
 fn links(answer: &StateAnswer<HoldsView>) -> Markup {
-    let HoldsView { address, offset, total, ref holds, .. } = answer.value;
+    let HoldsView { address, offset, total, .. } = answer.value;
     let path = format!("/explorer/accounts/{address}/holds");
     let at = |offset: u64| Filters::default().with("height", answer.height).with("offset", offset);
-    let next = offset.saturating_add(holds.len() as u64);
+    let url = |offset| if offset == 0 { path.clone() } else { at(offset).url(&path) };
     html! {
-        p.neighbours.pager {
-            @if offset > 0 { a href=(path) { "← First page" } }
-            @if next < total { a rel="next" href=(at(next).url(&path)) { "Next page →" } }
-        }
+        (Pager::by_position(offset, HOLDS_MAX, total, url))
         p.neighbours {
             a href=(at(offset).url(&format!("/v1/accounts/{address}/holds"))) { "JSON" }
             (verify::links("holds", &at(offset).with("address", address).query_string()))

@@ -5,6 +5,7 @@
 use crate::components::error_page::PageError;
 use crate::components::formatting::count;
 use crate::components::layout::{self, part};
+use crate::components::pager::Pager;
 use crate::components::transaction_table::{Summary, transactions};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -37,17 +38,16 @@ pub(crate) async fn page(
 pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Markup, ExplorerError> {
     let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
     let summaries = waiting.transactions.iter().map(Summary::pending);
-    let more = waiting.total > page as usize * PER_PAGE as usize;
+    let per_page = u64::from(PER_PAGE);
+    let url = |start| format!("/explorer/mempool?page={}", start / per_page + 1);
+    let pager = Pager::by_position(u64::from(page - 1) * per_page, per_page, waiting.total as u64, url);
     let body = html! {
         p { "This node's mempool holds " (count(waiting.total, "pending transaction")) "." }
         @if !waiting.transactions.is_empty() {
             (transactions(&explorer.labels(), "Pending transactions, oldest first", None, summaries))
         }
-        p.neighbours {
-            @if page > 1 { a href="/explorer/mempool" { "← First page" } }
-            @if more { a rel="next" href={ "/explorer/mempool?page=" (page + 1) } { "Next page →" } }
-            a href="/v1/mempool" { "JSON" }
-        }
+        (pager)
+        p.neighbours { a href="/v1/mempool" { "JSON" } }
     };
     Ok(part("waiting", "Pending transactions", &body))
 }

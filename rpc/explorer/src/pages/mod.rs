@@ -2,6 +2,8 @@
 
 pub(crate) mod account;
 pub(crate) mod account_list;
+#[cfg(feature = "v0_5")]
+pub(crate) mod account_tokens;
 pub(crate) mod api_reference;
 pub(crate) mod asset;
 #[cfg(feature = "v0_5")]
@@ -28,6 +30,8 @@ pub(crate) mod parameters;
 pub(crate) mod previous_chain;
 #[cfg(feature = "v0_5")]
 pub(crate) mod private_data;
+#[cfg(feature = "v0_5")]
+pub(crate) mod proposals;
 pub(crate) mod recovery;
 pub(crate) mod search;
 pub(crate) mod search_results;

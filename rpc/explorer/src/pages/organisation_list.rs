@@ -3,13 +3,14 @@
 use crate::components::charts::bars;
 use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::{second, short};
-use crate::components::forms::{form, missing_history, pager, period_fields};
+use crate::components::forms::{form, missing_history, period_fields};
 use crate::components::instructions_and_events::status_tag;
 use crate::components::layout::{number, table, text};
-use crate::context::{Explorer, PER_PAGE};
+use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::filters::Filters;
+use crate::listing::{List, Sort};
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
@@ -21,6 +22,11 @@ use quorate_types::OrganisationId;
 const PATH: &str = "/explorer/organisations";
 /// The number of bars in the small activity chart of each row.
 const BARS: u32 = 24;
+const SORTS: [Sort<OrganisationView>; 1] = [Sort {
+    parameter: "name",
+    name: "Name",
+    compare: |one, other| one.name.to_lowercase().cmp(&other.name.to_lowercase()),
+}];
 
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
     let top = html! { h1 { "Organisations" } (form(PATH, "Show activity", &period_fields(&filters))) };
@@ -55,11 +61,8 @@ async fn activities(
 }
 
 async fn list(explorer: &Explorer, filters: &Filters) -> Result<Markup, ExplorerError> {
-    let mut call = ListOrganisations::default();
-    call.order = filters.order()?;
-    call.cursor = filters.cursor();
-    call.limit = Some(PER_PAGE);
-    let page = explorer.call(&call).await?;
+    let list = List { path: PATH, noun: "organisation", key: "Id", sorts: &SORTS };
+    let page = list.load(explorer, &ListOrganisations::default(), filters).await?;
     let (series, note) = match activities(explorer, &page.items, filters).await {
         Ok(series) => {
             let note = missing_history(series.iter().find_map(|one| one.first_block));
@@ -71,16 +74,9 @@ async fn list(explorer: &Explorer, filters: &Filters) -> Result<Markup, Explorer
     let largest =
         series.iter().flat_map(|one| &one.points).map(|point| point.transactions).max().unwrap_or(0);
     let period = series.first().and_then(|one| one.points.first().zip(one.points.last()));
-    let caption = period.map_or_else(
-        || "Organisations by id".to_owned(),
-        |(first, last)| {
-            format!(
-                "Organisations by id, with their activity from {} to {}",
-                second(first.from_ms),
-                second(last.to_ms)
-            )
-        },
-    );
+    let caption = period.map_or_else(String::new, |(first, last)| {
+        format!("Activity from {} to {}", second(first.from_ms), second(last.to_ms))
+    });
     let labels = explorer.labels();
     let row = |(position, organisation): (usize, &OrganisationView)| {
         let counts: Option<Vec<_>> =
@@ -97,9 +93,10 @@ async fn list(explorer: &Explorer, filters: &Filters) -> Result<Markup, Explorer
     let columns = [text("Organisation"), text("Status"), text("Activity"), number("Transactions")];
     Ok(html! {
         (note)
+        (page.orders)
         @if page.items.is_empty() { p { "No organisations found." } } @else {
             (table(&caption, columns, page.items.iter().enumerate().map(row)))
         }
-        (pager(PATH, filters, &page))
+        (page.pager)
     })
 }

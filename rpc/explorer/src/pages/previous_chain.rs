@@ -6,6 +6,7 @@ use crate::components::error_page::PageError;
 use crate::components::formatting::{count, full, moment, short, time};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
+use crate::components::pager::Pager;
 use crate::components::transaction_table::{Summary, transactions};
 use crate::config::PreviousChain;
 use crate::context::Explorer;
@@ -192,7 +193,7 @@ fn block_body(
     last: Height,
     from: usize,
 ) -> Markup {
-    let (header, height, next) = (&block.header, block.header.height, from.saturating_add(ROWS));
+    let (header, height) = (&block.header, block.header.height);
     let facts = layout::facts(&[
         ("Hash", full(&block.hash().to_string())),
         ("Parent hash", full(&header.parent.to_string())),
@@ -214,7 +215,7 @@ fn block_body(
         (facts)
         h2 { (count(receipts.len(), "transaction")) }
         @if from < receipts.len() { (transactions(labels, "Transactions in execution order", None, rows)) }
-        @if next < receipts.len() { p.neighbours { a href={ "?from=" (next) } { "Next transactions" } } }
+        (Pager::by_position(from as u64, ROWS as u64, receipts.len() as u64, |from| format!("?from={from}")))
     }
 }
 

@@ -5,9 +5,11 @@
 use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, full, looked_from, moment, short, transaction_link};
 use crate::components::layout::{self, number, table, text};
+use crate::components::pager::Pager;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::filters::Filters;
 use crate::pages::verify;
 use axum::body::Body;
 use axum::extract::State;
@@ -88,13 +90,15 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(address): Segment,
     UrlQuery(FolderQuery { path, after, before }): UrlQuery<FolderQuery>,
+    UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Markup, PageError> {
+    let for_listing = filters.clone();
     let (folder, asked) = (parse_id("folder", &address)?, path.clone());
     let look = move |reader: &Reader| {
         let (number, inode, height) = find(reader, folder, &asked)?;
         let is_directory = inode.kind == Kind::Directory;
         let top = if is_directory {
-            listing(reader, folder, number, &asked, &after)?
+            listing(reader, folder, number, &asked, &after, &for_listing)?
         } else {
             file(reader, folder, &asked, &inode, height)?
         };
@@ -102,7 +106,7 @@ pub(crate) async fn page(
     };
     let (top, file) = explorer.read(look).await?;
     let past = match file {
-        Some(number) => history(&explorer, folder, number, &path, before).await,
+        Some(number) => history(&explorer, folder, number, before, &filters).await,
         None => html! {},
     };
     let mut way = String::new();
@@ -142,6 +146,7 @@ fn listing(
     directory: InodeNumber,
     path: &FolderPath,
     after: &str,
+    filters: &Filters,
 ) -> Result<Markup, ExplorerError> {
     let page = read(reader, folder, |entries| {
         let Some(all) = children(entries, directory)? else { return Ok(None) };
@@ -167,13 +172,12 @@ fn listing(
             None => [name, html! {}, html! { span.bad { "✗ damaged" } }],
         });
     }
-    let last =
-        page.get(PER_PAGE).and(page.get(PER_PAGE - 1)).map(|(_, name)| query(&[("after", name.as_str())]));
+    let last = page.get(PER_PAGE).and(page.get(PER_PAGE - 1)).map(|(_, name)| name.as_str());
     Ok(html! {
         @if rows.is_empty() { p { "This directory is empty." } } @else {
             (table("Directory contents", [text("Name"), number("Size (bytes)"), text("Last written")], rows))
         }
-        @if let Some(last) = last { p.neighbours { a rel="next" href={ (link(folder, &path.to_string())) "&" (last) } { "Next page →" } } }
+        (Pager::by_key(&format!("/explorer/folders/{folder}"), filters, last))
     })
 }
 
@@ -221,8 +225,8 @@ async fn history(
     explorer: &Explorer,
     folder: AccountId,
     inode: InodeNumber,
-    path: &FolderPath,
     before: Option<Cursor>,
+    filters: &Filters,
 ) -> Markup {
     let key = Key::Inode(inode).bytes();
     let wanted = format!("account = {folder} AND data = {}", hex::encode(&*key));
@@ -254,9 +258,8 @@ async fn history(
         h2 { "Version history" }
         (table("Versions, newest first", columns, found.transactions.iter().filter_map(row)))
         @if let Some(note) = looked_from(explorer.reader()) { p.note { (note) } }
-        @if let Some(next) = found.next {
-            p.neighbours { a rel="next" href={ (link(folder, &path.to_string())) "&before=" (next) } { "Older →" } }
-        }
+        @let next = found.next.map(|next| next.to_string());
+        (Pager::by_time(&format!("/explorer/folders/{folder}"), &filters.clone().with("order", ""), next.as_deref(), true))
     }
 }
 

@@ -1,22 +1,26 @@
 //! The printable account statement, `/explorer/accounts/{address}/statement?asset=&from=&to=`.
 //!
-//! A long statement has several parts. Each part states that it is not the whole, and carries its balance forward.
+//! A long statement has several pages. Each states that it is not the whole, and carries its balance forward. A page is a slice
+//! of one response of the API, so that a statement that fits in one response has its totals on every page.
 
 use crate::components::account_header::account_header;
 #[cfg(feature = "v0_5")]
 use crate::components::actions;
 use crate::components::error_page::{PageError, with_form};
-use crate::components::formatting::{as_of, count, decimal, full, memo, second, transaction_link};
+use crate::components::formatting::{
+    as_of, count, decimal, full, memo, reference_line, second, short, transaction_link,
+};
 use crate::components::forms::{asset_field, form, period_fields};
 use crate::components::labels::Labels;
-use crate::components::layout::{self, Column, number, table, text};
-use crate::components::transaction_table::party;
+use crate::components::layout::{self, Column, fold, number, table, text};
+use crate::components::pager::Pager;
 use crate::config::ExplorerConfig;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
-use crate::filters::Filters;
-use crate::pages::verify;
+use crate::filters::{Filters, PAGE, TRAIL};
+use crate::pages::{transaction_list, verify};
+use crate::usual_asset::usual_asset;
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
@@ -25,29 +29,43 @@ use quorate_rpc_types::state::Account;
 use quorate_rpc_types::statement::{
     BalanceAt, Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf,
 };
-use quorate_types::{AccountId, Amount, ChainId, TimestampMs};
+use quorate_types::{AccountId, Amount, AssetId, ChainId, TimestampMs};
 
+/// The number of movements on a page, unless the visitor asks for the print view.
+const PAGE_LINES: usize = 50;
+/// The parameters that select a statement.
+const SELECTION: [&str; 3] = ["asset", "from", "to"];
 const COLUMNS: [Column; 6] =
     [text("Time"), text("Counterparty"), text("Memo"), number("Debit"), number("Credit"), number("Balance")];
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(address): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
+    UrlQuery(mut filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let address: AccountId = parse_id("address", &address)?;
-    let now = explorer.backend.account(Account::new(address)).await?.timestamp_ms;
+    let account = explorer.backend.account(Account::new(address)).await?;
+    if filters.query_string().is_empty() {
+        let recent = transaction_list::search(&explorer, &Filters::default().with("account", address)).await;
+        let asset = usual_asset(&account.value, &recent.map(|page| page.items).unwrap_or_default());
+        if asset != AssetId::NATIVE {
+            filters = filters.with("asset", asset);
+        }
+    }
     let path = format!("/explorer/accounts/{address}/statement");
     let statement = statement(&explorer, address, &filters).await;
     let assets = explorer.asset_ids().await;
     let labels = explorer.labels();
     let fields =
         html! { (asset_field(&labels, &filters, assets.as_deref(), None)) (period_fields(&filters)) };
-    let top = html! {
-        (account_header(&labels, address, "Statement"))
+    let choice = html! {
         (form(&path, "Show statement", &fields))
-        (usual_periods(&explorer.config, &path, &filters, now))
+        (usual_periods(&explorer.config, &path, &filters, account.timestamp_ms))
     };
+    let summary = html! {
+        "Asset and period: " (filters.get("from").unwrap_or("genesis")) " to " (filters.get("to").unwrap_or("now"))
+    };
+    let top = html! { (account_header(&labels, address, "Statement")) (fold(&summary, statement.is_err(), &choice)) };
     Ok(with_form("Statement", &top, statement))
 }
 
@@ -69,7 +87,7 @@ fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: Ti
         p.neighbours.screen {
             span.note { "Period:" }
             @for period in periods { a href=(asset.clone().with("from", period).with("to", period).url(path)) { (period) } }
-            a href=(asset.url(path)) { "Since genesis" }
+            a href=(asset.clone().with("asset", filters.parse("asset").ok().flatten().unwrap_or(AssetId::NATIVE)).url(path)) { "Since genesis" }
         }
     }
 }
@@ -84,26 +102,75 @@ async fn statement(
     call.asset = filters.parse("asset")?;
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;
-    call.cursor = filters.cursor();
     call.limit = Some(STATEMENT_PAGE_MAX);
+    call.gross = true;
+    // A page's cursor is the number of movements to skip, a dash, and the API's cursor.
+    let cursor = filters.cursor().unwrap_or_default();
+    let (skipped, from) = cursor.split_once('-').unwrap_or(("0", &cursor));
+    let skipped: usize = parse_id("after", skipped)?;
+    call.cursor = Some(from.to_owned()).filter(|from| !from.is_empty());
     let answer = explorer.call(&call).await?;
+    let size = if filters.get("print").is_some() { usize::MAX } else { PAGE_LINES };
     let chain = explorer.reader().chain();
-    let filters = filters.only(&["asset", "from", "to"]);
-    explorer.render(move |labels| document(labels, chain, &filters, &answer, call.cursor.is_none())).await
+    let filters = filters.only(&["asset", "from", "to", "print", "after", PAGE, TRAIL]);
+    let render = move |labels: &Labels<'_>| {
+        document(
+            labels,
+            chain,
+            &filters,
+            &answer.statement,
+            &Slice::of(&answer, call.cursor.as_deref(), skipped, size),
+        )
+    };
+    explorer.render(render).await
+}
+
+/// The movements that one page shows of a response of the API.
+struct Slice<'a> {
+    lines: &'a [Line],
+    is_first: bool,
+    /// The cursor of the next page.
+    next: Option<String>,
+    /// Whether the response has all movements of the period.
+    knows_all: bool,
+}
+
+impl<'a> Slice<'a> {
+    /// Takes up to `size` movements after the first `skipped` from the response to the API's cursor `from`.
+    fn of(answer: &'a StatementAnswer, from: Option<&str>, skipped: usize, size: usize) -> Self {
+        let all = &answer.statement.movements;
+        let end = all.len().min(skipped.saturating_add(size));
+        let next = if end < all.len() {
+            Some(format!("{end}-{}", from.unwrap_or_default()))
+        } else {
+            answer.next.as_ref().map(|next| format!("0-{next}"))
+        };
+        let knows_all = from.is_none() && answer.next.is_none();
+        Self { lines: &all[skipped.min(end)..end], is_first: from.is_none() && skipped == 0, next, knows_all }
+    }
 }
 
 fn document(
     labels: &Labels<'_>,
     chain: ChainId,
     filters: &Filters,
-    answer: &StatementAnswer,
-    is_first: bool,
+    statement: &Statement,
+    slice: &Slice<'_>,
 ) -> Markup {
-    let statement = &answer.statement;
-    let is_whole = is_first && answer.next.is_none();
+    let is_whole = slice.is_first && slice.next.is_none();
     let path = format!("/explorer/accounts/{}/statement", statement.account);
+    let selection = filters.only(&SELECTION);
+    let print_view = (!is_whole && filters.get("print").is_none())
+        .then(|| selection.clone().with("print", true).url(&path));
+    let pager = Pager::by_key(&path, filters, slice.next.as_deref());
+    let known = statement.movements.len();
+    let pager = match (slice.knows_all, slice.is_first) {
+        (true, _) => pager.total(known, "movement"),
+        (false, true) => pager.at_least(known, "movement"),
+        (false, false) => pager,
+    };
     html! {
-        section #statement aria-label="Statement" {
+        section #statement .sheet aria-label="Statement" {
             (facts(labels, chain, statement))
             @if !statement.period_ended && statement.closing.timestamp_ms < statement.from_ms {
                 p.badge.warn {
@@ -117,20 +184,13 @@ fn document(
                     ". Later blocks may still fall in the period."
                 }
             }
-            (totals(statement, is_whole))
-            (downloads(statement.account, filters))
+            (totals(statement, slice.knows_all))
+            (downloads(statement.account, &selection, print_view))
+            div.ledger { (movements(labels, statement, slice)) }
+            @if slice.lines.is_empty() && is_whole { p { "There are no movements in this period." } }
+            (pager)
             @if !is_whole {
-                p.badge.warn {
-                    "⚠ This page shows only a part of the period's movements. The CSV and JSON files have all of them."
-                }
-            }
-            div.ledger { (movements(labels, statement, is_first, answer.next.is_none())) }
-            @if statement.movements.is_empty() && is_whole { p { "There are no movements in this period." } }
-            p.neighbours.pager {
-                @if !is_first { a href=(filters.url(&path)) { "← First part" } }
-                @if let Some(next) = &answer.next {
-                    a rel="next" href=(filters.clone().with("after", next).url(&path)) { "Next part →" }
-                }
+                p.note { "This page shows only a part of the period's movements. The CSV and JSON files have all of them." }
             }
             p.note {
                 "All times are in UTC. This page is not a proof. To check the statement without trusting this node, download "
@@ -145,7 +205,6 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Markup {
     let to =
         statement.to_ms.map_or_else(|| "the latest block".to_owned(), |to| format!("before {}", second(to)));
     layout::facts(&[
-        ("Address (bech32m)", full(&statement.account.bech32m())),
         ("Period", html! { "From " (from) " until " (to) }),
         ("Asset", labels.asset(statement.asset)),
         ("Asset id", full(&statement.asset.to_string())),
@@ -154,7 +213,7 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Markup {
 }
 
 /// Shows an account statement's opening and closing balances. The sums of debits and credits appear only if
-/// all movements are on the page.
+/// `statement` has all movements of its period.
 fn totals(statement: &Statement, is_whole: bool) -> Markup {
     let tile = |name: &str, amount: Amount, more: Markup| {
         html! { div { h2 { (name) } p.figure { (decimal(amount, statement.decimals)) } div.more { (more) } } }
@@ -176,13 +235,16 @@ fn totals(statement: &Statement, is_whole: bool) -> Markup {
     }
 }
 
-fn downloads(address: AccountId, filters: &Filters) -> Markup {
+fn downloads(address: AccountId, selection: &Filters, print_view: Option<String>) -> Markup {
+    let filters = selection.clone().with("gross", true);
     let file = format!("/v1/accounts/{address}/statement");
     let csv = format!("{file}.csv");
     let (proof, verify) = verify::urls("statement", &filters.clone().with("address", address).query_string());
     html! {
-        p.neighbours.pager {
-            button type="button" data-print hidden { "Print" }
+        p.neighbours.pager.downloads {
+            @if let Some(url) = print_view { a href=(url) { "Print view" } } @else {
+                button type="button" data-print hidden { "Print" }
+            }
             a href=(filters.url(&csv)) { "CSV" }
             a href=(filters.clone().with("decimal_comma", true).url(&csv)) { "CSV with decimal commas" }
             a href=(filters.url(&format!("{file}.json"))) { "JSON" }
@@ -192,7 +254,17 @@ fn downloads(address: AccountId, filters: &Filters) -> Markup {
     }
 }
 
-fn movements(labels: &Labels<'_>, statement: &Statement, is_first: bool, is_last: bool) -> Markup {
+fn counterparty(labels: &Labels<'_>, line: &Line) -> Markup {
+    html! {
+        @if let Some(account) = line.counterparty { (labels.account(account)) }
+        @else if let Some(address) = line.counterparty_text() { (short(&address)) }
+        @else if line.remainder { span.tag { "Contract call" } " " small.line { "counterparty not recorded" } }
+        @else if line.credit { span.tag { "Minted" } }
+        @else { span.tag { "Burned" } }
+    }
+}
+
+fn movements(labels: &Labels<'_>, statement: &Statement, slice: &Slice<'_>) -> Markup {
     let amount = |amount| decimal(amount, statement.decimals);
     let balance_row = |name: &str, balance: Amount| {
         [
@@ -211,8 +283,8 @@ fn movements(labels: &Labels<'_>, statement: &Statement, is_first: bool, is_last
         let actions = html! {};
         [
             html! { span.moment { (second(line.timestamp_ms)) } " " small.line { (transaction_link(line.transaction)) } },
-            party(labels, line.counterparty, line.contract, if line.credit { "Minted" } else { "Burned" }),
-            html! { (memo(&line.memo)) (actions) },
+            counterparty(labels, line),
+            html! { (memo(&line.memo)) (reference_line(line.reference.as_ref())) (actions) },
             html! { @if !line.credit { (amount(line.amount)) } },
             html! { @if line.credit { (amount(line.amount)) } },
             amount(line.balance),
@@ -222,16 +294,16 @@ fn movements(labels: &Labels<'_>, statement: &Statement, is_first: bool, is_last
         let (after, moved) = (line.balance.0, line.amount.0);
         Amount(if line.credit { after.saturating_sub(moved) } else { after.saturating_add(moved) })
     };
-    let top = if is_first {
+    let top = if slice.is_first {
         Some(balance_row("Opening balance", statement.opening.balance))
     } else {
-        statement.movements.first().map(|line| balance_row("Brought forward", before(line)))
+        slice.lines.first().map(|line| balance_row("Brought forward", before(line)))
     };
-    let bottom = if is_last {
+    let bottom = if slice.next.is_none() {
         Some(balance_row("Closing balance", statement.closing.balance))
     } else {
-        statement.movements.last().map(|line| balance_row("Carried forward", line.balance))
+        slice.lines.last().map(|line| balance_row("Carried forward", line.balance))
     };
     let caption = format!("Movements of {}, oldest first", labels.asset_text(statement.asset));
-    table(&caption, COLUMNS, top.into_iter().chain(statement.movements.iter().map(row)).chain(bottom))
+    table(&caption, COLUMNS, top.into_iter().chain(slice.lines.iter().map(row)).chain(bottom))
 }

@@ -3,10 +3,11 @@
 //! It shows one committed transaction with its outcome, instructions and events.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::{block_link, expiry, full, signing_key, time};
-use crate::components::instructions_and_events::{event, instruction};
+use crate::components::formatting::{block_link, expiry, full, reference, signing_key, time};
+use crate::components::instructions_and_events::event;
 use crate::components::labels::Labels;
 use crate::components::layout;
+use crate::components::steps::Steps;
 use crate::components::transaction_table::movements;
 #[cfg(feature = "v0_5")]
 use crate::components::{actions, contracts, formatting::with_commands, private_data, tokens};
@@ -20,10 +21,9 @@ use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_ledger::TransactionRecord;
-use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::movements::Movement;
-use quorate_types::receipt::{ExecutionError, ReceiptStatus};
-use quorate_types::{Height, TimestampMs, TransactionId};
+use quorate_types::receipt::{Event, ExecutionError, ReceiptStatus};
+use quorate_types::{AccountId, Height, PublicKey, TimestampMs, TransactionId};
 
 /// Parses the last segment of the page's path. Ethereum tools put a `0x` hash there.
 pub(super) fn parse_id_or_hash(text: &str) -> Result<TransactionId, ExplorerError> {
@@ -72,6 +72,7 @@ pub(crate) fn body(
     link: fn(Height) -> Markup,
 ) -> Markup {
     let body = record.transaction.body();
+    let steps = Steps::of(body);
     let moved = Movement::all_of(&body.instructions, &record.receipt.events);
     #[cfg(feature = "v0_5")]
     let transfers = tokens::transfers_section(labels, &record.receipt);
@@ -82,34 +83,33 @@ pub(crate) fn body(
     #[cfg(not(feature = "v0_5"))]
     let actions = html! {};
     html! {
-        (status(record))
+        (status(record, &steps))
         (actions)
         @if !moved.is_empty() {
             h2 { "Amounts moved" }
-            (movements(labels, &moved))
+            (movements(labels, &steps, &moved))
         }
         (transfers)
         @if !moved.is_empty() || !transfers.0.is_empty() || !actions.0.is_empty() { h2 { "Details" } }
-        (origin(labels, record, at, link))
+        (origin(labels, record, &steps, at, link))
         h2 { "Instructions" }
         p.note { "The instructions run in this order. Either all of them take effect, or none does." }
-        ol.steps start="0" {
-            @for step in body.instructions.iter() {
-                li { (instruction(labels, body.actor(step), &step.instruction)) }
-            }
-        }
-        h2 { "Events" }
-        (events(labels, record))
+        (steps.list(labels))
+        (events(labels, record, &steps))
     }
 }
 
-fn status(record: &TransactionRecord) -> Markup {
+fn status(record: &TransactionRecord, steps: &Steps<'_>) -> Markup {
     match record.receipt.status {
         ReceiptStatus::Success => html! { p.badge.ok { "✓ Success: every instruction took effect." } },
         ReceiptStatus::Failed { instruction, error } => html! {
             p.badge.bad {
                 "✗ Failed at instruction " (instruction) ": " (error) ". No instruction took effect, but the "
                 "transaction used up its nonce."
+            }
+            @let repeated = steps.guarded_by(instruction.into()).filter(|_| error == ExecutionError::ConditionData);
+            @if let Some(payment) = repeated {
+                p { "The payer had already paid or cancelled the reference " (reference(&payment.key)) "." }
             }
             (advice(error))
         },
@@ -129,26 +129,25 @@ fn advice(error: ExecutionError) -> Markup {
 fn origin(
     labels: &Labels<'_>,
     record: &TransactionRecord,
+    steps: &Steps<'_>,
     at: Option<TimestampMs>,
     link: fn(Height) -> Markup,
 ) -> Markup {
     let (transaction, body) = (&record.transaction, record.transaction.body());
+    let is_carrier = |key: &PublicKey| steps.carried_for.is_some() && AccountId::from(*key) == body.account;
+    let signers = transaction.signers().filter(|key| !is_carrier(key));
     let mut rows = vec![
         ("Transaction id", full(&transaction.id().to_string())),
         ("Block", html! { (link(record.height)) ", position " (record.index) }),
-        ("Sender", labels.account(body.account)),
-        ("Nonce", html! { (body.nonce) }),
-        ("Valid until", expiry(body.valid_until)),
-        ("Signed by", html! { @for key in transaction.signers() { div { (signing_key(key)) } } }),
-        ("Size", html! { (transaction.bytes().len()) " bytes" }),
     ];
-    if let Some(at) = at {
-        rows.insert(2, ("Timestamp", time(at)));
-    }
-    if let Some((key, _)) = IdempotencyKey::of(body) {
-        rows.push(("Idempotency key", html! { code { (key) } }));
-    }
-    if let Some(sponsor) = body.sponsor {
+    rows.extend(at.map(|at| ("Timestamp", time(at))));
+    rows.extend(steps.sender_rows(labels));
+    rows.extend([
+        ("Valid until", expiry(body.valid_until)),
+        ("Signed by", html! { @for key in signers { div { (signing_key(key)) } } }),
+        ("Size", html! { (transaction.bytes().len()) " bytes" }),
+    ]);
+    if let Some(sponsor) = body.sponsor.filter(|_| steps.carried_for.is_none()) {
         rows.push(("Quota sponsor", labels.account(sponsor)));
     }
     #[cfg(feature = "v0_5")]
@@ -156,9 +155,21 @@ fn origin(
     layout::facts(&rows)
 }
 
-fn events(labels: &Labels<'_>, record: &TransactionRecord) -> Markup {
-    if record.receipt.events.is_empty() {
-        return html! { p { "This transaction emitted no events." } };
+/// Shows the events, and then the internal steps with theirs.
+fn events(labels: &Labels<'_>, record: &TransactionRecord, steps: &Steps<'_>) -> Markup {
+    let (internal, own): (Vec<_>, Vec<_>) =
+        record.receipt.events.iter().partition(|one| steps.is_internal(one));
+    let list = |events: &[&Event]| {
+        html! { @if !events.is_empty() { ul.steps { @for one in events { li { (event(labels, one)) } } } } }
+    };
+    let failed = match record.receipt.status {
+        ReceiptStatus::Failed { instruction, .. } => Some(instruction.into()),
+        ReceiptStatus::Success => None,
+    };
+    html! {
+        h2 { "Events" }
+        @if record.receipt.events.is_empty() { p { "This transaction emitted no events." } }
+        (list(&own))
+        (steps.folded(labels, failed, &list(&internal)))
     }
-    html! { ul.steps { @for one in record.receipt.events.iter() { li { (event(labels, one)) } } } }
 }

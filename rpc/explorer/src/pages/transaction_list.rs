@@ -5,27 +5,31 @@
 
 use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::looked_from;
-use crate::components::forms::{asset_field, form, missing_history, order_field, text_field, time_pager};
+use crate::components::forms::{asset_field, form, missing_history, order_field, text_field};
+use crate::components::labels::Labels;
+use crate::components::pager::Pager;
 use crate::components::transaction_table::{Summary, transactions};
 use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
-use crate::filters::Filters;
+use crate::filters::{Filters, PAGE, TRAIL};
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
+use quorate_ledger::Reader;
 use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 
 const PATH: &str = "/explorer/transactions";
-const FILTERS: [&str; 13] = [
+const FILTERS: [&str; 14] = [
     "account",
     "sender",
     "receiver",
     "asset",
     "memo",
+    "reference",
     "digest",
     "collection",
     "commitment",
@@ -38,14 +42,12 @@ const FILTERS: [&str; 13] = [
 
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
     let found = match filters.get("query") {
-        Some(_) if FILTERS.iter().any(|name| filters.get(name).is_some()) => {
-            Err(ExplorerError::BadParameters(
-                "a query cannot be combined with the other filters. Use only one of the two forms".to_owned(),
-            ))
-        }
+        Some(_) if filters.has_any(&FILTERS) => Err(ExplorerError::BadParameters(
+            "a query cannot be combined with the other filters. Use only one of the two forms".to_owned(),
+        )),
         Some(query) => query_results(&explorer, PATH, &filters, query, None).await,
         None => match search(&explorer, &filters).await {
-            Ok(page) => Ok(results(&explorer, PATH, &filters, &page, None)),
+            Ok(page) => Ok(results(&explorer, PATH, &filters, page, None).await),
             Err(error @ ExplorerError::UnknownPage(_)) => {
                 history(&explorer, PATH, &filters, Err(error), "", None).await
             }
@@ -53,7 +55,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
         },
     };
     let assets = explorer.asset_ids().await;
-    let is_filtered = FILTERS.iter().any(|name| filters.get(name).is_some());
+    let is_filtered = filters.has_any(&FILTERS);
     let has_private_data = explorer.has_private_data();
     #[cfg(feature = "v0_5")]
     let has_actions = explorer.labels().has_system_contracts();
@@ -61,6 +63,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     let has_actions = false;
     let fields = html! {
         (text_field(&filters, "memo", "Memo", "Whole words"))
+        (text_field(&filters, "reference", "Reference", "Exact text"))
         (text_field(&filters, "sender", "Sender", "Address"))
         (text_field(&filters, "receiver", "Receiver", "Address"))
         (text_field(&filters, "account", "Any party", "Address"))
@@ -81,7 +84,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     let forms = html! {
         h1 { "Transactions" }
         details open[is_filtered] {
-            summary { "Filter by date, party, asset, memo or document" }
+            summary { "Filter by date, party, asset, memo, reference or document" }
             (form(PATH, "Search", &fields))
             p.note { "A time is a year, month, day or instant. The period includes the whole of its last year, month or day." }
         }
@@ -90,6 +93,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
             (form(PATH, "Filter", &text_field(&filters, "query", "Query", "type = 'transferred' AND height > 100")))
             p.note {
                 "You can filter by " code { "account" } ", " code { "asset" } ", " code { "data" } ", " code { "type" } ", "
+                code { "reference" } ", "
                 @if has_private_data { code { "collection" } ", " code { "commitment" } ", " }
                 @if has_actions { code { "hold" } ", " }
                 code { "status" } " and " code { "height" } ". Combine conditions with " code { "AND" } "."
@@ -114,6 +118,7 @@ pub(crate) async fn search(
     call.receiver = account("receiver")?;
     call.asset = filters.parse("asset")?;
     call.memo = filters.get("memo").map(str::to_owned);
+    call.reference = filters.parse("reference")?;
     call.digest = filters.parse("digest")?;
     #[cfg(feature = "v0_5")]
     {
@@ -189,29 +194,48 @@ fn words(text: &str) -> Vec<String> {
 }
 
 /// Shows a page of a search, with the links to the other pages at `path`.
-pub(crate) fn results(
+pub(crate) async fn results(
     explorer: &Explorer,
     path: &str,
     filters: &Filters,
-    page: &Page<TransactionRow>,
+    page: Page<TransactionRow>,
     viewpoint: Option<AccountId>,
 ) -> Markup {
-    let summaries = page.items.iter().map(Summary::from).collect();
-    html! {
-        (missing_history(page.first_block))
-        (list(explorer, path, filters, summaries, page.next.as_deref(), viewpoint))
+    let (path, filters, shared) = (path.to_owned(), filters.clone(), explorer.clone());
+    let render = move |labels: &Labels<'_>| {
+        let summaries = page.items.iter().map(|row| summary(shared.reader(), &filters, row)).collect();
+        html! {
+            (missing_history(page.first_block))
+            (list(labels, &path, &filters, summaries, page.next.as_deref(), viewpoint))
+        }
+    };
+    explorer.render(render).await.unwrap_or_else(|error| notice("Cannot load the transactions", &error))
+}
+
+/// Summarises a row. Only a transaction that may have a reference is read from the ledger. If that fails, all its steps are counted.
+fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow) -> Summary {
+    let mut summary = Summary::from(row);
+    if row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"])
+        && let Ok(Some(record)) = reader.transaction(row.id)
+    {
+        summary.read_steps(record.transaction.body());
     }
+    if let Some(wanted) = filters.get("reference") {
+        summary.keep_reference(wanted);
+    }
+    summary
 }
 
 fn list(
-    explorer: &Explorer,
+    labels: &Labels<'_>,
     path: &str,
     filters: &Filters,
     summaries: Vec<Summary>,
     next: Option<&str>,
     viewpoint: Option<AccountId>,
 ) -> Markup {
-    let has_matches = !summaries.is_empty();
+    let pager = Pager::by_time(path, filters, next, !summaries.is_empty());
+    let pager = pager.total_if_alone(summaries.len(), "transaction");
     let caption =
         if filters.is_oldest_first() { "Transactions, oldest first" } else { "Transactions, newest first" };
     html! {
@@ -221,9 +245,9 @@ fn list(
                 @else { "No transactions found." }
             }
         } @else {
-            (transactions(&explorer.labels(), caption, viewpoint, summaries))
+            (transactions(labels, caption, viewpoint, summaries))
         }
-        (time_pager(path, filters, next, has_matches))
+        (pager)
     }
 }
 
@@ -235,7 +259,7 @@ pub(crate) async fn query_results(
     query: &str,
     viewpoint: Option<AccountId>,
 ) -> Result<Markup, ExplorerError> {
-    let filters = filters.only(&["query", "before"]);
+    let filters = filters.only(&["query", "before", PAGE, TRAIL]);
     let before = filters.parse("before")?;
     let call = TxSearch { query: query.to_owned(), page: 1, per_page: PER_PAGE, before };
     // A visitor who asks for a further page accepts a longer wait.
@@ -251,7 +275,7 @@ pub(crate) async fn query_results(
     let next = found.next.map(|next| next.to_string());
     Ok(html! {
         @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
-        (list(explorer, path, &filters, summaries, next.as_deref(), viewpoint))
+        (list(&explorer.labels(), path, &filters, summaries, next.as_deref(), viewpoint))
     })
 }
 
@@ -266,9 +290,9 @@ pub(crate) async fn history(
     viewpoint: Option<AccountId>,
 ) -> Result<Markup, ExplorerError> {
     match found {
-        Ok(page) => Ok(results(explorer, path, filters, &page, viewpoint)),
+        Ok(page) => Ok(results(explorer, path, filters, page, viewpoint).await),
         Err(error @ ExplorerError::BadParameters(_)) => Err(error),
-        Err(ExplorerError::UnknownPage(_)) if FILTERS.iter().all(|name| filters.get(name).is_none()) => {
+        Err(ExplorerError::UnknownPage(_)) if !filters.has_any(&FILTERS) => {
             query_results(explorer, path, filters, query, viewpoint).await
         }
         Err(error) => Ok(notice("Cannot load the transactions", &error)),

@@ -2,8 +2,8 @@
 //! impossible to commit, or of unknown outcome.
 
 use crate::components::formatting::{expiry, full, transaction_link, with_commands};
-use crate::components::instructions_and_events::instruction;
 use crate::components::layout;
+use crate::components::steps::{Steps, body_of};
 use crate::components::transaction_table::{movements, requested_movements};
 use crate::context::Explorer;
 use maud::{Markup, html};
@@ -28,11 +28,10 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
         vec![("Transaction id", full(&id.to_string())), ("Checked at height", html! { (status.height) })];
     rows.extend(status.committed.as_ref().map(|committed| ("Committed as", transaction_link(committed.id))));
     rows.extend(status.replaced_by.map(|other| ("Nonce used by", transaction_link(other))));
-    if let Some(transaction) = &status.transaction {
-        let until = expiry(transaction.valid_until);
-        let sender = labels.account(transaction.account);
-        rows.extend([("Sender", sender), ("Nonce", html! { (transaction.nonce) }), ("Valid until", until)]);
-    }
+    let body = status.transaction.as_ref().and_then(body_of);
+    let steps = body.as_ref().map(Steps::of);
+    rows.extend(steps.iter().flat_map(|steps| steps.sender_rows(&labels)));
+    rows.extend(body.as_ref().map(|body| ("Valid until", expiry(body.valid_until))));
     // The script reloads the page once the transaction is no longer pending.
     let poll = (status.status == TxState::Pending).then(|| format!("/v1/transactions/{id}/status"));
     let requested =
@@ -43,19 +42,16 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
         &html! {
             h1 { "Transaction" }
             p class=(class) data-pending=[poll] { strong { (title) } ": " (with_commands(&status.message)) }
-            @if !requested.is_empty() {
+            @if let Some(steps) = steps.as_ref().filter(|_| !requested.is_empty()) {
                 h2 { "Amounts requested" }
-                (movements(&labels, &requested))
+                (movements(&labels, steps, &requested))
                 h2 { "Details" }
             }
             (layout::facts(&rows))
-            @if let Some(transaction) = &status.transaction {
+            @if let Some(steps) = &steps {
                 h2 { "Instructions" }
-                ol.steps start="0" {
-                    @for step in &transaction.instructions {
-                        li { (instruction(&labels, step.actor.unwrap_or(transaction.account), &step.instruction)) }
-                    }
-                }
+                (steps.list(&labels))
+                (steps.folded(&labels, None, &html! {}))
             }
             p.neighbours { a href={ "/v1/transactions/" (id) "/status" } { "JSON" } }
         },

@@ -217,7 +217,8 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
     }
     let history = page(&node, &format!("/explorer/accounts/{}", alice()), 200);
     let (_, next) = history.split_once("rel=\"next\" href=\"").unwrap();
-    let older = page(&node, next.split_once('"').unwrap().0, 200);
+    let older = page(&node, &next.split_once('"').unwrap().0.replace("&amp;", "&"), 200);
+    contains(&older, &[&format!("rel=\"prev\" href=\"/explorer/accounts/{}\"", alice()), "Page 2"]);
     assert!(
         older.contains("/explorer/blocks/5\"") && !older.contains("/explorer/blocks/6\""),
         "25 on a page"

@@ -1,10 +1,10 @@
 //! The explorer shows contract calls, and finds Ethereum addresses and hashes.
 
-use crate::native_api_v3::chain::{Chain, call, id, payments};
-use quorate_types::codec::Text;
+use crate::native_api_v3::chain::{CHAIN, Chain, call, id, key, pay, payments};
+use quorate_types::codec::{List, Text};
 use quorate_types::contracts::account_address;
 use quorate_types::state::{AssetRules, asset_id};
-use quorate_types::{Address, Amount, Instruction, Word};
+use quorate_types::{Address, Amount, Instruction, Transaction, Word};
 
 #[track_caller]
 pub(crate) fn assert_has(page: &str, parts: &[&str]) {
@@ -71,4 +71,22 @@ fn a_symbol_that_looks_like_another_of_its_issuer_is_marked() {
     assert_has(&create("EUR0"), &["EUR0 (not the look-alike EURO)"]);
     assert_has(&create("UNIT"), &["UNIT (not the native asset)"]);
     assert_has(&create("\u{415}URO"), &[r"(look-alike, spelt &quot;\u{415}URO&quot;)"]);
+}
+
+#[test]
+fn a_list_is_sorted_by_balance_up_to_a_thousand_items() {
+    let (mut chain, _) = Chain::with_payer();
+    let account = |number: u128| Address::from_word(Word::from((1 << 64) + number)).account();
+    let known = chain.page("/explorer/accounts").matches("data-column=\"Account\"").count() as u128;
+    let numbers: Vec<_> = (known..1_000).collect();
+    for part in numbers.chunks(50) {
+        let mut body = chain.body(id(1), pay(id(0), 1));
+        body.instructions =
+            List::new(part.iter().map(|number| pay(account(*number), 1).into()).collect()).unwrap();
+        chain.commit(Transaction::sign(body, CHAIN, &[&key(1)]).unwrap());
+    }
+    assert_has(&chain.page("/explorer/accounts"), &["At least 100 accounts"]);
+    assert_has(&chain.page("/explorer/accounts?sort=balance"), &["Page 1 of 40", "1000 accounts in total"]);
+    chain.send(0, pay(account(1_000), 1));
+    assert_has(&chain.page("/explorer/accounts?sort=balance"), &["too long for that order"]);
 }

@@ -141,6 +141,26 @@ fn holders_of_a_long_history_are_marked_as_incomplete() {
     let read = page.split("its first ").nth(1).unwrap().split(' ').next().unwrap();
     // An overloaded machine can stop even earlier.
     assert!(page.contains("Incomplete") && read.parse::<u32>().unwrap() <= 2_000, "{page}");
+    assert_has(
+        &chain.page(&format!("/explorer/accounts/{HOLDER}/tokens")),
+        &["only a part of the address's transfers"],
+    );
+}
+
+#[test]
+fn an_address_shows_twenty_tokens_and_marks_further_ones() {
+    let (mut chain, _) = Chain::with_payer();
+    let path = format!("/explorer/accounts/{HOLDER}/tokens");
+    for count in 1..=21 {
+        let token = deploy(&mut chain, "", &hex::decode(EMITTER).unwrap());
+        chain.commit(chain.ethereum(Some(token), 0, &transfers(1, Address::default(), HOLDER, word(56))));
+        if count >= 20 {
+            let page = chain.page(&path);
+            assert_has(&page, &[&token.checksummed(), "not reported", "<strong>56</strong> base units"]);
+            assert_eq!(page.matches("data-column=\"Token\"").count(), 20);
+            assert_eq!(page.contains("Incomplete"), count == 21);
+        }
+    }
 }
 
 #[test]
@@ -160,8 +180,10 @@ fn a_list_of_logs_stops_early_in_heavy_blocks_and_continues() {
             page.len()
         );
         listed.extend(here);
-        path =
-            page.split("rel=\"next\" href=\"").nth(1).map(|rest| rest.split('"').next().unwrap().to_owned());
+        path = page
+            .split("rel=\"next\" href=\"")
+            .nth(1)
+            .map(|rest| rest.split('"').next().unwrap().replace("&amp;", "&"));
     }
     assert_eq!(listed, sent.iter().rev().collect::<Vec<_>>());
 }

@@ -33,6 +33,8 @@ pub(super) fn header(explorer: &Explorer, address: Address, filters: &Filters, c
     ];
     let kept = filters.only(&["publisher"]);
     let places = pages.map(|(name, suffix)| (name, kept.url(&format!("{}{suffix}", contract_path(address)))));
+    let held = ("Tokens held", format!("/explorer/accounts/{}/tokens", address.account()));
+    let places: Vec<_> = places.into_iter().chain([held]).collect();
     html! {
         h1 { "Contract" @if let Some(name) = explorer.labels().system_name(address) { " · " (name) } }
         p.subtitle { (full(&address.checksummed())) }

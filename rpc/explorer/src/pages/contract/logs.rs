@@ -4,9 +4,10 @@ use super::header::{header, open};
 use crate::components::decoded::{self, abi_notes, contract_path};
 use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{block_link, count, moment, transaction_link};
-use crate::components::forms::{missing_history, time_pager};
+use crate::components::forms::missing_history;
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
+use crate::components::pager::{Pager, time_order_links};
 use crate::components::tokens;
 use crate::context::Explorer;
 use crate::contract_data::history::{Receipts, logs_of, transactions_of};
@@ -19,6 +20,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
+use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::Address;
 use quorate_types::contracts::Log;
@@ -27,8 +29,8 @@ use quorate_types::contracts::TRANSFER_TOPIC;
 /// The maximum number of logs that a list shows for one transaction.
 const LOGS_MAX: usize = 10;
 
-/// The logs of one contract in one transaction.
-struct Group {
+/// The listed logs of one transaction.
+pub(crate) struct Group {
     transaction: TransactionRow,
     logs: Vec<Log>,
     /// The number of further logs, which the list does not show.
@@ -67,24 +69,13 @@ async fn list(
     let finder = Finder::new(explorer, filters.parse("publisher")?);
     let mut call = transactions_of(address, filters.order()?, filters.cursor());
     call.topic = only_transfers.then_some(TRANSFER_TOPIC);
-    let mut page = explorer.call(&call).await?;
     let is_listed =
-        move |log: &&Log| log.address == address && (!only_transfers || Transfer::of(log).is_some());
-    let read = move |reader: &Reader| {
-        let mut groups = Vec::new();
-        Receipts::default().visit(reader, &mut page, |row, _, receipt| {
-            let mut all = logs_of(receipt).filter(is_listed);
-            let logs: Vec<_> = all.by_ref().take(LOGS_MAX).cloned().collect();
-            if !logs.is_empty() {
-                groups.push(Group { transaction: row.clone(), logs, more: all.count() });
-            }
-        })?;
-        Ok((groups, page))
-    };
-    let (groups, page) = explorer.read(read).await?;
+        move |log: &Log| log.address == address && (!only_transfers || Transfer::of(log).is_some());
+    let (groups, page) = groups(explorer, &call, is_listed).await?;
     let (noun, suffix) = if only_transfers { ("Transfer logs", "transfers") } else { ("logs", "logs") };
     let path = format!("{}/{suffix}", contract_path(address));
-    let pager = time_pager(&path, filters, page.next.as_deref(), !groups.is_empty());
+    let pager = Pager::by_time(&path, filters, page.next.as_deref(), !groups.is_empty());
+    let orders = html! { @if !groups.is_empty() { (time_order_links(&path, filters)) } };
     let results = if groups.is_empty() {
         html! { p { "No " (noun) " found" @if page.next.is_some() { " in the blocks searched so far" } "." } }
     } else if only_transfers {
@@ -94,7 +85,28 @@ async fn list(
         let decoder = finder.decoder(vec![address], Vec::new()).await;
         explorer.render_decoded(decoder, move |labels| log_list(labels, &groups)).await?
     };
-    Ok(html! { (missing_history(page.first_block)) (results) (pager) })
+    Ok(html! { (missing_history(page.first_block)) (orders) (results) (pager) })
+}
+
+/// Runs a search, and returns the logs of its transactions for which `is_listed` holds, with the page that it has read.
+pub(crate) async fn groups(
+    explorer: &Explorer,
+    call: &ListTransactions,
+    is_listed: impl Fn(&Log) -> bool + Send + 'static,
+) -> Result<(Vec<Group>, Page<TransactionRow>), ExplorerError> {
+    let mut page = explorer.call(call).await?;
+    let read = move |reader: &Reader| {
+        let mut groups = Vec::new();
+        Receipts::default().visit(reader, &mut page, |row, _, receipt| {
+            let mut all = logs_of(receipt).filter(|log| is_listed(log));
+            let logs: Vec<_> = all.by_ref().take(LOGS_MAX).cloned().collect();
+            if !logs.is_empty() {
+                groups.push(Group { transaction: row.clone(), logs, more: all.count() });
+            }
+        })?;
+        Ok((groups, page))
+    };
+    explorer.read(read).await
 }
 
 fn more(group: &Group, noun: &str) -> Markup {
@@ -117,7 +129,7 @@ fn log_list(labels: &Labels<'_>, groups: &[Group]) -> Markup {
     }
 }
 
-fn transfer_table(labels: &Labels<'_>, groups: &[Group]) -> Markup {
+pub(crate) fn transfer_table(labels: &Labels<'_>, groups: &[Group]) -> Markup {
     let mut rows = Vec::new();
     for group in groups {
         let row = &group.transaction;
@@ -131,5 +143,5 @@ fn transfer_table(labels: &Labels<'_>, groups: &[Group]) -> Markup {
         }
     }
     let columns = [text("Transaction"), text("From"), text("To"), number("Amount")];
-    table("As reported by the contract's Transfer logs", columns, rows)
+    table("As reported by Transfer logs", columns, rows)
 }

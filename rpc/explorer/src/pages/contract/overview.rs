@@ -7,6 +7,7 @@ use crate::components::formatting::{block_link, count, full, transaction_link};
 use crate::components::instructions_and_events::status_tag;
 use crate::components::labels::Labels;
 use crate::components::layout;
+use crate::components::pager::time_order_links;
 use crate::context::Explorer;
 use crate::contract_data::code::{Contract, Proxy};
 use crate::contract_data::history::{Creation, Origin, creation, transactions_of};
@@ -34,7 +35,8 @@ pub(crate) async fn page(
     let (at, path) = (contract.address, contract_path(contract.address));
     let transactions = match explorer.call(&transactions_of(at, filters.order()?, filters.cursor())).await {
         Err(error @ ExplorerError::BadParameters(_)) => return Err(error.into()),
-        found => found.map(|page| transaction_list::results(&explorer, &path, &filters, &page, None)),
+        Err(error) => Err(error),
+        Ok(page) => Ok(transaction_list::results(&explorer, &path, &filters, page, None).await),
     };
     let top = match filters.cursor() {
         Some(_) => html! {},
@@ -49,6 +51,7 @@ pub(crate) async fn page(
             a href={ "/explorer/accounts/" (at.account()) } { "account page" }
             " has the movements of its balances and its statements."
         }
+        (time_order_links(&path, &filters))
         (section("Cannot load the transactions", transactions))
     };
     Ok(layout::page("Contract", &body).into_response())

@@ -7,16 +7,16 @@
 use super::vault_reports::reports;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{as_of, full, moment};
-use crate::components::forms::time_pager;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
+use crate::components::pager::Pager;
 use crate::components::private_data::{
     collection_path, copies, erasers, lifetime, long_id, member, record_link, record_state, rights,
 };
 use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
-use crate::filters::Filters;
+use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::verify;
 use axum::extract::State;
 use maud::{Markup, html};
@@ -43,7 +43,7 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Markup, PageError> {
     let id: CollectionId = parse_id("id", &id)?;
-    let filters = filters.only(&["before"]);
+    let filters = filters.only(&["before", PAGE, TRAIL]);
     let first: Option<Commitment> = filters.parse("before")?;
     let find = move |reader: &Reader| {
         let found = reader.at_tip(|state| state.judge(read(state, id, first)))?;
@@ -141,6 +141,6 @@ fn records(labels: &Labels<'_>, found: &Collection, filters: &Filters) -> Markup
     let next = oldest.previous.some().map(|commitment| commitment.to_string());
     html! {
         (table("Committed records, newest first. The explorer never shows their contents.", columns, found.records.iter().map(row)))
-        (time_pager(&collection_path(found.id), filters, next.as_deref(), true))
+        (Pager::by_time(&collection_path(found.id), filters, next.as_deref(), true).total(found.count as usize, "record"))
     }
 }

@@ -1,20 +1,26 @@
 //! The list of private data collections, `/explorer/collections?member=`.
 
 use crate::components::error_page::with_form;
-use crate::components::forms::{form, pager, text_field};
+use crate::components::forms::{form, text_field};
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::components::private_data::{member, named_collection};
-use crate::context::{Explorer, PER_PAGE};
+use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::filters::Filters;
+use crate::listing::{List, Sort};
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
 
 const PATH: &str = "/explorer/collections";
+const SORTS: [Sort<CollectionRow>; 1] = [Sort {
+    parameter: "name",
+    name: "Name",
+    compare: |one, other| one.terms.name.to_lowercase().cmp(&other.terms.name.to_lowercase()),
+}];
 
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
     let top = html! {
@@ -36,10 +42,8 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
 pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Markup, ExplorerError> {
     let mut call = ListCollections::default();
     call.member = filters.parse("member")?;
-    call.order = filters.order()?;
-    call.cursor = filters.cursor();
-    call.limit = Some(PER_PAGE);
-    let page = explorer.call(&call).await?;
+    let list = List { path: PATH, noun: "collection", key: "Id", sorts: &SORTS };
+    let page = list.load(explorer, &call, &filters).await?;
     let render = move |labels: &Labels<'_>| {
         let row = |row: &CollectionRow| {
             [
@@ -50,10 +54,11 @@ pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Markup
         };
         let columns = [text("Collection"), text("Members"), number("Records")];
         html! {
+            (page.orders)
             @if page.items.is_empty() { p { "No collections found." } } @else {
-                (table("Collections by id. Different collections can have the same name.", columns, page.items.iter().map(row)))
+                (table("Different collections can have the same name.", columns, page.items.iter().map(row)))
             }
-            (pager(PATH, &filters, &page))
+            (page.pager)
         }
     };
     explorer.render(render).await

@@ -43,7 +43,10 @@ pub(crate) async fn page(
     let filters = filters.only(&["before"]);
     let found = transaction_list::search(&explorer, &filters.clone().with("commitment", commitment)).await;
     let path = record_path(collection, commitment);
-    let transactions = found.map(|page| transaction_list::results(&explorer, &path, &filters, &page, None));
+    let transactions = match found {
+        Ok(page) => Ok(transaction_list::results(&explorer, &path, &filters, page, None).await),
+        Err(error) => Err(error),
+    };
     let body = html! {
         h1 { "Private record" }
         (facts(&explorer.labels(), &record))

@@ -1,0 +1,186 @@
+//! Separates the steps that a transaction's author asked for from the internal ones that tools add around them.
+//!
+//! The internal steps are an intact idempotency guard, a uniqueness marker and the deadline of a payment request. The only
+//! effect among them is the guard's record of the payment's reference, which pages show in its place.
+
+use crate::components::formatting::{count, reference};
+use crate::components::instructions_and_events::{instruction, kind};
+use crate::components::labels::Labels;
+use maud::{Markup, html};
+use quorate_rpc_types::block::TransactionView;
+use quorate_rpc_types::idempotency::{
+    GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
+};
+use quorate_rpc_types::movements::Movement;
+use quorate_types::codec::List;
+use quorate_types::receipt::Event;
+use quorate_types::transaction::ChainTag;
+use quorate_types::{AccountId, Instruction, Step, TransactionBody};
+
+/// Steps with their positions in the transaction.
+type Numbered<'a> = Vec<(usize, &'a Step)>;
+
+/// The steps of one transaction.
+pub(crate) struct Steps<'a> {
+    body: &'a TransactionBody,
+    payments: Vec<KeyedPayment>,
+    /// The payer of a payment request, if the sender only carries that request.
+    pub(crate) carried_for: Option<AccountId>,
+}
+
+impl<'a> Steps<'a> {
+    pub(crate) fn of(body: &'a TransactionBody) -> Self {
+        let mut payments = keyed_payments(body);
+        // A guard that protects nothing only uses up its reference, which must stay visible.
+        payments.retain(|payment| !body.instructions[payment.steps.clone()].iter().all(is_unique_marker));
+        Self { body, payments, carried_for: carried_for(body) }
+    }
+
+    /// Returns the account whose transaction this is for a reader.
+    pub(crate) fn owner(&self) -> AccountId {
+        self.carried_for.unwrap_or(self.body.account)
+    }
+
+    /// Returns the payment to whose guard the step at a position belongs.
+    pub(crate) fn guarded_by(&self, position: usize) -> Option<&KeyedPayment> {
+        self.payments.iter().find(|one| (one.steps.start - GUARD_STEPS..one.steps.start).contains(&position))
+    }
+
+    /// Returns the steps that readers see, and then the internal ones. The first list is never empty.
+    fn split(&self) -> (Numbered<'a>, Numbered<'a>) {
+        let is_own = |(position, step): &(usize, &Step)| {
+            let is_deadline = *position == 0 && self.carried_for.is_some();
+            !is_deadline && !is_unique_marker(step) && self.guarded_by(*position).is_none()
+        };
+        let all = self.body.instructions.iter().enumerate();
+        let (own, internal): (Vec<_>, Vec<_>) = all.clone().partition(is_own);
+        if own.is_empty() { (all.collect(), Vec::new()) } else { (own, internal) }
+    }
+
+    /// Returns the type of each step that is not internal.
+    pub(crate) fn kinds(&self) -> Vec<String> {
+        self.split().0.iter().map(|(_, step)| kind(&step.instruction)).collect()
+    }
+
+    /// Returns whether an event only reports that a guard recorded its reference.
+    pub(crate) fn is_internal(&self, event: &Event) -> bool {
+        let Event::DataPut { namespace, key } = event else { return false };
+        self.payments.iter().any(|payment| payment.payer == *namespace && payment.key.entry_key() == *key)
+    }
+
+    /// Returns the reference of each movement. `movements` are in execution order, and may lack those that a filter removed.
+    pub(crate) fn references(&self, movements: &[Movement]) -> Vec<Option<IdempotencyKey>> {
+        let mut steps = self.body.instructions.iter().enumerate();
+        let reference = |movement: &Movement| {
+            let payment = if movement.contract || movement.from.and(movement.to).is_none() {
+                // Only a transfer can be traced to its step.
+                self.payments
+                    .first()
+                    .filter(|payment| payment.steps == (GUARD_STEPS..self.body.instructions.len()))
+            } else {
+                let (position, _) = steps.find(|(_, step)| self.causes(step, movement))?;
+                self.payments.iter().find(|payment| payment.steps.contains(&position))
+            };
+            // Anybody can put a guard around another account's step.
+            payment.filter(|payment| movement.from == Some(payment.payer)).map(|payment| payment.key.clone())
+        };
+        movements.iter().map(reference).collect()
+    }
+
+    fn causes(&self, step: &Step, movement: &Movement) -> bool {
+        let Instruction::Transfer { to, asset, amount, memo } = &step.instruction else { return false };
+        (Some(self.body.actor(step)), Some(*to), *asset, *amount, memo)
+            == (movement.from, movement.to, movement.asset, movement.amount, &movement.memo)
+    }
+
+    /// Returns the first reference that the transaction's owner uses.
+    pub(crate) fn first_reference(&self) -> Option<IdempotencyKey> {
+        self.payments.iter().find(|payment| payment.payer == self.owner()).map(|payment| payment.key.clone())
+    }
+
+    /// Returns the rows of a details table that name the sender, or else the payer, and all references.
+    pub(crate) fn sender_rows(&self, labels: &Labels<'_>) -> Vec<(&'static str, Markup)> {
+        let mut rows = match self.carried_for {
+            Some(payer) => vec![("Payer", labels.account(payer))],
+            None => {
+                vec![("Sender", labels.account(self.body.account)), ("Nonce", html! { (self.body.nonce) })]
+            }
+        };
+        let list = html! {
+            @for payment in &self.payments { div {
+                (reference(&payment.key))
+                @if payment.payer != self.owner() { " of " (labels.account(payment.payer)) }
+            } }
+        };
+        rows.extend((!self.payments.is_empty()).then_some(("Reference", list)));
+        rows
+    }
+
+    /// Lists the steps that are not internal, under their numbers in the transaction.
+    pub(crate) fn list(&self, labels: &Labels<'_>) -> Markup {
+        self.numbered(labels, &self.split().0)
+    }
+
+    /// Shows the internal steps in a closed section, followed by `more`. The section is open if the step at `failed` is in it.
+    pub(crate) fn folded(&self, labels: &Labels<'_>, failed: Option<usize>, more: &Markup) -> Markup {
+        let (_, internal) = self.split();
+        html! {
+            @if !internal.is_empty() {
+                details #internal open[internal.iter().any(|(position, _)| Some(*position) == failed)] {
+                    summary { (count(internal.len(), "internal step")) }
+                    p.note {
+                        "Tools add these steps to pay a reference only once, to keep equal payments apart, or to let a "
+                        "payment request expire."
+                    }
+                    (self.numbered(labels, &internal))
+                    @if self.carried_for.is_some() {
+                        p {
+                            "The carrier " (labels.account(self.body.account)) " sent this transaction for the payer, with its "
+                            "own nonce " (self.body.nonce) "."
+                        }
+                    }
+                    (more)
+                }
+            }
+        }
+    }
+
+    fn numbered(&self, labels: &Labels<'_>, steps: &[(usize, &Step)]) -> Markup {
+        html! {
+            ol.steps {
+                @for (position, step) in steps {
+                    li value=(position) { (instruction(labels, self.body.actor(step), &step.instruction)) }
+                }
+            }
+        }
+    }
+}
+
+/// Returns the sponsor of a transaction that has the form of a payment request: a deadline, and then only steps of that sponsor.
+fn carried_for(body: &TransactionBody) -> Option<AccountId> {
+    let payer = body.sponsor.filter(|payer| *payer != body.account)?;
+    let (first, rest) = body.instructions.split_first()?;
+    let is_request =
+        is_deadline(first) && !rest.is_empty() && rest.iter().all(|step| step.actor == Some(payer));
+    is_request.then_some(payer)
+}
+
+#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "deadlines need protocol version 3"))]
+const fn is_deadline(step: &Step) -> bool {
+    #[cfg(feature = "v0_5")]
+    return matches!(step.instruction, Instruction::RequireTimeBefore { .. });
+    #[cfg(not(feature = "v0_5"))]
+    false
+}
+
+/// Rebuilds a transaction's body from the API's form, except for its chain. Returns `None` if the steps do not fit.
+pub(crate) fn body_of(view: &TransactionView) -> Option<TransactionBody> {
+    Some(TransactionBody {
+        chain: ChainTag([0; 4]),
+        account: view.account,
+        nonce: view.nonce,
+        valid_until: view.valid_until,
+        sponsor: view.sponsor,
+        instructions: List::new(view.instructions.clone()).ok()?,
+    })
+}

@@ -1,0 +1,112 @@
+//! The Solidity tokens of an address with their transfers, `/explorer/accounts/{address}/tokens`.
+//!
+//! A token can be sent to any Ethereum address, so this page also exists for an address without an account.
+
+use crate::components::account_header::account_header;
+use crate::components::decoded::contract_path;
+use crate::components::error_page::{PageError, with_form};
+use crate::components::formatting::{full, short};
+use crate::components::forms::missing_history;
+use crate::components::labels::Labels;
+use crate::components::layout::{number, table, text};
+use crate::components::pager::{Pager, time_order_links};
+use crate::components::tokens::{amount, symbol};
+use crate::context::Explorer;
+use crate::contract_data::holdings::{Holding, Holdings, holdings, transfer_with, transfers_of};
+use crate::decoder::Decoder;
+use crate::error::ExplorerError;
+use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::filters::Filters;
+use crate::pages::contract::logs::{groups, transfer_table};
+use crate::token_transfers::with_decimals;
+use axum::extract::State;
+use axum::response::Response;
+use maud::{Markup, html};
+use quorate_rpc_types::state::Account;
+use quorate_types::contracts::account_address;
+use quorate_types::{AccountId, Address};
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    Segment(address): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
+) -> Result<Response, PageError> {
+    let id: AccountId = parse_id("address", &address)?;
+    let (holder, top) = match (explorer.backend.account(Account::new(id)).await, id.wallet_address()) {
+        (Ok(_), _) => (account_address(id), account_header(&explorer.labels(), id, "Tokens")),
+        (Err(ExplorerError::NotFound { .. }), Some(holder)) => (holder, header_without_account(holder)),
+        (Err(error), _) => return Err(error.into()),
+    };
+    let path = format!("/explorer/accounts/{id}/tokens");
+    Ok(with_form("Tokens", &top, lists(&explorer, path, holder, filters).await))
+}
+
+fn header_without_account(holder: Address) -> Markup {
+    html! {
+        h1 { "Tokens" }
+        p.subtitle { (full(&holder.checksummed())) }
+        p { "This address has no account on the chain, but Solidity tokens can still be sent to it." }
+    }
+}
+
+async fn lists(
+    explorer: &Explorer,
+    path: String,
+    holder: Address,
+    filters: Filters,
+) -> Result<Markup, ExplorerError> {
+    let call = transfers_of(holder, &filters)?;
+    let (groups, page) = groups(explorer, &call, move |log| transfer_with(holder, log).is_some()).await?;
+    let held = holdings(explorer, holder, &filters).await?;
+    let mut decoder = Decoder::default();
+    decoder.tokens.extend(held.found.iter().map(|holding| (holding.address, holding.token.clone())));
+    let render = move |labels: &Labels<'_>| {
+        html! {
+            (missing_history(page.first_block))
+            @if held.is_cut || filters.cursor().is_some() {
+                p.badge.warn {
+                    "⚠ Incomplete: these tokens come from only a part of the address's transfers, starting with those on this "
+                    "page. The other pages of transfers may show further tokens."
+                }
+            }
+            @if groups.is_empty() {
+                p { "No transfers of Solidity tokens found" @if page.next.is_some() { " in the blocks searched so far" } "." }
+            } @else {
+                (balances(labels, &held))
+                h2 #transfers { "Token transfers" }
+                (time_order_links(&path, &filters))
+                (transfer_table(labels, &groups))
+            }
+            (Pager::by_time(&path, &filters, page.next.as_deref(), !groups.is_empty()))
+        }
+    };
+    explorer.render_decoded(decoder, render).await
+}
+
+fn balances(labels: &Labels<'_>, held: &Holdings) -> Markup {
+    let row = |holding: &Holding| {
+        let token = holding.address;
+        [
+            html! {
+                a href=(contract_path(token)) {
+                    @if let Some(symbol) = symbol(labels, token) { span.name { (symbol) } " " }
+                    (short(&token.checksummed()))
+                }
+            },
+            html! { @if holding.is_unique { "ERC-721" } @else { "ERC-20" } },
+            match holding.balance {
+                Some(balance) if holding.is_unique => html! { strong { (with_decimals(balance, 0)) } },
+                Some(balance) => amount(labels, token, balance),
+                None => html! { "not reported" },
+            },
+        ]
+    };
+    let columns = [text("Token"), text("Standard"), number("Balance")];
+    html! {
+        (table("Current balances, as each token's contract reports them", columns, held.found.iter().map(row)))
+        p.note {
+            "Symbols, balances and transfers are each contract's own claim. Anybody can deploy a token with any symbol and "
+            "report a transfer from or to any address, so check the contract's address."
+        }
+    }
+}
