@@ -19,9 +19,10 @@ use quorate_types::ids::{MerkleRoot, ValidatorSetHash};
 use quorate_types::instruction::Step;
 use quorate_types::proof::{EpochEnd, Proof, ProofError};
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
+use quorate_types::transaction::ChainTag;
 use quorate_types::{
     AccountId, BlockHash, CertifiedHeader, CommitCertificate, Epoch, Header, Height, Nonce, PublicKey,
-    ResultHash, StateRoot, TimestampMs, Transaction, TransactionId,
+    ResultHash, StateRoot, TimestampMs, Transaction, TransactionBody, TransactionId,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -329,6 +330,18 @@ pub struct LightView {
     /// The last block of each completed epoch together with the next validator set, oldest first and at most 100. The
     /// list is empty if the requested epoch has not ended.
     pub ends: Vec<EpochEnd>,
+}
+
+impl TransactionView {
+    /// Returns the transaction's body for functions that explain it, or `None` if the number of instructions is impossible.
+    ///
+    /// The view does not name its chain, so the body's `chain` is zero. Do not sign or hash it.
+    #[must_use]
+    pub fn body_without_chain(&self) -> Option<TransactionBody> {
+        let &Self { account, nonce, valid_until, sponsor, .. } = self;
+        let instructions = List::new(self.instructions.clone()).ok()?;
+        Some(TransactionBody { chain: ChainTag([0; 4]), account, nonce, valid_until, sponsor, instructions })
+    }
 }
 
 impl From<&Transaction> for TransactionView {
