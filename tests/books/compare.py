@@ -145,7 +145,7 @@ def check_records(workload: Workload, tables: Tables) -> None:
             net[row["height"], row["tx_index"]][row["account"], row["asset"]] += row["amount"] * (1 if row["direction"] == "in" else -1)
     same("the net effects of contract calls", net, workload.contract_changes)
     assert any(row["kind"] == "contract" and row["asset"] != NATIVE for row in tables["movements"]), "no contract has moved a linked asset"
-    calls = [row for row in tables["payments"] if row["kind"] == "contract" and row["asset"] != NATIVE]
+    calls = [row for row in tables["gross_movements"] if row["kind"] == "contract" and row["asset"] != NATIVE]
     sent_in_calls = sorted((one for one in workload.token_transfers if one[-1]), key=lambda transfer: transfer[:2])
     same("the transfers within contract calls", [picked(row, *columns[:-1]) for row in calls], sent_in_calls)
     for table, column in (("movements", "memo"), ("data_entries", "key"), ("data_entries", "value"), ("documents", "metadata")):

@@ -238,6 +238,19 @@ def released_forms(books: Books) -> list[bytes]:
     return [books.download(account, form) for account in books.model.addresses for form in forms]
 
 
+def check_net_option(books: Books, released: Path | None) -> None:
+    """Checks that `--net` prints the released lines and columns, with and without a proof."""
+    account, euro = books.owners[1].address, books.tokens[0]
+    command = ["statement", account, "--asset", euro, "--format", "csv"]
+    expected = books.download(account, f".csv?asset={euro}").decode().splitlines()
+    assert "reference" not in expected[0]
+    if released:
+        assert run(released, *command, "--rpc", books.net.url).stdout.splitlines() == expected
+    for options in ([], ["--genesis", books.net.genesis], ["--proof", books.net.directory / "net.proof"]):
+        done = books.net.cli(*command, "--net", *options)
+        assert done.stdout.splitlines() == expected and "has not served" not in done.stderr, options
+
+
 def check_fallback(books: Books) -> None:
     """Checks that the current program warns about the net lines of a released node."""
     for options in ([], ["--genesis", books.net.genesis]):
@@ -263,11 +276,12 @@ def main() -> int:
             if options.released:
                 check_fallback(books)
         with started(options.program, directory, 1, port):
-            until("the index is complete", lambda: books.net.cli("statement", books.admin.address, check=False).returncode == 0)
+            until("the index is complete", lambda: books.net.cli("query", "accounts", check=False).returncode == 0)
             assert released_forms(books) == forms
             books.call_randomly(options.calls - options.calls // 2)
             assert all(books.model.cases.values()), books.model.cases
             check_model(books, options.released)
+            check_net_option(books, options.released)
             for check in (check_limits_of_the_proof, check_references, check_wallet_value, check_version_4):
                 check(books)
     lines = sum(map(len, books.model.lines.values()))

@@ -81,7 +81,7 @@ def check_false_blocks(net: Devnet, database: Database, port: int) -> None:
 
 
 UNDO_VERSION_6 = (
-    "DROP VIEW payments; DROP VIEW account_names; DROP TABLE payment_references; DROP TABLE call_transfers; "
+    "DROP VIEW gross_movements; DROP VIEW account_names; DROP TABLE payment_references; DROP TABLE call_transfers; "
     "DROP INDEX accounts_by_display_address; ALTER TABLE accounts DROP COLUMN display_address; "
     "ALTER TABLE data_entries DROP COLUMN display_name; DELETE FROM quorate_migrations WHERE version = 6"
 )

@@ -157,7 +157,8 @@ def check_shown(books: Books) -> None:
     for path in (f"accounts/{address}", "search?q=drop+table"):
         page = get(net, f"/explorer/{path}")
         assert name in html.unescape(page) and HOSTILE not in page, path
-    same("a wallet's address", net.cli("query", "account", WALLET).stdout.split()[:2], ["address", WALLET])
+    wallet = dict(line.split()[:2] for line in net.cli("query", "account", WALLET).stdout.splitlines() if " " in line.strip())
+    same("a wallet's addresses", picked(wallet, "address", "ethereum"), (net.call("account", address=WALLET)["bech32m"], WALLET))
     assert WALLET in net.cli("query", "accounts", "--all").stdout
     net.cli("tx", "set-keys", "--with", address, "--key", books.files[books.stranger], "--wait")
     same("a key in an address's form", net.call("account", address=books.stranger.address)["keys"], [{"key": books.payer.address, "weight": 1}])
@@ -198,7 +199,10 @@ def check_references(books: Books) -> None:
         found = net.call("tx_search", query=f"reference = '{reference}'")["transactions"]
         same(f"the search for {reference}", [one["id"] for one in found], ids)
         page = get(net, "/explorer/search?q=" + quote(f'"{reference}"'))
-        assert ("paid this reference" in page) == bool(ids) and all(one in page for one in ids) and HOSTILE not in page, reference
+        assert ("with this reference" in page) == bool(ids) and all(one in page for one in ids) and HOSTILE not in page, reference
+    empty = send(payer, books.guarded("INV-5", step("require_height_below", height=2**52)))
+    page = get(net, "/explorer/search?q=INV-5")
+    assert empty["id"] in page and "Transactions with this reference" in page and "paid" not in page, "a guard alone is no payment"
     assert carried["id"] in net.cli("query", "transactions", "--reference", "INV-3").stdout
     assert f"INV-3 (of {books.address(payer)})" in net.cli("query", "tx", carried["id"]).stdout
 
@@ -207,7 +211,7 @@ def check_references(books: Books) -> None:
     expected = [(1, "1", *paying), (2, HOSTILE, *paying), (3, "INV-3", *paying), (5, None, carrier.address, books.address(carrier), None)]
     for database in books.databases:
         columns = "amount, reference, sender, sender_address, sender_name"
-        rows = database.rows(f"SELECT {columns} FROM payments WHERE height >= {alone['height']} ORDER BY height, event_index")
+        rows = database.rows(f"SELECT {columns} FROM gross_movements WHERE height >= {alone['height']} ORDER BY height, event_index")
         same(f"the payments in {database.name}", [tuple(row.values()) for row in rows], [*expected, (4, "INV-4", *paying)])
         rows = database.rows(f"SELECT account, amount FROM postings WHERE height = {carried['height']} AND direction = 'out' ORDER BY line")
         same("the carried debits", [tuple(row.values()) for row in rows], [(payer.address, 2), (payer.address, 3), (carrier.address, 5)])
@@ -221,6 +225,8 @@ def check_migration(books: Books, server: Server, released: Path | None) -> None
     tables = read_tables(books.databases[0], may_be_empty=TABLES)
     older: list[Database] = [Sqlite(net.directory / "older.sqlite"), server.create("older")]
     for database in older:
+        # The manual's payments backend has a table of this name.
+        database.execute("CREATE TABLE payments (invoice TEXT)")
         run(released or net.program, "index", "--rpc", net.url, "--database", database.location, "--exit-when-caught-up")
         if not released:
             database.execute(UNDO_VERSION_6)
@@ -228,6 +234,28 @@ def check_migration(books: Books, server: Server, released: Path | None) -> None
     for database in [books.databases[1], *older]:
         for name, rows in read_tables(database, may_be_empty=TABLES).items():
             same(f"the table {name} in {database.name}", rows, tables[name])
+
+
+def check_leaving(books: Books) -> None:
+    """Checks that an account loses its name with its organisation, although both data entries remain."""
+    net, workload, payer, address = books.net, books.workload, books.payer, books.address(books.payer)
+    home = net.directory / "validator-0"
+    net.cli("validator", "upgrade", "--home", home, "--out", home / "upgrade.yes", "--key", workload.admin_file)
+
+    def move(organisation: str | None) -> None:
+        change = step("move_account", account=payer, organisation=organisation)
+        workload.must(workload.admin, change, {**change, "actor": payer.address}, co_signers=(payer,))
+
+    def is_shown() -> list[bool]:
+        texts = [html.unescape(get(net, f"/explorer/{path}")) for path in (f"accounts/{address}", "search?q=drop+table")]
+        return [f": {HOSTILE}" in text for text in (*texts, net.cli("query", "account", address).stdout)]
+
+    books.is_named(HOSTILE)
+    same("the name's places", is_shown(), [True] * 3)
+    for organisation in (None, books.other_bank):
+        move(organisation)
+        books.is_named(None)
+        same("the name's places", is_shown(), [False] * 3)
 
 
 def main() -> None:
@@ -245,7 +273,9 @@ def main() -> None:
             check(books)
             print(f"passed: {check.__name__}", flush=True)
         check_migration(books, server, options.released)
-        print("passed: check_migration")
+        print("passed: check_migration", flush=True)
+        check_leaving(books)
+        print("passed: check_leaving")
 
 
 if __name__ == "__main__":

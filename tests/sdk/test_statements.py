@@ -47,6 +47,12 @@ def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_p
     assert json.loads(printed)["unproven"] == part.unproven
 
 
+def test_net_lines_remain_available_with_and_without_a_proof(devnet, client, books):
+    net = client.proof("statement", address=books.me, asset=books.chf.id, gross=False).verify_statement(devnet.genesis)
+    assert (net.verified, net.gross, [one.reference for one in net.movements]) == (True, False, [None] * 3)
+    assert ["reference" in line for line in client.api.iter_statement(books.me, books.chf.id)] == [False] * 3
+
+
 def test_a_statement_has_references_unless_the_node_lacks_gross_lines(devnet, client, books):
     whole = client.statement(books.me, books.chf)
     assert (whole.gross, [one.reference for one in whole.movements]) == (True, ["CHF-1", None, None])

@@ -77,7 +77,9 @@ impl StatementPages {
         check: impl Fn(&Statement) -> Result<(), Error>,
     ) -> Result<Self, Error> {
         session.trusted()?;
-        let (params, mut whole) = (json!(call), None::<Self>);
+        let (mut params, mut whole) = (json!(call), None::<Self>);
+        // The SDK asks for gross lines unless the parameter is present.
+        params["gross"] = json!(call.gross);
         for (number, saved) in (1..).zip(statement_parts(session.node.clone(), params.clone())) {
             let saved = saved?;
             let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {

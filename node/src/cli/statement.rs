@@ -34,6 +34,9 @@ pub(crate) struct StatementArgs {
     asset: Option<AssetArg>,
     #[command(flatten)]
     period: Period,
+    /// List each contract call with its net effect, and omit references. The lines and CSV columns are then those of release 0.5.0.
+    #[arg(long)]
+    net: bool,
     #[command(flatten)]
     export: Export,
     /// Also save the statement with its proofs to this file, which `quorate proof verify` checks offline.
@@ -72,7 +75,7 @@ fn fetch(args: &StatementArgs, session: &Session) -> Result<StatementPages, CliE
     call.address = args.address.find(&session.node)?;
     call.asset = args.asset.as_ref().map(|asset| asset.find(&session.node)).transpose()?;
     (call.from, call.to) = (args.period.from, args.period.to);
-    call.gross = true;
+    call.gross = !args.net;
     if args.proof.is_none() && session.trust.is_none() {
         return StatementPages::fetch(session, call);
     }

@@ -1,11 +1,18 @@
 //! The names of accounts, which come from their organisations or from the genesis document.
 
 use crate::components::labels::Labels;
+use crate::error::ExplorerError;
 use quorate_rpc_types::account_names::AccountNameView;
 use quorate_types::AccountId;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::Mutex;
+
+/// The time for which searches share one reading of all display names.
+const DIRECTORY_LIFETIME: Duration = Duration::from_secs(10);
 
 /// Returns the display name that an account's organisation has given it. Its text starts with the organisation's name.
 pub(crate) fn display_name(labels: &Labels<'_>, account: AccountId) -> Option<AccountNameView> {
@@ -21,7 +28,36 @@ impl StateReader for PageState<'_> {
     }
 }
 
-/// The names of the accounts that the genesis document names.
+/// The display names that the search box compares.
+#[derive(Debug)]
+pub(crate) struct Directory {
+    pub(crate) names: Vec<AccountNameView>,
+    /// Whether all accounts of all organisations were read.
+    pub(crate) is_complete: bool,
+}
+
+/// The latest [`Directory`] and its time. Reading one takes thousands of state entries, and anybody can search.
+#[derive(Debug, Default)]
+pub(crate) struct DirectoryCache(Mutex<Option<(Instant, Arc<Directory>)>>);
+
+impl DirectoryCache {
+    /// Returns a recent directory, and runs `read` only if there is none. Other searches wait for that.
+    pub(crate) async fn get(
+        &self,
+        now: Instant,
+        read: impl Future<Output = Result<Directory, ExplorerError>>,
+    ) -> Result<Arc<Directory>, ExplorerError> {
+        let mut latest = self.0.lock().await;
+        if let Some((_, directory)) = latest.as_ref().filter(|(time, _)| now < *time + DIRECTORY_LIFETIME) {
+            return Ok(Arc::clone(directory));
+        }
+        let directory = Arc::new(read.await?);
+        *latest = Some((now, Arc::clone(&directory)));
+        Ok(directory)
+    }
+}
+
+/// The names of the accounts that the genesis document names, and the recently read display names.
 #[derive(Debug, Default, Deserialize)]
 pub(crate) struct Names {
     #[serde(default)]
@@ -29,6 +65,8 @@ pub(crate) struct Names {
     /// The position of each account in `accounts`.
     #[serde(skip)]
     positions: BTreeMap<AccountId, usize>,
+    #[serde(skip)]
+    pub(crate) directory: DirectoryCache,
 }
 
 #[derive(Debug, Deserialize)]
@@ -58,5 +96,19 @@ impl Names {
 
     pub(crate) fn accounts(&self) -> impl Iterator<Item = AccountId> {
         self.accounts.iter().map(|one| one.address)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn searches_share_one_reading_until_it_is_too_old() {
+        let (cache, start) = (DirectoryCache::default(), Instant::now());
+        let read = |is_complete| async move { Ok(Directory { names: Vec::new(), is_complete }) };
+        assert!(cache.get(start, read(true)).await.unwrap().is_complete);
+        assert!(cache.get(start + DIRECTORY_LIFETIME / 2, read(false)).await.unwrap().is_complete);
+        assert!(!cache.get(start + DIRECTORY_LIFETIME, read(false)).await.unwrap().is_complete);
     }
 }

@@ -19,7 +19,7 @@ const MIGRATIONS: [&str; 6] = [
     include_str!("../migrations/postgres/0005_actions.sql"),
     concat!(
         include_str!("../migrations/postgres/0006_books.sql"),
-        include_str!("../migrations/0006_payments.sql")
+        include_str!("../migrations/0006_gross_movements.sql")
     ),
 ];
 /// The statements that start a write transaction. The advisory lock's key is "quorate" in ASCII. The timeouts

@@ -18,7 +18,7 @@ const MIGRATIONS: [&str; 6] = [
     include_str!("../migrations/sqlite/0005_actions.sql"),
     concat!(
         include_str!("../migrations/sqlite/0006_books.sql"),
-        include_str!("../migrations/0006_payments.sql")
+        include_str!("../migrations/0006_gross_movements.sql")
     ),
 ];
 /// How long a statement waits for another writer before it fails and the indexer retries.

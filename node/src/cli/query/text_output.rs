@@ -9,25 +9,24 @@ use quorate_procedures::receipts::{failure, private_event_row};
 use quorate_procedures::system_state::Rows;
 use quorate_procedures::tx::signer_name;
 use quorate_rpc_client::types::address::visible;
-use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer, TransactionView};
+use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
 use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
-use quorate_rpc_client::types::idempotency::{KeyedPayment, keyed_payments};
+use quorate_rpc_client::types::idempotency::keyed_payments;
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
 use quorate_rpc_client::types::status::PendingNonceView;
 use quorate_rpc_client::types::sync::{Searched, SyncView};
-use quorate_types::codec::List;
 use quorate_types::crypto::KeyKind;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
 use quorate_types::receipt::Event;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{AccountId, ChainId, Instruction, Nonce, TransactionBody, ValidatorIndex};
+use quorate_types::{AccountId, Instruction, Nonce, ValidatorIndex};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -121,7 +120,7 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
         ("nonce", said.nonce.to_string()),
     ];
     rows.extend(said.sponsor.map(|sponsor| ("sponsor", visible(sponsor))));
-    let payments = payments(said);
+    let payments = said.body_without_chain().as_ref().map(keyed_payments).unwrap_or_default();
     for (position, instruction) in said.instructions.iter().enumerate() {
         if let Some(payment) = payments.iter().find(|payment| payment.steps.start == position) {
             rows.push((
@@ -140,16 +139,8 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     table(&rows)
 }
 
-/// Returns a transaction's payments that have a reference. Those do not depend on the chain.
-fn payments(said: &TransactionView) -> Vec<KeyedPayment> {
-    let &TransactionView { account, nonce, valid_until, sponsor, .. } = said;
-    let Ok(instructions) = List::new(said.instructions.clone()) else { return Vec::new() };
-    let chain = ChainId([0; 32]).into();
-    keyed_payments(&TransactionBody { chain, account, nonce, valid_until, sponsor, instructions })
-}
-
 pub(super) fn account(account: &AccountView, name: Rows, standing: Rows, units: &Units) -> String {
-    let mut rows = vec![("address", visible(account.address))];
+    let mut rows = vec![("address", account.address.bech32m())];
     rows.extend(name);
     rows.extend([
         ("in hex", account.address.to_string()),
@@ -159,6 +150,7 @@ pub(super) fn account(account: &AccountView, name: Rows, standing: Rows, units: 
         ("work left", format!("{} work units", account.quota.work_left)),
         ("storage", format!("{} bytes of state", account.quota.state_bytes)),
     ]);
+    rows.extend(account.address.wallet_address().map(|address| ("ethereum", address.checksummed())));
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
     }

@@ -1,7 +1,7 @@
 //! The searches of the search box that can have several results: asset symbols, the names of organisations and
 //! accounts, references, memos, document hashes and the commitments of private records.
 
-use crate::account_names::display_name;
+use crate::account_names::{Directory, display_name};
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
 use crate::context::Explorer;
@@ -9,9 +9,11 @@ use crate::error::ExplorerError;
 use crate::filters::Filters;
 use crate::pages::{asset_list, transaction_list};
 use maud::{Markup, html};
+use quorate_rpc_types::account_names::AccountNameView;
 use quorate_rpc_types::lists::{ListAccounts, ListOrganisations};
 use quorate_rpc_types::state::{OrganisationView, PER_PAGE_MAX};
 use quorate_types::{AccountId, Digest};
+use std::time::Instant;
 
 /// The number of pages of organisations whose names are compared. Names have no index.
 const ORGANISATION_PAGES: u32 = 10;
@@ -68,19 +70,18 @@ impl Results {
     /// Adds the accounts whose display name, together with the organisation's, contains `text` in any case. Display names are not
     /// unique, so the search box lists even a single match.
     pub(crate) async fn add_accounts(&mut self, explorer: &Explorer, text: &str) {
-        let (accounts, is_complete) = match members(explorer).await {
-            Ok(found) => found,
+        let directory = match explorer.names.directory.get(Instant::now(), directory(explorer)).await {
+            Ok(directory) => directory,
             Err(error) => return self.sections.push(notice("Cannot search the names of accounts", &error)),
         };
-        let (part, shared) = (text.to_lowercase(), explorer.clone());
+        let (part, shared, is_complete) = (text.to_lowercase(), explorer.clone(), directory.is_complete);
         let search = move |_: &_| {
             let labels = shared.labels();
-            let names = accounts.into_iter().filter_map(|account| display_name(&labels, account));
-            let found = names.filter(|name| name.to_string().to_lowercase().contains(&part));
-            Ok(found
-                .take(PER_PAGE_MAX as usize)
-                .map(|name| (name.address, labels.account(name.address)))
-                .collect())
+            let has_part = |name: &AccountNameView| name.to_string().to_lowercase().contains(&part);
+            let found = directory.names.iter().filter(|name| has_part(name)).take(PER_PAGE_MAX as usize);
+            // A name may have changed since the directory was read.
+            let current = found.filter_map(|name| display_name(&labels, name.address)).filter(has_part);
+            Ok(current.map(|name| (name.address, labels.account(name.address))).collect())
         };
         let found: Vec<_> = match explorer.read(search).await {
             Ok(found) => found,
@@ -101,7 +102,7 @@ impl Results {
     /// Adds the transactions that have a payment with the reference `text`, that recorded the document with that digest, that
     /// committed or erased the private record with that commitment, or that have its words in a memo.
     pub(crate) async fn add_transactions(&mut self, explorer: &Explorer, text: &str) {
-        self.add_matches(explorer, "reference", text, "Transactions that paid this reference").await;
+        self.add_matches(explorer, "reference", text, "Transactions with this reference").await;
         let text = text.to_ascii_lowercase();
         if text.parse::<Digest>().is_err() {
             return self
@@ -134,6 +135,18 @@ impl Results {
             Err(error) => self.sections.push(notice("Cannot search memos and documents", &error)),
         }
     }
+}
+
+/// Reads the display names of the organisations' accounts.
+async fn directory(explorer: &Explorer) -> Result<Directory, ExplorerError> {
+    let (accounts, is_complete) = members(explorer).await?;
+    let shared = explorer.clone();
+    let read = move |_: &_| {
+        let labels = shared.labels();
+        let names = accounts.into_iter().filter_map(|account| display_name(&labels, account)).collect();
+        Ok(Directory { names, is_complete })
+    };
+    explorer.read(read).await
 }
 
 /// Returns accounts that belong to an organisation, and whether those are all of them.

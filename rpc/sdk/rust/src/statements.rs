@@ -68,7 +68,7 @@ impl Client {
     /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
     /// the client has a genesis document. The fields `cursor`, `limit`, `prove` and `gross` are ignored. The
     /// statement has gross lines, unless the node is of release 0.5.0 or earlier. To read a long statement in constant memory,
-    /// or one with net lines, use [`Self::list`].
+    /// or one with net lines, use [`Self::list`]. For verified net lines, call [`Self::proof`] with `"gross": false`.
     ///
     /// # Errors
     /// Fails if no node has the history of the whole period. A verifying client also fails if the account's

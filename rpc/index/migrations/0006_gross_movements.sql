@@ -1,6 +1,6 @@
 -- Each amount with its real payer, its reference, and its parties as people see them. Both databases use this file.
 
-CREATE VIEW payments AS
+CREATE VIEW gross_movements AS
 SELECT p.height, p.tx_index, p.event_index, p.transfer_index, b.time, t.id AS transaction_id, p.kind, p.asset, p.amount,
        r.reference, p.memo_text,
        p.sender,
