@@ -191,6 +191,38 @@ def test_only_the_author_withdraws_and_the_references_stay_free(client, office):
     assert client.submit_request(again).state == "paid" and office.paid() == 1
 
 
+def test_an_author_withdraws_all_its_requests_without_their_files(devnet, client, office):
+    before = office.admin.transfer(office.payer, client.native(1)).height
+    requests = [office.request(count) for count in (1, 1, 1, 1, 1, PART + 1)]
+    assert client.submit_request(office.approve(requests[1])).state == "paid"
+    other = office.admin.request_payments(office.payer, office.payments(1), HOUR)
+
+    def hide(call, forward):
+        is_stale = call["method"] == "account" and call["params"]["address"] != office.clerk_key.public_key
+        return forward({**call, "params": {**call["params"], "height": before, "min_height": None}} if is_stale else None)
+
+    with Proxy(devnet.urls[0], hide) as liar, devnet.client([liar.url]) as fooled:
+        assert isinstance(refusal(fooled.account(office.clerk_key).withdraw_all_requests), errors.Unverified)
+    assert [office.clerk.withdraw_all_requests() for _ in range(2)] == [5, 0]
+    assert [client.review_request(one).state for one in [*requests, other]] == ["withdrawn", "paid", *["withdrawn"] * 4, "waiting"]
+
+
+def test_a_node_cannot_fake_a_withdrawal_or_an_unused_reference(devnet, client, office):
+    request = office.request()
+
+    def lie(call, forward):
+        if call["method"] == "broadcast_tx_sync":
+            return {"result": {"id": "00" * 32}}
+        if call["method"] == "signed_tx_status":
+            return {"result": {"status": "unknown", "reason": "no_history", "message": "", "height": 1}}
+        return {"error": {"code": 1014, "message": "", "data": {"reason": "not_provable"}}} if call["method"] == "data_many" else forward()
+
+    with Proxy(devnet.urls[0], lie) as liar, devnet.client([liar.url]) as fooled:
+        assert refusal(fooled.reference_states, office.payer, office.payments(1)).reason == "not_provable"
+        assert isinstance(refusal(fooled.account(office.clerk_key).withdraw_request, request), errors.OutcomeUnknown)
+    assert client.review_request(request).state == "waiting"
+
+
 def test_a_cancelled_reference_can_never_be_paid(devnet, client, office):
     request = office.approve(office.request())
     cancellation = office.admin.request_cancellation(request)
@@ -218,6 +250,14 @@ def test_a_race_with_the_payment_has_one_winner_for_each_transaction(client, off
     with ThreadPoolExecutor() as pool:
         outcomes = [review.state for review in pool.map(client.submit_request, (cancellation, request))]
     assert (outcomes, office.paid()) in [(["cancelled", "cancelled"], PART), (["conflict", "paid"], PART + 1)]
+
+
+def test_one_payment_by_hand_puts_a_request_in_conflict(client, office):
+    request = office.approve(office.request(PART + 1))
+    client.account(*office.keys[:2], address=office.payer).transfer(office.supplier, client.native(1), idempotency_key="INV-0")
+    review = client.submit_request(request)
+    assert (review.state, states(review)) == ("conflict", [("paid", 1), ("unpaid", PART - 1), ("waiting", 1)])
+    assert "request them again" in str(review) and office.clerk.withdraw_request(request).state == "partly_paid"
 
 
 def test_a_failed_transaction_is_reported_for_its_own_payments(client, office):

@@ -207,6 +207,11 @@ export class Account {
     return reviewOf(await this.#sign("request_withdraw", [], { request: toHex(request.data) }));
   }
 
+  /** Makes all open requests of this author void without their files, and returns their number. Check `referenceStates` next. */
+  async withdrawAllRequests(): Promise<number> {
+    return (await this.#sign("request_withdraw_all", [], {})) as number;
+  }
+
   /**
    * Returns the steps with which an admin lets this account keep `count` payment requests open on a permissioned chain.
    *

@@ -28,3 +28,4 @@ assert.deepEqual([cancellation.isCancellation, cancellation.references], [true, 
 assert.equal((await client.submitRequest(await client.approveRequest(cancellation, key))).state, "cancelled");
 assert.deepEqual(await client.referenceStates(me, payments), [{ state: "cancelled" }]);
 assert.equal((await me.carrierRegistrations(2)).length, 1);
+assert.equal(await me.withdrawAllRequests(), 0);

@@ -56,6 +56,7 @@ pub(crate) async fn run(client: &Client, operation: &str, arguments: &Value) -> 
                 account(client, arguments)?.carrier_registrations(argument(arguments, "count")?).await?
             ));
         }
+        "withdraw_all" => return Ok(json!(account(client, arguments)?.withdraw_all_requests().await?)),
         "reference_states" => {
             let payments: Vec<_> = argument(arguments, "payments")?;
             return Ok(json!(client.reference_states(argument(arguments, "payer")?, &payments).await?));

@@ -521,6 +521,10 @@ class AsyncAccount:
         """Makes a request of this author void, and returns its review. Check its `state`, because a submission may have been first."""
         return review_from_json(await self._run("request_withdraw", {"request": request.data.hex()}))
 
+    async def withdraw_all_requests(self) -> int:
+        """Makes all open requests of this author void without their files, and returns their number. Check `reference_states` next."""
+        return cast("int", await self._run("request_withdraw_all", {}))
+
     async def carrier_registrations(self, count: int) -> list[api.StepInput]:
         """Returns the steps with which an admin lets this account keep `count` payment requests open on a permissioned chain.
 

@@ -522,6 +522,10 @@ class Account:
         """Makes a request of this author void, and returns its review. Check its `state`, because a submission may have been first."""
         return review_from_json(self._run("request_withdraw", {"request": request.data.hex()}))
 
+    def withdraw_all_requests(self) -> int:
+        """Makes all open requests of this author void without their files, and returns their number. Check `reference_states` next."""
+        return cast("int", self._run("request_withdraw_all", {}))
+
     def carrier_registrations(self, count: int) -> list[api.StepInput]:
         """Returns the steps with which an admin lets this account keep `count` payment requests open on a permissioned chain.
 

@@ -4,6 +4,7 @@
 //! the same state sign that with the same nonce, so only one of them gets the carrier.
 
 use super::file::sign_all;
+use super::terms::REQUEST_PAYMENTS_MAX;
 use crate::account::{Account, SendOptions};
 use crate::delivery::Sending;
 use crate::error::{Error, ErrorKind};
@@ -196,12 +197,62 @@ impl Account {
         if !is_usable(carrier) {
             return Ok(None);
         }
+        Ok(match self.reserved_nonces(carrier).await? {
+            Some((nonces, expiry)) => (expiry <= now).then_some(Nonce(nonces.end)),
+            None => Some(carrier.nonce),
+        })
+    }
+
+    /// Returns the unused nonces of a carrier's reservation with its expiry, if there are any.
+    async fn reserved_nonces(
+        &self,
+        carrier: &AccountView,
+    ) -> Result<Option<(Range<u64>, TimestampMs)>, Error> {
         let entry = Data::new(carrier.address, Bytes::new(RESERVATION_KEY.to_vec())?);
-        let Some(entry) = self.client.state(entry).await?.value else { return Ok(Some(carrier.nonce)) };
-        let Ok((last, expiry)) = decode::<(Nonce, TimestampMs)>(&entry.value) else { return Ok(None) };
-        let unused = last.next().0.saturating_sub(carrier.nonce.0);
-        let is_free = unused == 0 || (expiry <= now && unused <= super::REQUEST_PAYMENTS_MAX as u64);
-        Ok(is_free.then(|| carrier.nonce.max(last.next())))
+        let entry = self.client.state(entry).await?.value;
+        let reservation = entry.and_then(|entry| decode::<(Nonce, TimestampMs)>(&entry.value).ok());
+        let Some((last, expiry)) = reservation else { return Ok(None) };
+        let unused = last.0.saturating_add(1).saturating_sub(carrier.nonce.0);
+        let is_open = (1..=REQUEST_PAYMENTS_MAX as u64).contains(&unused);
+        Ok(is_open.then(|| (carrier.nonce.0..carrier.nonce.0 + unused, expiry)))
+    }
+
+    /// Makes all open requests of this author void, and returns their number. Unlike [`Self::withdraw_request`], it does not
+    /// need their files.
+    ///
+    /// Payments that were submitted first are still made, so check [`Client::reference_states`](crate::Client::reference_states)
+    /// afterwards.
+    ///
+    /// # Errors
+    /// Fails as [`Self::send`] does. Some requests may then still be open, and it is safe to repeat the call.
+    pub async fn withdraw_all_requests(&self) -> Result<usize, Error> {
+        let carriers = self.carriers().await?;
+        // After a new transaction's receipt, no node can hide a reservation behind an older state.
+        let marker = unique_marker(self.client.0.host.random());
+        Box::pin(self.send(vec![marker], SendOptions::default())).await?;
+        let (mut withdrawn, mut failure, mut indexes) = (0, None, 0..PROBES);
+        // An author uses a range of carriers only if some exist in the range before it.
+        let mut has_carriers = true;
+        while has_carriers && indexes.start < CARRIERS_MAX {
+            has_carriers = false;
+            for key in indexes.clone().map(|index| carriers.key(index)) {
+                let found = self.client.state(state::Account::new(key.public().into())).await?;
+                let Some(carrier) = found.value else { continue };
+                has_carriers = true;
+                let reserved = self.reserved_nonces(&carrier).await?;
+                let Some((nonces, _)) = reserved.filter(|(_, expiry)| *expiry > found.timestamp_ms) else {
+                    continue;
+                };
+                match Box::pin(self.use_up(&key, &carrier, nonces)).await {
+                    Ok(()) => withdrawn += 1,
+                    // One frozen carrier must not keep the other requests open.
+                    Err(error) if !error.is_temporary() => failure = Some(error),
+                    Err(error) => return Err(error),
+                }
+            }
+            indexes = indexes.end..2 * indexes.end;
+        }
+        failure.map_or(Ok(withdrawn), Err)
     }
 
     /// Records the last nonce and the expiry of a request, with the given nonce. Returns `false` if another author was first.

@@ -4,7 +4,7 @@ use crate::batch::{BATCH_BYTES, BATCH_TRANSACTIONS};
 use crate::client::Client;
 use crate::error::Error;
 use quorate_rpc_types::state::Account;
-use quorate_sdk_logic::{Delivery, Fate, Origin, Wait, status};
+use quorate_sdk_logic::{Delivery, Origin, Wait, status};
 use quorate_types::Transaction;
 use std::time::Duration;
 
@@ -20,9 +20,8 @@ impl Client {
         while let Some((first, rest)) = remaining.split_first() {
             let accepted = if rest.is_empty() { 0 } else { self.offer(remaining).await };
             let mut route = self.route(None);
-            let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, self.0.timeout);
-            let failure =
-                delivery.run(&mut route, first).await.err().filter(|end| end.fate != Fate::Overtaken);
+            let delivery = Delivery::new(Origin::Fixed, Wait::InTurn, self.0.timeout);
+            let failure = delivery.run(&mut route, first).await.err();
             if failure.is_none() && accepted > 1 {
                 // The account's nonce shows the result, and the next round deals with a failure.
                 let _ = status(&mut route, self.preferred_node(), &remaining[accepted - 1], PATIENCE).await;
@@ -30,6 +29,7 @@ impl Client {
             let sender = self.state(Account::new(first.body().account)).await;
             let next =
                 sender.ok().and_then(|found| found.value).map(|sender| sender.nonce).unwrap_or_default();
+            // Only the verified nonce can excuse a failure, because a node could claim that another transaction was first.
             if let Some(end) = failure.filter(|_| next <= first.body().nonce) {
                 return Err(Error::undelivered(first, true, end));
             }

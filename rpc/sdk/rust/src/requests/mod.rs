@@ -24,8 +24,8 @@
 //!
 //! `terms.rs` turns a request's content into transactions, called *parts*. Their sender is a *carrier*, an auxiliary account
 //! that `carriers.rs` reserves for one request at a time. `file.rs` reads, writes and merges requests, and `authoring.rs`
-//! creates and withdraws them. `standing.rs` compares a request with the chain's state, `review.rs` words the result, and
-//! `approval.rs` signs and submits. docs/internals/payment-requests.md has the format and the safety argument.
+//! creates and withdraws them. `standing.rs` compares a request with the chain's state, `review.rs` and `wording.rs` describe
+//! it, and `approval.rs` signs and submits. docs/internals/payment-requests.md has the format and the safety argument.
 
 mod approval;
 mod authoring;
@@ -38,9 +38,10 @@ mod standing;
 mod terms;
 #[cfg(test)]
 mod tests;
+mod wording;
 
 pub use file::{DECLINE_REASON_BYTES_MAX, Decline, PaymentRequest, REQUEST_BYTES_MAX};
 pub use payment::{Payment, ReferenceState};
 pub use review::{PaymentReview, PaymentState, RequestReview, Total};
-pub use standing::RequestState;
+pub use standing::{RequestState, known_balance};
 pub use terms::REQUEST_PAYMENTS_MAX;

@@ -94,21 +94,17 @@ impl ReferenceState {
 impl Client {
     /// Returns the state of each payment's reference, in the same order. It is verified if the client has a genesis document.
     ///
+    /// A node can show a new client an older state, so a reference that is reported as `Unused` may have been paid since.
+    ///
     /// # Errors
-    /// Fails if no node gives a valid response.
+    /// Fails as [`Self::state`] does, which includes `not_provable` before the chain's first block.
     pub async fn reference_states(
         &self,
         payer: AccountId,
         payments: &[Payment],
     ) -> Result<Vec<ReferenceState>, Error> {
         let references: Vec<_> = payments.iter().map(|payment| &payment.reference).collect();
-        let entries = match self.reference_entries(payer, &references).await {
-            // Nothing can be proven before the first block, but nothing can have been paid either.
-            Err(error) if error.reason() == Some("not_provable") && self.seen_height() == Height::ZERO => {
-                vec![None; payments.len()]
-            }
-            entries => entries?,
-        };
+        let entries = self.reference_entries(payer, &references).await?;
         let states = payments.iter().zip(&entries);
         Ok(states.map(|(payment, entry)| ReferenceState::of(entry.as_ref(), payer, Some(payment))).collect())
     }

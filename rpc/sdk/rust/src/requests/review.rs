@@ -4,21 +4,18 @@ use super::file::{Decline, PaymentRequest};
 use super::payment::ReferenceState;
 use super::standing::{RequestState, Standing, TOO_MANY_KEYS, fewest_keys};
 use super::terms::totals;
+use super::wording::{Labels, counted, rows, summary};
 use crate::client::Client;
 use crate::consent_policy::Consent;
 use crate::error::{Error, cause_of};
 use quorate_rpc_types::At;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::block::{Outcome, ReceiptView, Tx};
-use quorate_rpc_types::description::AssetLabel;
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::status::TxState;
-use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::AccountStatus;
-use quorate_types::text::shown;
-use quorate_types::{AccountId, Amount, AssetId, Digest, Height, PublicKey, TimestampMs};
+use quorate_types::{AccountId, AssetId, Digest, Height, PublicKey, TimestampMs};
 use serde::Serialize;
-use std::collections::BTreeMap;
 
 /// A payment request in words, with its approvals and its state on the chain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -111,87 +108,6 @@ pub enum PaymentState {
     Conflict,
 }
 
-/// The labels of a request's assets, as the chain has them.
-pub(super) struct Labels(BTreeMap<AssetId, AssetLabel>);
-
-impl Labels {
-    fn short(&self, asset: AssetId, amount: Amount) -> String {
-        match self.0.get(&asset) {
-            Some(label) => label.amount(amount),
-            None if asset == AssetId::NATIVE => format!("{amount} {NATIVE_SYMBOL}"),
-            None => format!("{amount} units of the asset {asset}"),
-        }
-    }
-
-    fn total(&self, asset: AssetId, amount: Amount) -> Total {
-        Total {
-            amount: self.short(asset, amount),
-            issuer: self.0.get(&asset).map(|label| visible(label.issuer)),
-        }
-    }
-
-    pub(super) fn with_issuer(&self, asset: AssetId, amount: Amount) -> String {
-        match self.total(asset, amount) {
-            Total { amount, issuer: Some(issuer) } => format!("{amount} issued by {issuer}"),
-            Total { amount, .. } => amount,
-        }
-    }
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
-fn rows(request: &PaymentRequest, standing: &Standing, labels: &Labels) -> Vec<PaymentReview> {
-    let payments = request.payments();
-    let has_one_asset = payments.iter().all(|payment| payment.asset == payments[0].asset);
-    let mut states = Vec::new();
-    for (part, references) in standing.progress.references.iter().enumerate() {
-        let is_possible = standing.progress.is_possible(part);
-        states.extend(references.iter().map(|state| match state {
-            ReferenceState::Unused if is_possible => (PaymentState::Waiting, None),
-            ReferenceState::Unused => (PaymentState::Unpaid, None),
-            ReferenceState::Paid { height } => (PaymentState::Paid, Some(*height)),
-            ReferenceState::Cancelled => (PaymentState::Cancelled, None),
-            ReferenceState::Conflict => (PaymentState::Conflict, None),
-        }));
-    }
-    let mut rows = Vec::new();
-    for (reference, (state, height)) in request.references().into_iter().zip(states) {
-        let (to, amount, memo) = Default::default();
-        rows.push(PaymentReview { reference: reference.clone(), to, amount, memo, state, height });
-    }
-    let amount = if has_one_asset { Labels::short } else { Labels::with_issuer };
-    for (row, payment) in rows.iter_mut().zip(payments) {
-        row.to = visible(payment.to);
-        row.amount = amount(labels, payment.asset, payment.amount);
-        row.memo = match std::str::from_utf8(&payment.memo) {
-            Ok(text) => shown(text).into_owned(),
-            Err(_) => format!("0x{}", hex::encode(&*payment.memo)),
-        };
-    }
-    rows
-}
-
-fn summary(request: &PaymentRequest, standing: &Standing, labels: &Labels) -> Result<Vec<String>, Error> {
-    let (payer, count) = (visible(request.payer()), request.references().len());
-    let mut lines = vec![if request.is_cancellation() {
-        format!("Cancellation of {} of {payer}, for ever.", counted(count, "payment reference"))
-    } else {
-        format!("{} from {payer}.", counted(count, "payment"))
-    }];
-    for (asset, total) in totals(request.payments())? {
-        lines.push(format!("Total: {}.", labels.with_issuer(asset, total)));
-    }
-    let relation = if standing.keys().contains(&request.author()) { "one" } else { "not one" };
-    lines.push(format!(
-        "Requested by {}, which is {relation} of the payer's keys.",
-        visible(request.author().into())
-    ));
-    lines.push(format!("Valid before {}.", request.expires_ms().utc()));
-    Ok(lines)
-}
-
 impl RequestReview {
     fn count(&self, state: PaymentState) -> usize {
         self.payments.iter().filter(|payment| payment.state == state).count()
@@ -225,7 +141,8 @@ impl RequestReview {
         }
         if waiting > 0 && !self.state.is_open() {
             self.warnings.push(format!(
-                "Anybody with a fully approved copy can still make {}. Withdraw or cancel the request to prevent that.",
+                "Anybody with a fully approved copy can still make {}. Withdraw this request, and request them again if they \
+                 are still due.",
                 counted(waiting, "payment")
             ));
         }

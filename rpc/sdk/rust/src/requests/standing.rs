@@ -42,7 +42,8 @@ pub enum RequestState {
     Expired,
     /// The request was submitted but failed, and no payment was made.
     Failed,
-    /// Some references were used otherwise, so the request cannot take effect as a whole. For a cancellation, they were paid.
+    /// Some references were paid, cancelled or used for another payment outside this request, so it cannot take effect as a
+    /// whole. Withdraw it, and request the rest again. For a cancellation, some references were paid first.
     Conflict,
 }
 
@@ -137,19 +138,22 @@ impl Standing {
 
     /// Returns each asset of which the payer has less than the remaining payments need, with the missing amount.
     pub(super) fn shortfalls(&self, request: &PaymentRequest) -> Result<Vec<(AssetId, Amount)>, Error> {
-        let balances = &self.payer.balances;
-        // The response lists only the first balances of an account with very many.
-        let is_complete = balances.iter().filter(|one| one.asset != AssetId::NATIVE).count()
-            >= self.payer.holdings as usize;
         let shortfall = |(asset, total): (AssetId, Amount)| {
-            let listed =
-                balances.iter().find(|balance| balance.asset == asset).map(|balance| balance.amount.0);
-            let balance = listed.or(is_complete.then_some(0))?;
-            (balance < total.0).then(|| (asset, Amount(total.0 - balance)))
+            let balance = known_balance(&self.payer, asset)?;
+            (balance.0 < total.0).then(|| (asset, Amount(total.0 - balance.0)))
         };
         let totals = totals(request.terms.payments_from(self.progress.used_parts))?;
         Ok(totals.into_iter().filter_map(shortfall).collect())
     }
+}
+
+/// Returns an account's balance of an asset, or `None` if the account has so many assets that its view omits this one.
+#[must_use]
+pub fn known_balance(account: &AccountView, asset: AssetId) -> Option<Amount> {
+    let issued = account.balances.iter().filter(|balance| balance.asset != AssetId::NATIVE);
+    let is_complete = issued.count() >= account.holdings as usize;
+    let listed = account.balances.iter().find(|balance| balance.asset == asset);
+    listed.map(|balance| balance.amount).or(is_complete.then_some(Amount(0)))
 }
 
 /// Returns the fewest of these keys that reach a threshold, if they fit into a transaction beside the carrier's key.
