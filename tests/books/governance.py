@@ -7,15 +7,31 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
+import http.server
 import json
+import os
+import signal
 import struct
 import subprocess
 import tempfile
+import threading
 import urllib.request
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from devnet import ENVIRONMENT, FIRST_PORT, NATIVE, Devnet, free_ports, run, started, until
+from devnet import (
+    ENVIRONMENT,
+    FIRST_PORT,
+    NATIVE,
+    Devnet,
+    free_ports,
+    post,
+    run,
+    started,
+    until,
+)
 from workload import Account, Step, Workload, step
 
 IV = struct.pack("<8I", 0x6A09E667, 0xBB67AE85, 0x3C6EF372, 0xA54FF53A, 0x510E527F, 0x9B05688C, 0x1F83D9AB, 0x5BE0CD19)
@@ -48,14 +64,14 @@ MARKER = f"quorate/contract/0x{TOPIC.hex()}".encode()
 CONTENTS = f"quorate/topic/0x{TOPIC.hex()}".encode()
 
 
-def piece(post: bytes) -> bytes:
+def piece(text: bytes) -> bytes:
     """Returns the key of a short post."""
-    return f"quorate/board/{blake3(blake3(post), TOPIC, 16).hex()}/0".encode()
+    return f"quorate/board/{blake3(blake3(text), TOPIC, 16).hex()}/0".encode()
 
 
 def contents(poster: Account, posts: list[bytes]) -> list[Step]:
     """Returns the steps that list posts which never expire."""
-    listings = b"".join(blake3(post) + struct.pack("<IQ", len(post), 2**63) for post in posts)
+    listings = b"".join(blake3(one) + struct.pack("<IQ", len(one), 2**63) for one in posts)
     entries = {MARKER: b"", CONTENTS: struct.pack("<I", len(posts)) + listings}
     return [step("put_data", namespace=poster, key=key, value=value) for key, value in entries.items()]
 
@@ -105,7 +121,33 @@ class Members:
             return str(response.read().decode())
 
 
-def propose(members: Members) -> str:
+@contextlib.contextmanager
+def lying_node(net: Devnet, port: int) -> Iterator[str]:
+    """Relays a node's responses, but reports another current parameter."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            request = json.loads(self.rfile.read(int(self.headers["content-length"])))
+            response = post(net.url, request)
+            if request["method"] == "consensus_params" and not request["params"].get("prove"):
+                response["result"]["max_ahead_ms"] = 2001
+            body = json.dumps(response).encode()
+            self.send_response(200)
+            self.send_header("content-length", str(len(body)))
+            self.send_header("connection", "close")
+            self.end_headers()
+            self.wfile.write(body)
+
+        def log_message(self, *_: Any) -> None:
+            pass
+
+    with http.server.HTTPServer(("127.0.0.1", port), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield f"http://127.0.0.1:{port}"
+        server.shutdown()
+
+
+def propose(members: Members, port: int) -> str:
     """Two members approve online, and a third exports the proposal."""
     assert members.ask("proposals", "--genesis", members.net.genesis) == {"proposals": []}
     assert "No proposal is pending" in members.page()
@@ -114,6 +156,9 @@ def propose(members: Members) -> str:
     online = ["--home", members.home(1), "--key", members.keys[1]]
     members.fails("pass --yes", "approve", "--proposal", proposal, *online)
     members.fails("at least 32", "approve", "--proposal", proposal[:8], *online)
+    members.fails("Add --genesis", "approve", "--proposal", proposal, "--identity", members.home(1) / "keys/identity.json", "--yes")
+    with lying_node(members.net, port) as url:
+        members.fails("differ from the proven ones", "approve", "--proposal", proposal, *online, "--yes", "--rpc", url)
     assert members.approve(1, "--proposal", proposal, "--genesis", members.net.genesis)["approved"] == ["validator-0", "validator-1"]
     members.fails("1 more must approve", "apply", "--proposal", proposal, "--key", members.keys[0])
     page = members.page()
@@ -143,6 +188,7 @@ def sign_offline(members: Members) -> None:
     refused("a proof in this file is invalid", edited, "--yes")
     edited.write_text(json.dumps({**file, "proofs": file["proofs"][1:]}))
     refused("has no proof of", edited, "--yes")
+    assert set(file) == {"chain_id", "instruction", "proofs"}, "the file has no free text for the signer's screen"
     edited.write_text(json.dumps({**file, "chain_id": "11" * 32}))
     refused("is for chain", edited, "--yes")
 
@@ -182,7 +228,7 @@ def post_junk(members: Members, workload: Workload) -> None:
     posts = [b"junk", valid, reseated, edited, other + valid[32:], other + reseated[32:], valid[:-1] + bytes([valid[-1] ^ 1]), *stale]
     forger, claimer, scribbler = (workload.new_account() for _ in range(3))
     workload.must(workload.admin, *(step("transfer", to=to, asset=NATIVE, amount=1, memo=b"") for to in (forger, claimer, scribbler)))
-    workload.must(forger, *contents(forger, posts), *(step("put_data", namespace=forger, key=piece(post), value=post) for post in posts))
+    workload.must(forger, *contents(forger, posts), *(step("put_data", namespace=forger, key=piece(one), value=one) for one in posts))
     workload.must(claimer, *contents(claimer, [valid]), step("put_data", namespace=claimer, key=piece(valid), value=b"other"))
     workload.must(scribbler, *contents(scribbler, []), step("put_data", namespace=scribbler, key=CONTENTS, value=b"\xff" * 100))
     assert members.pending() == before
@@ -214,7 +260,7 @@ def change_validators(members: Members, port: int) -> None:
     for member in (1, 2, 3):
         members.approve(member, "--proposal", proposal)
     assert "bank-e at" in members.page()
-    command = [net.program, "node", "--home", home, "--rpc-listen", f"127.0.0.1:{port}", "--p2p-listen", f"127.0.0.1:{port + 1}"]
+    command = [str(net.program), "node", "--home", str(home), "--rpc-listen", f"127.0.0.1:{port}", "--p2p-listen", f"127.0.0.1:{port + 1}"]
     command += members.ask("status")["start_with"]
     with (members.files / "newcomer.log").open("w") as log, subprocess.Popen(command, stdout=log, stderr=log, env=ENVIRONMENT) as node:
         try:
@@ -236,18 +282,32 @@ def change_validators(members: Members, port: int) -> None:
 
 
 def flood(members: Members, workload: Workload) -> None:
-    """A flood of posts is reported, and hides no other account's newest approval."""
+    """Invented posts cause no warning. A validator's flood of proposals is reported, and hides no other approval."""
     members.approve(1, *members.change(window=11))
     junk = [struct.pack("<I", number) for number in range(256)]
     accounts = [workload.new_account() for _ in range(9)]
     workload.must(workload.admin, *(step("transfer", to=to, asset=NATIVE, amount=1, memo=b"") for to in accounts))
     for account in accounts:
         workload.must(account, *contents(account, junk))
-    found = members.net.call("proposals")
-    assert not found["complete"] and [one["approved"] for one in found["proposals"]] == [["validator-1"]], found
+    assert [one["approved"] for one in members.pending()] == [["validator-1"]]
+    for window in range(20, 37):
+        members.approve(0, *members.change(window=window))
     assert "may be incomplete" in members.page()
     done = members.net.cli("validator", "proposals")
     assert "window: 9 becomes 11" in done.stdout and "valid ones may be missing" in done.stderr
+
+
+def withhold_unsafe_quorum(members: Members) -> None:
+    """While a validator is down, the approval that would let anybody halt it or the chain is not posted."""
+    net = members.net
+    os.kill(net.manifest["validators"][2]["pid"], signal.SIGTERM)
+    until("the validator is missed", lambda: not members.ask("status")["seats"][2]["voting"])
+    last = ["--home", members.home(1), "--key", members.keys[1]]
+    for proposal, why in ((["--remove", "validator-1"], "validator-2 cannot vote"), (["--rules", 4], "validator-2 is not connected")):
+        members.approve(0, *proposal)
+        members.fails(why, "approve", *proposal, *last)
+    assert [len(one["approved"]) for one in members.pending()] == [1, 1]
+    assert len(members.approve(1, "--rules", 4, "--without", "validator-2")["approved"]) == 2
 
 
 def main() -> None:
@@ -255,12 +315,12 @@ def main() -> None:
     parser.add_argument("program", type=Path)
     parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try")
     options = parser.parse_args()
-    program, port = options.program.resolve(), free_ports(options.port, 10)
+    program, port = options.program.resolve(), free_ports(options.port, 11)
     with tempfile.TemporaryDirectory() as directory:
         home = Path(directory, "net")
         with started(program, home, 4, port, QUORATE_HISTORY="false") as net:
             members = Members(net)
-            proposal = propose(members)
+            proposal = propose(members, port + 10)
         sign_offline(members)
         print("ok  a proposal is signed offline", flush=True)
         with started(program, home, 4, port, QUORATE_HISTORY="false") as net:
@@ -274,7 +334,10 @@ def main() -> None:
             change_validators(members, port + 8)
             print("ok  a validator joins and leaves", flush=True)
             flood(members, workload)
-            print("ok  a flood is reported")
+            print("ok  a flood is reported", flush=True)
+        with started(program, Path(directory, "outage"), 3, port) as net:
+            withhold_unsafe_quorum(Members(net))
+            print("ok  an unsafe quorum is not posted")
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{Bytes, List, decode};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX};
 use quorate_types::{AccountId, Digest, TimestampMs, Word};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum size of a post, in bytes.
 pub const POST_BYTES_MAX: usize = 1024 * 1024;
@@ -23,6 +23,8 @@ pub const LISTINGS_MAX: usize = 256;
 const POSTERS_MAX: usize = 500;
 /// The maximum number of posts that a reader fetches.
 const POSTS_MAX: usize = 2048;
+/// The number of missing or rejected posts after which a reader skips the rest of a poster's list.
+const JUNK_MAX: usize = 8;
 /// The maximum total size of the posts that a reader fetches, in bytes.
 const READ_BYTES_MAX: usize = 64 * 1024 * 1024;
 
@@ -66,11 +68,11 @@ pub struct Listing {
 }
 
 /// The posts under a topic.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Posts {
+pub struct Posts<T> {
     /// The distinct posts that have not expired.
-    pub posts: Vec<Vec<u8>>,
+    pub posts: Vec<T>,
     /// Whether the reader has examined every poster and post.
     pub is_complete: bool,
 }
@@ -140,17 +142,19 @@ impl Topic {
 
     /// Reads the posts of at most `size_max` bytes that have not expired at `now`. `list` runs the method `list_publishers`.
     ///
+    /// `parse` rejects a post that no honest poster would have listed. A poster with several rejected or missing posts is skipped.
     /// The posters take turns, each with its newest post first, so that one account cannot crowd out the others.
     ///
     /// # Errors
     /// Fails if the source or `list` does.
-    pub fn read<S: Source>(
+    pub fn read<S: Source, T>(
         self,
         source: &S,
         list: impl Fn(&ListPublishers) -> Result<Page<PublisherRow>, S::Error>,
         size_max: usize,
         now: TimestampMs,
-    ) -> Result<Posts, S::Error> {
+        parse: impl Fn(Vec<u8>) -> Option<T>,
+    ) -> Result<Posts<T>, S::Error> {
         let (posters, is_complete) = self.posters(list)?;
         let is_wanted = |listing: &&Listing| listing.expires_ms > now && listing.size as usize <= size_max;
         let mut turns = Vec::new();
@@ -164,9 +168,11 @@ impl Topic {
 
         let mut found = Posts { posts: Vec::new(), is_complete };
         let mut digests = BTreeSet::new();
+        let mut junk = BTreeMap::<AccountId, usize>::new();
         let (mut posts_left, mut bytes_left) = (POSTS_MAX, READ_BYTES_MAX);
         for (_, poster, listing) in turns {
-            if digests.contains(&listing.digest) {
+            let junk = junk.entry(poster).or_default();
+            if *junk == JUNK_MAX || digests.contains(&listing.digest) {
                 continue;
             }
             if posts_left == 0 || bytes_left < listing.size as usize {
@@ -176,9 +182,12 @@ impl Topic {
             posts_left -= 1;
             bytes_left -= listing.size as usize;
             // A digest counts only once its post has been read, because anybody can list another's digest.
-            if let Some(post) = self.post(source, poster, &listing)? {
-                digests.insert(listing.digest);
-                found.posts.push(post);
+            match self.post(source, poster, &listing)?.and_then(&parse) {
+                Some(post) => {
+                    digests.insert(listing.digest);
+                    found.posts.push(post);
+                }
+                None => *junk += 1,
             }
         }
         Ok(found)

@@ -11,7 +11,7 @@ use quorate_journal::{Disk, FsDisk};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, read_json, replace, write_out};
-use quorate_platform::output::quoted;
+use quorate_platform::output::{quoted, table};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_types::decision::{APPROVAL_AHEAD_MS, Approval, Decision};
@@ -204,6 +204,11 @@ impl Signed {
         self.file = Some(file);
         Ok(())
     }
+}
+
+/// Shows a proposal's rows, and fails unless the user agrees to approve it as `validator`.
+pub fn confirm(user: &dyn User, validator: &Validator, rows: &Rows) -> Result<(), Error> {
+    user.confirm(&table(rows), &format!("Approve it as {}? An approval cannot be revoked.", &*validator.name))
 }
 
 /// Returns the default name of a validator's approval file, `NAME.yes`.

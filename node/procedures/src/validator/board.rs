@@ -35,7 +35,7 @@ impl Source for Session {
 /// Returns the unexpired posts that concern an account. It warns if the board has more than a reader examines.
 pub fn posts(session: &Session, topic: AccountId) -> Result<Vec<Vec<u8>>, Error> {
     let list = |call: &_| Ok(session.node.ask(call)?);
-    let found = Topic::account(topic).read(session, list, POST_BYTES_MAX, now())?;
+    let found = Topic::account(topic).read(session, list, POST_BYTES_MAX, now(), Some)?;
     if !found.is_complete {
         session.user.warn(INCOMPLETE);
     }

@@ -167,6 +167,16 @@ impl Decided {
     /// Fails if the proposal would stop a validator that `without` does not name, or would wait in the mempool and take
     /// effect at an unplanned time.
     pub fn check_releases(&self, chain: &ChainState, without: &[String]) -> Result<(), Error> {
+        let obstacle = self.release_obstacle(chain, without)?;
+        obstacle.map_or(Ok(()), |why| reject(format!("the proposal was not submitted, because {why}")))
+    }
+
+    /// Returns the reason for which [`Self::check_releases`] fails, if it does.
+    pub(super) fn release_obstacle(
+        &self,
+        chain: &ChainState,
+        without: &[String],
+    ) -> Result<Option<String>, Error> {
         let (without, began) = (identities(chain, without)?, Instant::now());
         loop {
             let reachable = Reachability::ask(chain)?;
@@ -174,10 +184,7 @@ impl Decided {
             match reachable.check_releases(&chain.set, chain.rules.version, &self.instruction, &without) {
                 // A node that has just started does not know its peers' releases yet.
                 Err(_) if is_any_unknown && began.elapsed() < LOOK_FOR => std::thread::sleep(5 * ASK_EVERY),
-                Err(why) => {
-                    return reject(format!("the proposal was not submitted, because {why}"));
-                }
-                Ok(()) => return Ok(()),
+                checked => return Ok(checked.err()),
             }
         }
     }

@@ -4,7 +4,7 @@
 //! it again on those proofs. Its approval has the time of the proven block and not that of its own clock, so the chain rejects
 //! it if another proposal has changed the reviewed settings since.
 
-use super::approval::{Approved, Signed, default_file, is_one};
+use super::approval::{Approved, Signed, confirm, default_file, is_one};
 use super::review::{review, review_nodes};
 use crate::error::{Error, reject};
 use crate::session::User;
@@ -15,13 +15,11 @@ use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, read_json, write_out};
-use quorate_platform::output::table;
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::{Rules, StateCall};
 use quorate_rpc_client::{Client, SavedProof, Verified};
 use quorate_types::decision::{APPROVAL_AHEAD_MS, APPROVAL_MS};
-use quorate_types::text::shown;
 use quorate_types::{ChainId, Height, Instruction, TimestampMs};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -37,8 +35,6 @@ struct ProposalFile {
     chain_id: ChainId,
     /// The proposal with the approvals that it already has.
     instruction: Instruction,
-    /// The warnings about the validators' nodes, which nothing proves.
-    node_warnings: Vec<String>,
     /// The proofs of the state, all at one height. Only the first one has the validator set changes.
     proofs: Vec<SavedProof>,
 }
@@ -154,11 +150,10 @@ pub fn export(chain: &ChainState, proposal: &Instruction, out: &Path) -> Result<
     let recorder = Recorder { node: &chain.node, height: latest.height, proofs: RefCell::default() };
     let Reviewed { rows, mut warnings, .. } =
         review_at(&Governance::read(&recorder, chain.id)?, proposal, latest.timestamp_ms)?;
-    let node_warnings =
-        Subject::of(proposal).map_or(Ok(Vec::new()), |subject| review_nodes(subject, chain))?;
-    warnings.extend(node_warnings.iter().cloned());
+    // These warnings have no proof, so they stay out of the file. Its author must not be able to put text on the signer's screen.
+    warnings.extend(Subject::of(proposal).map_or(Ok(Vec::new()), |subject| review_nodes(subject, chain))?);
     let proofs = recorder.proofs.into_inner();
-    let file = ProposalFile { chain_id: chain.id, instruction: proposal.clone(), node_warnings, proofs };
+    let file = ProposalFile { chain_id: chain.id, instruction: proposal.clone(), proofs };
     let is_older = |text: &str| json::parse::<ProposalFile>(text, FileKind::PROOF).is_ok();
     write_out(out, format!("{}\n", json!(file)).as_bytes(), is_older)?;
     Ok((rows, warnings))
@@ -189,7 +184,9 @@ pub fn sign(
     out: Option<PathBuf>,
     user: &dyn User,
 ) -> Result<Signed, Error> {
-    let file: ProposalFile = read_json(path, FileKind::PROOF)?;
+    let file: ProposalFile = read_json(path, FileKind::PROOF).map_err(|error| {
+        Error::Usage(format!("`sign` needs a proposal file from `quorate validator export`: {error}"))
+    })?;
     let trust = trust.check_kept()?;
     let (mut trusted, _) = trust.load()?;
     if file.chain_id != trusted.chain() {
@@ -215,9 +212,7 @@ pub fn sign(
     let proven = Proven { answers, height };
     let chain = Governance::read(&proven, trusted.chain())?;
     let Reviewed { mut rows, mut warnings, date } = review_at(&chain, &file.instruction, timestamp_ms)?;
-    let unproven =
-        |warning: &String| format!("the exporting machine reports, without proof: {}", shown(warning));
-    warnings.extend(file.node_warnings.iter().map(unproven).chain(clock_warning(date)));
+    warnings.extend(clock_warning(date));
 
     let key = KeyFile::load(identity, KeyKind::Identity)?;
     let (Some((_, seat)), Some(subject)) = (chain.set.seat_of(key.public()), Subject::of(&file.instruction))
@@ -230,7 +225,7 @@ pub fn sign(
     let out = out.unwrap_or_else(|| default_file(seat));
     check_out(&out, is_one)?;
     rows.extend(warnings.iter().map(|warning| ("warning", warning.clone())));
-    user.confirm(&table(&rows), &format!("Approve it as {}? An approval cannot be revoked.", &*seat.name))?;
+    confirm(user, seat, &rows)?;
     let mut signed = Signed::new(Approved::sign(&chain, subject, &key, date)?, warnings);
     signed.write(out).map(|()| signed)
 }

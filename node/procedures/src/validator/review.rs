@@ -7,6 +7,7 @@ use crate::error::{Error, reject};
 use quorate_genesis::{GenesisError, member};
 use quorate_governance::{ChainState, Reachability, can_decode, describe_quorum, validator_names};
 use quorate_platform::output::quoted;
+use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::Account;
@@ -298,7 +299,7 @@ fn review_validator_change<S: Source<Error: Into<Error>>>(
 }
 
 /// Returns a warning if too few validators would be voting after a validator set change.
-fn missing_quorum(change: SeatChange<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
+pub(super) fn missing_quorum(change: SeatChange<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
     let (next, heard) = (chain.after(change)?, Reachability::ask(chain)?);
     let staying = next.validators().iter().filter(|seat| chain.set.validators().contains(seat));
     let not_voting: Vec<_> = staying.filter(|seat| !heard.votes(seat)).collect();
@@ -319,7 +320,8 @@ fn review_admin<S: Source<Error: Into<Error>>>(
 ) -> Result<Vec<String>, Error> {
     let Some(account) = chain.source.state(Account::new(address)).map_err(Into::into)? else {
         return Ok(vec![format!(
-            "there is no account {address}. This proposal creates it as an admin, so check the address with its owner"
+            "there is no account {}. This proposal creates it as an admin, so check the address with its owner",
+            visible(address)
         )]);
     };
     if account.organisation.is_some() {

@@ -7,11 +7,11 @@ use crate::cli::terminal::Terminal;
 use crate::cli::trust::Trust;
 use crate::error::{CliError, reject};
 use clap::Args;
-use quorate_governance::{ChainState, Rows};
+use quorate_governance::ChainState;
 use quorate_keys::OpenKey;
 use quorate_platform::output::{Output, command_line, table};
 use quorate_procedures::validator::{
-    Decided, Member, Signed, chain_state, pending, pending_by_id, post_file, post_signed,
+    Decided, Member, Posting, Signed, chain_state, confirm, pending, pending_by_id, verify_parameters,
 };
 use quorate_procedures::{Session, tx};
 use quorate_rpc_client::types::proposals::{PendingProposal, Subject};
@@ -39,6 +39,10 @@ pub(crate) struct PostArgs {
     /// Your validator's node directory. If the proposal adds a validator, that node starts to accept its connections.
     #[arg(long, value_name = "DIR")]
     home: Option<PathBuf>,
+    /// Post the approval that completes a quorum although this validator is outdated or not connected. Repeat the option for
+    /// several validators.
+    #[arg(long, value_name = "NAME", requires = "key")]
+    without: Vec<String>,
     #[command(flatten)]
     node: NodeAddress,
 }
@@ -73,10 +77,23 @@ pub(crate) fn show_proposal(session: &Session, id: &str, output: Output) -> Resu
     Ok(output.answer(&described(&ChainState::ask(&session.node)?, &proposal), &json!(proposal))?)
 }
 
-/// Shows the proposed changes, and fails unless the user agrees to them.
-pub(super) fn confirm(session: &Session, member: &Member<'_>, rows: &Rows) -> Result<(), CliError> {
-    let question = format!("Approve it as {}? An approval cannot be revoked.", &*member.seat.name);
-    session.user.confirm(&table(rows), &question)
+/// Verifies the parameters with which another member's proposal is compared, because a node could hide a change by reporting the
+/// new value as the current one. A session that verifies has already done so.
+pub(super) fn verify_effect(
+    session: &Session,
+    chain: &ChainState,
+    proposal: &Instruction,
+    home: Option<&Path>,
+) -> Result<(), CliError> {
+    if session.trust.is_some() || !matches!(proposal, Instruction::SetParameters { .. }) {
+        return Ok(());
+    }
+    let Some(home) = home else {
+        return reject(
+            "the proposal's effect on the parameters cannot be verified without the genesis document. Add --genesis FILE or --home DIR",
+        );
+    };
+    verify_parameters(chain, home)
 }
 
 /// Approves the pending proposal with this id, and posts the approval from the account of `key`. With `submit`, that account
@@ -93,16 +110,19 @@ pub(crate) fn approve_proposal(
     let chain = chain_state(session)?;
     let member = Member::load(&chain, identity, home)?;
     let proposal = pending_by_id(session, id)?.instruction;
-    let mut signed =
-        member.approve(&chain, &proposal, None, &*session.user, |rows| confirm(session, &member, rows))?;
-    post_signed(session, &chain, key, &mut signed)?;
+    verify_effect(session, &chain, &proposal, home)?;
+    let mut signed = member.approve(&chain, &proposal, None, &*session.user, |rows| {
+        confirm(&*session.user, &member.seat, rows)
+    })?;
+    Posting::new(session, &chain, key, &[]).signed(&mut signed)?;
     report_posted(session, &chain, &signed, submit.then_some(key), output)
 }
 
 pub(super) fn post(args: &PostArgs, output: Output) -> Result<(), CliError> {
     let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
     let (chain, key) = (ChainState::ask(&session.node)?, Unlocking::default().open(&args.key)?);
-    let signed = post_file(&session, &chain, &key, &args.file, args.home.as_deref())?;
+    let signed =
+        Posting::new(&session, &chain, &key, &args.without).file(&args.file, args.home.as_deref())?;
     report_posted(&session, &chain, &signed, None, output)
 }
 

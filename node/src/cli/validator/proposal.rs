@@ -1,6 +1,6 @@
 //! `quorate validator approve` and `apply`.
 
-use super::board::{confirm, report_posted};
+use super::board::{report_posted, verify_effect};
 use super::proposed::{Proposed, wanted};
 use super::submission::{how_to_submit, sent_by};
 use crate::cli::account_keys::Unlocking;
@@ -14,7 +14,7 @@ use quorate_governance::ChainState;
 use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_procedures::Session;
 use quorate_procedures::validator::{
-    Decided, Member, Signed, chain_state, decision_json, default_file, pending_by_id, post_signed,
+    Decided, Member, Posting, Signed, chain_state, confirm, decision_json, default_file, pending_by_id,
 };
 use quorate_types::Instruction;
 use serde_json::json;
@@ -36,6 +36,10 @@ pub(crate) struct ApproveArgs {
     /// The approval file to write [default without --key: NAME.yes, where NAME is your validator's name].
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
+    /// Post the approval that completes a quorum although this validator is outdated or not connected. Repeat the option for
+    /// several validators.
+    #[arg(long, value_name = "NAME", requires = "key")]
+    without: Vec<String>,
     /// Sign the proposal given with --proposal without asking for confirmation.
     #[arg(long)]
     yes: bool,
@@ -70,14 +74,17 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
     let chain = chain_state(&session)?;
     let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref())?;
     let wanted = wanted(&args.proposed, &session, &chain)?;
+    if args.proposed.proposal.is_some() {
+        verify_effect(&session, &chain, &wanted, args.home.as_deref())?;
+    }
     let key = args.key.as_ref().map(|path| Unlocking::default().open(path)).transpose()?;
     let out = args.out.clone().or_else(|| key.is_none().then(|| default_file(&member.seat)));
     // An id does not tell the user what it stands for.
     let mut signed = member.approve(&chain, &wanted, out, &*session.user, |rows| {
-        args.proposed.proposal.as_ref().map_or(Ok(()), |_| confirm(&session, &member, rows))
+        args.proposed.proposal.as_ref().map_or(Ok(()), |_| confirm(&*session.user, &member.seat, rows))
     })?;
     let Some(key) = key else { return report_file(&chain, &signed, output) };
-    post_signed(&session, &chain, &key, &mut signed)?;
+    Posting::new(&session, &chain, &key, &args.without).signed(&mut signed)?;
     report_posted(&session, &chain, &signed, None, output)
 }
 

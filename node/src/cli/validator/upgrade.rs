@@ -8,7 +8,7 @@ use clap::Args;
 use quorate_governance::{ChainState, Rows};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_procedures::validator::{
-    Decided, Member, Signed, decision_json, default_file, post_signed, remaining_upgrades, verify_parameters,
+    Decided, Member, Posting, Signed, decision_json, default_file, remaining_upgrades, verify_parameters,
 };
 use quorate_procedures::{Session, tx};
 use quorate_types::Instruction;
@@ -51,7 +51,7 @@ pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
         let Some(next) = remaining.first() else { return report_end(&chain, output) };
         let mut own = sign(args, &session, &chain, next)?;
         if let (Some(own), Some(key), None) = (&mut own, &key, &args.out) {
-            post_signed(&session, &chain, key, own)?;
+            Posting::new(&session, &chain, key, &args.without).signed(own)?;
         }
         let decided = Decided::collect(&session, &chain, next, &args.approvals, own.as_ref())?;
         match (&decided, &key) {

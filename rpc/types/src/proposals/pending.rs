@@ -109,40 +109,44 @@ impl PendingProposal {
     }
 }
 
-/// Returns the post for an instruction whose one approval is by `identity`. The post names the key, because a validator's index
-/// shifts when another validator is removed.
+/// Returns the post for an approval by `identity`. It names that key and not the validator's index, which shifts when another
+/// validator is removed.
 #[must_use]
-pub fn encode_post(identity: PublicKey, instruction: &Instruction) -> Vec<u8> {
-    encode(&(identity, instruction))
+pub fn encode_post(identity: PublicKey, subject: Subject<'_>, approval: &Approval) -> Vec<u8> {
+    let approval = Approval { seat: ValidatorIndex::default(), ..approval.clone() };
+    subject.with(vec![approval]).map(|instruction| encode(&(identity, instruction))).unwrap_or_default()
 }
 
 impl<S: Source> Governance<'_, S> {
-    /// Returns the proposal and the approval in a post, if a current validator has signed it and it is valid at `now`.
+    /// Checks whether a post has an approval by a current validator that is valid at `now`.
     ///
     /// # Errors
     /// Fails if the source does.
-    pub fn verify_post(
-        &self,
-        post: &[u8],
-        now: TimestampMs,
-    ) -> Result<Option<(Instruction, Approval)>, S::Error> {
-        let Ok((identity, instruction)) = decode::<(PublicKey, Instruction)>(post) else { return Ok(None) };
-        let Some((subject, approvals)) = Subject::split(&instruction) else { return Ok(None) };
-        let (Some((seat, _)), [approval]) = (self.set.seat_of(identity), &approvals[..]) else {
-            return Ok(None);
-        };
-        let approval = Approval { seat, ..approval.clone() };
-        if !subject.is_approved_by(&approval, self.id, &self.set)
-            || !approval.counts(self.approved_after(subject)?, now)
-        {
-            return Ok(None);
+    pub fn is_valid_post(&self, post: &[u8], now: TimestampMs) -> Result<bool, S::Error> {
+        let Some((instruction, approval)) = self.signed(post) else { return Ok(false) };
+        Subject::of(&instruction).map_or(Ok(false), |subject| self.counts(subject, &approval, now))
+    }
+
+    /// Returns the proposal and the approval in a post, if a current validator has signed it. An approval has only one accepted
+    /// encoding, so nobody can make variants of it.
+    fn signed(&self, post: &[u8]) -> Option<(Instruction, Approval)> {
+        let (identity, instruction) = decode::<(PublicKey, Instruction)>(post).ok()?;
+        let (subject, approvals) = Subject::split(&instruction)?;
+        let approval = Approval { seat: self.set.seat_of(identity)?.0, ..approvals.first()?.clone() };
+        let is_signed = encode_post(identity, subject, &approval) == post
+            && subject.is_approved_by(&approval, self.id, &self.set);
+        is_signed.then_some((instruction, approval))
+    }
+
+    /// Checks whether a verified approval is valid at `now`.
+    fn counts(&self, subject: Subject<'_>, approval: &Approval, now: TimestampMs) -> Result<bool, S::Error> {
+        if !approval.counts(self.approved_after(subject)?, now) {
+            return Ok(false);
         }
-        if let Subject::Decision(Decision::Seat(change)) = subject
-            && !self.is_open(change)?
-        {
-            return Ok(None);
+        match subject {
+            Subject::Decision(Decision::Seat(change)) => self.is_open(change),
+            _ => Ok(true),
         }
-        Ok(Some((instruction, approval)))
     }
 
     /// Reads the board, and returns the proposals that have an approval which is valid at `now`. `list` runs the method
@@ -155,18 +159,18 @@ impl<S: Source> Governance<'_, S> {
         list: impl Fn(&ListPublishers) -> Result<Page<PublisherRow>, S::Error>,
         now: TimestampMs,
     ) -> Result<ProposalsView, S::Error> {
-        let board = Topic::governance().read(self.source, list, APPROVAL_BYTES_MAX, now)?;
-        let mut valid = Vec::new();
-        for post in &board.posts {
-            valid.extend(self.verify_post(post, now)?);
-        }
-        valid.sort_by_key(|(_, approval)| Reverse(approval.time_ms));
+        let mut board = Topic::governance()
+            .read(self.source, list, APPROVAL_BYTES_MAX, now, |post| self.signed(&post))?;
+        board.posts.sort_by_key(|(_, approval)| Reverse(approval.time_ms));
 
         let mut complete = board.is_complete;
         let mut approved = BTreeMap::<ValidatorIndex, BTreeSet<Digest>>::new();
         let mut groups = BTreeMap::new();
-        for (instruction, approval) in &valid {
+        for (instruction, approval) in &board.posts {
             let Some(subject) = Subject::of(instruction) else { continue };
+            if !self.counts(subject, approval, now)? {
+                continue;
+            }
             let (id, own) = (subject.id(self.id), approved.entry(approval.seat).or_default());
             if own.len() == APPROVALS_MAX {
                 complete &= own.contains(&id);

@@ -79,8 +79,8 @@ impl Board {
         Ok(Page::new(rows, (start + 100 < self.posters.len()).then(|| (start + 100).to_string()), Height(1)))
     }
 
-    fn read(&self, size_max: usize) -> Posts {
-        Topic::governance().read(self, |call| self.list(call), size_max, NOW).unwrap()
+    fn read(&self, size_max: usize) -> Posts<Vec<u8>> {
+        Topic::governance().read(self, |call| self.list(call), size_max, NOW, Some).unwrap()
     }
 
     /// Returns the number of approvals of each pending proposal, and whether the list is complete.
@@ -100,7 +100,7 @@ fn numbered(poster: u16, count: usize) -> Vec<Vec<u8>> {
 fn approval(validator: u16, admin: u16, time_ms: u64) -> Vec<u8> {
     let (decision, key) = (Decision::Admin(account(admin)), identity_key(validator));
     let approval = decision.approve(CHAIN, ValidatorIndex(0), TimestampMs(time_ms), &key);
-    encode_post(key.public(), &Subject::from(decision).with(vec![approval]).unwrap())
+    encode_post(key.public(), Subject::from(decision), &approval)
 }
 
 #[test]
@@ -135,10 +135,10 @@ fn the_size_of_a_post_and_of_all_posts_is_bounded() {
     assert!(board.read(usize::MAX).posts == [largest.clone()]);
 
     let mut board = Board::default();
-    let listings = [Listing::new(&largest, NEVER); 65];
-    board.announce(0, &listings[1..]);
+    let listing = [Listing::new(&largest, NEVER)];
+    (0..64).for_each(|poster| board.announce(poster, &listing));
     assert!(board.read(POST_BYTES_MAX).is_complete);
-    board.announce(0, &listings);
+    board.announce(64, &listing);
     assert!(!board.read(POST_BYTES_MAX).is_complete);
     assert_eq!(board.pending(TimestampMs(0)), (vec![], true), "no approval is that large");
 }
@@ -163,4 +163,17 @@ fn one_validator_cannot_fill_the_list_of_proposals() {
     assert_eq!(board.pending(TimestampMs(0)), (vec![1; 17], true));
     board.post(0, &posts);
     assert_eq!(board.pending(TimestampMs(0)), (vec![1; 17], false));
+}
+
+#[test]
+fn a_poster_of_junk_is_skipped() {
+    let mut board = Board::default();
+    let with_junk = |count| [vec![approval(0, 0, NOW.0)], numbered(0, count)].concat();
+    board.post(0, &with_junk(7));
+    assert_eq!(board.pending(TimestampMs(0)), (vec![1], true));
+    board.post(0, &with_junk(8));
+    (1..20).for_each(|poster| board.post(poster, &numbered(poster, LISTINGS_MAX)));
+    assert_eq!(board.pending(TimestampMs(0)), (vec![], true));
+    board.post(20, &with_junk(0));
+    assert_eq!(board.pending(TimestampMs(0)), (vec![1], true));
 }
