@@ -17,6 +17,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -56,6 +57,22 @@ class Office:
         assert done.returncode == status, done
         return json.loads(done.stdout or "{}") | json.loads(done.stderr or "{}")
 
+    def pay_when_asked(self, file: Path, *options: object, meanwhile: Callable[[], object] = lambda: None) -> tuple[int, str, str]:
+        """Answers the command's question on a terminal. Returns the exit status, and the output before and after the answer."""
+        keyboard, terminal = pty.openpty()
+        command = [str(part) for part in (self.net.program, "pay", file, "--rpc", self.net.url, *options)]
+        with subprocess.Popen(command, stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=ENVIRONMENT) as run:
+            assert run.stdout
+            shown = ""
+            while "Type yes" not in shown and (line := run.stdout.readline()):
+                shown += line
+            meanwhile()
+            os.write(keyboard, b"yes\n")
+            rest = run.stdout.read()
+        os.close(keyboard)
+        os.close(terminal)
+        return run.returncode, shown, rest
+
     def cents(self, account: str) -> int:
         """Returns an account's balance of euros."""
         return sum(int(one["amount"]) for one in self.net.call("account", address=account)["balances"] if one["asset"] == self.euro)
@@ -88,7 +105,7 @@ def all_problems_are_listed_and_nothing_is_paid(office: Office) -> None:
         ("", None),
         ('@,"1,250",A2', "ambiguous"),
         ("@x,1,A3", "typing error"),
-        ("@,1,007", "leading zeros"),
+        ("@,1,0007", "leading zeros"),
         (f"{new_address(1)},1,A4", "--allow-new-accounts"),
         (f"{Key(b'hex').public},1,A5", "no checksum"),
         (f"{'01' + '00' * 31},1,A9", "no key"),
@@ -135,6 +152,31 @@ def a_file_is_paid_once_and_a_changed_one_is_a_conflict(office: Office) -> None:
     assert (office.nonce(), office.cents(office.payee)) == (nonce, before + 125_350)
 
 
+def no_column_or_cell_is_chosen_silently(office: Office) -> None:
+    """Checks files that have two readings, and the option that settles them."""
+    for text, words in [
+        ("To,Amount,Currency Code,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", 'marked "JPY"'),
+        ("To,Amount,Moneda,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", "--ignore-column C"),
+        (f"Account,Beneficiary Account,Amount,Reference\n@,{office.accounts[2]},1,G1", 'can both mean "to"'),
+        (f"Account,Creditor,Amount,Reference\n@,{office.accounts[2]},1,G1", "--ignore-column B"),
+        ("to,reference,amount,memo\n@,G1,1,250.00", 'or "1,250.00"'),
+        ("to,amount,reference\n@,1,2027:17", "a date or a time"),
+        ("to,reference,amount,Gross\n@,G1,1.00,2.00", "--ignore-column D"),
+    ]:
+        file = office.write("doubtful", text + "\n")
+        (problem,) = office.pay(file, "--asset", "EUR", "--yes", status=1)["problems"]
+        assert words in problem["message"], problem
+    settled = office.pay(file, "--asset", "EUR", "--yes", "--ignore-column", "gross")
+    assert [(row["amount"], row["outcome"]) for row in settled["rows"]] == [("100", "paid")]
+
+    respelled = office.pay(office.write("respelled", "to,amount,reference,memo\n@,€1,g1,?ukasz\n"), "--yes", status=1)
+    assert 'already used as "G1"' in respelled["problems"][0]["message"] and "question mark" in str(respelled), respelled
+    # Without --account, a board does not excuse a balance that is too low.
+    forgetful = ["pay", office.write("forgot", "to,amount,reference\n@,€9000,G3\n"), "--key", office.keys[2], "--check"]
+    done = office.net.cli(*forgetful, "--board", office.directory, check=False)
+    assert done.returncode == 1 and "has only" in done.stdout, done
+
+
 def new_accounts_need_options(office: Office) -> None:
     """Pays an address with a checksum and one without."""
     unchecked = Key(b"hex").public
@@ -148,19 +190,9 @@ def a_row_that_fails_after_the_question_is_paid_by_a_repetition(office: Office) 
     """Freezes a payee while the command waits for its answer on a terminal."""
     frozen = office.accounts[2]
     file = office.write("asked", f"to,amount,reference\n{frozen},€1,D1\n@,€2,D2\n")
-    keyboard, terminal = pty.openpty()
-    command = [str(part) for part in (office.net.program, "pay", file, "--key", office.keys[0], "--rpc", office.net.url)]
-    with subprocess.Popen(command, stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=ENVIRONMENT) as client:
-        assert client.stdout
-        shown = ""
-        while "Type yes" not in shown and (line := client.stdout.readline()):
-            shown += line
-        office.send("freeze-holder", "--asset", "EUR", "--holder", frozen)
-        os.write(keyboard, b"yes\n")
-        rest = client.stdout.read()
-    os.close(keyboard)
-    os.close(terminal)
-    assert client.returncode == 1 and "3.00 EUR" in shown and "row 2: " in rest, shown + rest
+    freeze = ["freeze-holder", "--asset", "EUR", "--holder", frozen]
+    status, shown, rest = office.pay_when_asked(file, "--key", office.keys[0], meanwhile=lambda: office.send(*freeze))
+    assert status == 1 and "3.00 EUR" in shown and "row 2: " in rest, shown + rest
     assert [row["outcome"] for row in results(file)] == ["failed", "paid"]
     office.send("freeze-holder", "--asset", "EUR", "--holder", frozen, "--thaw")
     assert outcomes(office.pay(file, "--yes")) == ["paid", "paid"]
@@ -208,7 +240,8 @@ def a_multisig_account_approves_a_file_at_once(office: Office) -> None:
     assert outcomes(first) == outcomes(second) == [row["outcome"] for row in results(file)] == ["requested"] * 25
     assert len(first["requests"]) == 1 and first["requests"][0]["id"] == second["requests"][0]["id"]
     changed = office.write("multisig-changed", text.replace("€1,F3\n", "€9,F3\n"))
-    assert [problem["row"] for problem in office.pay(changed, "--yes", "--board", board, status=1, key=1)["problems"]] == [5]
+    (problem,) = office.pay(changed, "--yes", "--board", board, status=1, key=1)["problems"]
+    assert problem["row"] == 5 and f"author {office.accounts[1]} withdraw" in problem["message"], problem
     assert office.cents(office.payee) == before
 
     approve = ["inbox", "approve", first["requests"][0]["id"], "--board", board, "--key", office.keys[2], "--yes"]
@@ -219,6 +252,35 @@ def a_multisig_account_approves_a_file_at_once(office: Office) -> None:
     both = office.write("both-keys", text + "@,€1,F25\n")
     assert outcomes(office.pay(both, "--yes", "--key", office.keys[2])) == ["paid"] * 26
     assert office.cents(office.payee) == before + 2_600
+
+
+def the_question_includes_a_request_that_was_held_back(office: Office) -> None:
+    """Repeats a file with a further row, after its request was approved but not submitted."""
+    before, board = office.cents(office.payee), ["--board", office.directory / "board"]
+    text = "to,amount,reference\n@,€5,H1\n"
+    (request,) = office.pay(office.write("held", text), "--yes", *board, status=1, key=1)["requests"]
+    approve = ["inbox", "approve", request["id"], *board, "--key", office.keys[2], "--yes", "--no-submit"]
+    office.net.cli(*approve, "--genesis", office.net.genesis)
+    keys = ["--account", office.accounts[0], "--key", office.keys[1], "--key", office.keys[2]]
+    status, shown, rest = office.pay_when_asked(office.write("held", text + "@,€1,H2\n"), *board, *keys)
+    assert status == 0 and "2 of the payments, 6.00 EUR" in shown and "paid now" in shown, shown + rest
+    assert office.cents(office.payee) == before + 600
+
+
+def a_row_paid_by_hand_does_not_strand_the_others(office: Office) -> None:
+    """Pays the first of 30 requested rows directly, which closes the request although its second part could still be paid."""
+    before, board = office.cents(office.payee), ["--board", office.directory / "board"]
+    text = "to,amount,reference\n" + "".join(f"@,€1,J{number}\n" for number in range(30))
+    file = office.write("stranded", text)
+    office.pay(file, "--yes", *board, status=1, key=1)
+    office.pay(office.write("by-hand", "to,amount,reference\n@,€1,J0\n"), "--yes", "--key", office.keys[2])
+    changed = office.write("stranded-changed", text.replace("€1,J29", "€9,J29"))
+    assert [problem["row"] for problem in office.pay(changed, "--yes", *board, status=1, key=1)["problems"]] == [31]
+    office.pay(file, "--yes", *board, status=1, key=1)
+    (request,) = [one for one in office.pay(file, *board, status=1, key=1)["requests"] if one["state"] == "waiting"]
+    office.net.cli("inbox", "approve", request["id"], *board, "--key", office.keys[2], "--yes", "--genesis", office.net.genesis)
+    assert outcomes(office.pay(file, *board, key=1)) == ["paid"] * 30
+    assert office.cents(office.payee) == before + 3_000
 
 
 def main() -> int:
@@ -232,10 +294,13 @@ def main() -> int:
         for check in (
             all_problems_are_listed_and_nothing_is_paid,
             a_file_is_paid_once_and_a_changed_one_is_a_conflict,
+            no_column_or_cell_is_chosen_silently,
             new_accounts_need_options,
             a_row_that_fails_after_the_question_is_paid_by_a_repetition,
             an_interrupted_run_writes_its_result,
             a_multisig_account_approves_a_file_at_once,
+            the_question_includes_a_request_that_was_held_back,
+            a_row_paid_by_hand_does_not_strand_the_others,
         ):
             check(office)
             print("ok:", check.__name__.replace("_", " "), flush=True)

@@ -70,6 +70,10 @@ struct ReadingArgs {
     /// the rows name several [default: the assets that the file names].
     #[arg(long = "asset", value_name = "ASSET")]
     assets: Vec<AssetArg>,
+    /// A column that has no meaning for the payments, although it looks like addresses, amounts or assets. Give its name or
+    /// its letter, such as Gross or D. Repeat the option for further columns.
+    #[arg(long = "ignore-column", value_name = "COLUMN")]
+    ignored_columns: Vec<String>,
     /// The sign before the decimals, which decides amounts such as 1,250 [default: the one that other rows prove].
     #[arg(long, value_name = "point|comma")]
     decimal_mark: Option<DecimalMark>,
@@ -88,6 +92,7 @@ impl ReadingArgs {
     fn options(&self) -> Options {
         let mut options = Options::default();
         options.assets.clone_from(&self.assets);
+        options.ignored_columns.clone_from(&self.ignored_columns);
         options.decimal_mark = self.decimal_mark;
         options.encoding = self.encoding;
         options.allow_new_accounts = self.allow_new_accounts;
@@ -138,7 +143,11 @@ impl<'a> Run<'a> {
         let mut file = PaymentFile::read(session, &args.file, payer, &options)?;
         let requests =
             args.board.open(session)?.map(|board| file.find_requests(session, board, &keys)).transpose()?;
-        file.check(session, &options, requests.is_some())?;
+        // Without --account, the first key pays alone and at once, so there is no time to raise its balance.
+        file.check(session, &options, requests.is_some() && args.account.is_some())?;
+        if requests.is_some() {
+            file.check_request_size();
+        }
         Ok(Self { session, keys, file, requests, output })
     }
 
@@ -151,9 +160,10 @@ impl<'a> Run<'a> {
                 "Pay this file?"
             }
             Some(_) if due > 0 => {
-                "Request these payments? Those of your keys that are the payer's also approve them."
+                "Request these payments? Your keys approve the new request if they are the payer's, and every payment that has \
+                 enough approvals is paid now."
             }
-            Some(requests) if requests.has_approved() => "The request has its approvals. Pay it now?",
+            Some(requests) if requests.has_approved() => "These payments have their approvals. Pay them now?",
             _ => {
                 self.output.progress(&summary);
                 return Ok(false);

@@ -40,7 +40,7 @@ impl Currency {
         }
     }
 
-    fn has_name(&self, name: &str) -> bool {
+    pub(super) fn has_name(&self, name: &str) -> bool {
         let is_symbol = |text: &str| text.eq_ignore_ascii_case(&self.unit.symbol);
         is_symbol(name)
             || symbols_of(name).iter().any(|symbol| is_symbol(symbol))
@@ -50,6 +50,19 @@ impl Currency {
 
 fn symbols_of(sign: &str) -> &'static [&'static str] {
     SIGNS.iter().find(|(known, _)| *known == sign).map_or(&[], |(_, symbols)| symbols)
+}
+
+/// Checks whether a text is the sign or the symbol of a usual currency, which spreadsheets recognise.
+pub(super) fn is_usual_currency(text: &str) -> bool {
+    SIGNS
+        .iter()
+        .any(|(sign, symbols)| *sign == text || symbols.iter().any(|one| one.eq_ignore_ascii_case(text)))
+}
+
+/// Checks whether a text is a usual currency, or has the form of a symbol such as `PLN` or `USDC`.
+pub(super) fn is_like_currency(text: &str) -> bool {
+    is_usual_currency(text)
+        || (matches!(text.len(), 3 | 4) && text.bytes().all(|byte| byte.is_ascii_uppercase()))
 }
 
 /// The assets that the rows of a file can name.

@@ -3,6 +3,7 @@
 //! A reference that changes between two runs would be paid twice. So a reference is rejected both if a spreadsheet has
 //! changed it, and if one would change it without a trace.
 
+use super::assets::is_usual_currency;
 use super::decoding::{is_garbled, survives_a_guess};
 use super::header::plain;
 use crate::links::AccountArg;
@@ -16,8 +17,12 @@ use unicode_normalization::UnicodeNormalization;
 const QUOTED_CHARACTERS: usize = 80;
 /// The number of digits that a spreadsheet keeps of a number.
 const EXACT_DIGITS: usize = 15;
-/// The short names of months in English, German and French, without accents.
-const MONTHS: &str = "jan janv feb fevr mar mrz marz mars apr avr may mai jun juni juin jul juli juil aug aout sep sept oct okt nov dec dez";
+/// The months in English, German and French, without accents. Each also stands for its first three or more letters.
+const MONTHS: &str = "january janvier february fevrier march marz mrz mars april avril may mai june juni juin july juli \
+                      juillet august aout september septembre october octobre oktober november novembre december \
+                      decembre dezember";
+/// The words that a spreadsheet takes for truth values, and translates.
+const TRUTH_VALUES: [&str; 6] = ["true", "false", "wahr", "falsch", "vrai", "faux"];
 const NAME_THE_ENCODING: &str = "The file is not Unicode, so its letters are uncertain. Save it as CSV UTF-8, or name its \
                                  encoding, such as --encoding windows-1252";
 
@@ -38,16 +43,55 @@ pub(super) fn is_scientific(cell: &str) -> bool {
     })
 }
 
-/// Checks whether a cell has a form such as `01.02.2027`, `2027-02-01`, `1-Feb` or `Feb 27`.
+/// Returns the unbroken runs of one kind of character.
+fn runs(cell: &str, is_member: fn(char) -> bool) -> impl Iterator<Item = &str> {
+    cell.split(move |sign| !is_member(sign)).filter(|run| !run.is_empty())
+}
+
+fn is_month(word: &str) -> bool {
+    let word = plain(word);
+    word.len() >= 3 && MONTHS.split(' ').any(|month| month.starts_with(&word))
+}
+
+/// Checks whether a cell has a form such as `01.02.2027`, `2027-02`, `1/2`, `1-Feb` or `MARCH1`.
 fn is_date(cell: &str) -> bool {
-    let parts: Vec<_> = cell.split(['.', '/', '-', ' ']).filter(|part| !part.is_empty()).take(4).collect();
-    let is_month = |part: &str| MONTHS.split(' ').any(|month| month == plain(part));
-    let is_year = |part: &str| part.len() == 4 && part >= "1900";
-    let is_number = |part: &str| are_digits(part) && (part.len() <= 2 || is_year(part));
-    let months = parts.iter().filter(|part| is_month(part)).count();
-    let numbers = parts.iter().filter(|part| is_number(part)).count();
-    let years = parts.iter().filter(|part| is_number(part) && is_year(part)).count();
-    months + numbers == parts.len() && years <= 1 && matches!((months, numbers), (1, 1 | 2) | (0, 3))
+    let is_year = |number: &str| number.len() == 4 && number >= "1900";
+    let numbers: Vec<_> = runs(cell, char::is_numeric).take(4).collect();
+    let has_only_date_parts = cell.chars().all(|sign| sign.is_alphanumeric() || "./-, ".contains(sign))
+        && runs(cell, char::is_alphabetic).all(is_month)
+        && numbers.iter().all(|number| number.len() <= 2 || is_year(number))
+        && numbers.iter().filter(|number| is_year(number)).count() <= 1;
+    has_only_date_parts
+        && match (runs(cell, char::is_alphabetic).count(), numbers.len()) {
+            (1, 1 | 2) | (0, 3) => true,
+            (0, 2) => numbers.iter().any(|number| matches!(number.parse::<u16>(), Ok(1..=12))),
+            _ => false,
+        }
+}
+
+/// Checks whether a cell has a form such as `2027:17`, `5 PM` or `2027-02-01T10:00`.
+fn is_time(cell: &str) -> bool {
+    let is_half_day = |word: &str| word.eq_ignore_ascii_case("am") || word.eq_ignore_ascii_case("pm");
+    let is_time_word = |word: &str| is_half_day(word) || is_month(word) || matches!(word, "T" | "Z");
+    let has_half_day = cell.starts_with(char::is_numeric) && runs(cell, char::is_alphabetic).any(is_half_day);
+    (cell.contains(':') || has_half_day) && runs(cell, char::is_alphabetic).all(is_time_word)
+}
+
+/// Checks whether a cell has a form such as `1,001`, `5%`, `(5)`, `5-`, `100 1/2` or `CHF 5`.
+fn is_formatted_number(cell: &str) -> bool {
+    let is_decoration = |sign: char| ".,'’ %()+-".contains(sign);
+    let is_digit = |sign: char| sign.is_ascii_digit();
+    let Some((first, last)) = cell.find(is_digit).zip(cell.rfind(is_digit)) else { return false };
+    let mut around = [&cell[..first], &cell[last + 1..]].into_iter();
+    let digits = &cell[first..=last];
+    let is_inner =
+        |sign: char| is_digit(sign) || ".,'’ ".contains(sign) || (sign == '/' && digits.contains(' '));
+    !are_digits(cell)
+        && (digits.chars().all(is_inner) || is_scientific(digits))
+        && around.all(|text| {
+            let word = text.trim_matches(is_decoration);
+            word.is_empty() || is_usual_currency(word) || is_usual_currency(text.trim())
+        })
 }
 
 /// Checks whether a cell has the result of a failed formula, such as `#REF!` or `#N/A`.
@@ -65,6 +109,11 @@ pub(super) struct Payee {
     pub(super) has_checksum: bool,
 }
 
+/// Checks whether a cell is an address, even a damaged one.
+pub(super) fn is_like_address(cell: &str) -> bool {
+    cell.starts_with("0x") || cell.to_lowercase().starts_with("quorate1") || cell.parse::<AccountId>().is_ok()
+}
+
 pub(super) fn payee(cell: &str) -> Result<Payee, String> {
     let fail = |cause: &str| Err(format!("the address {} {cause}", excerpt(cell)));
     match cell.parse() {
@@ -80,7 +129,7 @@ pub(super) fn payee(cell: &str) -> Result<Payee, String> {
         Err(_) if is_scientific(cell) || are_digits(cell) => fail(
             "is a number. If a spreadsheet has converted it, format the column as text and enter it again",
         ),
-        Err(_) if cell.starts_with("0x") || cell.to_lowercase().starts_with("quorate1") => {
+        Err(_) if is_like_address(cell) => {
             fail("has a typing error, is incomplete or is not an account's. Copy it again from its source")
         }
         Err(_) => fail("is not quorate1…, a wallet's 0x… or 64 lower-case hex digits"),
@@ -89,16 +138,17 @@ pub(super) fn payee(cell: &str) -> Result<Payee, String> {
 
 /// Returns the way in which a spreadsheet has changed a reference, or would change it.
 fn spreadsheet_damage(cell: &str) -> Option<&'static str> {
-    let is_numeric = |sign: char| sign.is_ascii_digit() || ".,' ".contains(sign);
     if is_scientific(cell) {
         Some("is a number in scientific notation, which drops digits")
     } else if are_digits(cell) && cell.starts_with('0') {
         Some("is a number, so a spreadsheet drops its leading zeros")
     } else if are_digits(cell) && cell.len() > EXACT_DIGITS {
         Some("is a long number, which a spreadsheet rounds")
-    } else if is_date(cell) {
-        Some("looks like a date, which a spreadsheet rewrites")
-    } else if cell.chars().all(is_numeric) && !are_digits(cell) {
+    } else if is_date(cell) || is_time(cell) {
+        Some("looks like a date or a time, which a spreadsheet rewrites")
+    } else if TRUTH_VALUES.iter().any(|word| word.eq_ignore_ascii_case(cell)) {
+        Some("is a truth value, which a spreadsheet rewrites")
+    } else if is_formatted_number(cell) {
         Some("is a formatted number, which a spreadsheet rewrites")
     } else if cell.starts_with(['\'', '=', '+', '-', '@']) {
         Some("starts with a sign that a spreadsheet removes or takes for a formula")
@@ -112,7 +162,8 @@ pub(super) fn reference(cell: &str, is_encoding_guessed: bool) -> Result<Idempot
     if cell.is_empty() {
         return Err("the reference is missing".to_owned());
     }
-    if let Some(damage) = spreadsheet_damage(cell) {
+    let composed: String = cell.nfc().collect();
+    if let Some(damage) = spreadsheet_damage(&composed) {
         return fail(&format!(
             "{damage}. A changed reference would be paid again. Put letters before it, such as INV-"
         ));
@@ -135,7 +186,12 @@ pub(super) fn reference(cell: &str, is_encoding_guessed: bool) -> Result<Idempot
             "has a variant of an ordinary character, such as a full-width digit. Type the ordinary one",
         );
     }
-    cell.nfc().collect::<String>().parse().or_else(|cause| fail(&format!("is invalid: {cause}")))
+    composed.parse().or_else(|cause| fail(&format!("is invalid: {cause}")))
+}
+
+/// Checks whether a question mark may stand for a letter that the encoding lacks. Such a file can be pure ASCII.
+pub(super) fn may_lack_letters(cell: &str, is_encoding_guessed: bool) -> bool {
+    cell.split('?').skip(1).any(|after| is_encoding_guessed || after.starts_with(char::is_alphabetic))
 }
 
 pub(super) fn memo(cell: &str, is_encoding_guessed: bool) -> Result<Bytes<MEMO_BYTES_MAX>, String> {

@@ -8,6 +8,7 @@ use crate::links::name;
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_rpc_client::types::state::{Account, AccountView};
+use quorate_sdk::requests::known_balance;
 use quorate_sdk::signer_name;
 use quorate_types::state::AccountStatus;
 use quorate_types::{Amount, PublicKey};
@@ -32,19 +33,20 @@ impl PaymentFile {
         for row in self.rows.iter().filter(|row| row.outcome == Outcome::Conflict) {
             let reference = excerpt(&row.payment.reference.to_string());
             let message = format!(
-                "the reference {reference} was already paid with another address, amount, asset or memo. Restore the row, or \
-                 give a further payment a new reference"
+                "the reference {reference} is already paid, but with another address, amount, asset or memo. Do not pay the row \
+                 again. Search the explorer or the account's statement for the reference, and make the row match that \
+                 payment or delete it"
             );
             self.problems.push(Problem::new(row.number, message));
         }
         if self.due() == 0 {
             return Ok(());
         }
+        self.check_spellings(session)?;
         self.check_payees(session, options)?;
         let obstacles = self.obstacles(&payer);
         if for_approval {
             self.warnings.extend(obstacles);
-            self.check_request_size();
         } else {
             self.problems.extend(obstacles.into_iter().map(Problem::of_file));
         }
@@ -76,14 +78,9 @@ impl PaymentFile {
             obstacles.push(format!("the account {} is frozen or closed, so it cannot pay", name(self.payer)));
         }
         for total in self.totals().into_iter().filter(|total| total.due > Amount(0)) {
-            let balance = payer.balances.iter().find(|balance| balance.asset == total.asset);
-            // The node lists only the first of very many balances.
-            if balance.is_none() && payer.balances.len() < payer.holdings as usize {
-                continue;
-            }
-            let held = balance.map_or(Amount(0), |balance| balance.amount);
+            let Some(held) = known_balance(payer, total.asset) else { continue };
             let [held_text, due_text] = [held, total.due].map(|amount| total.unit.count(amount));
-            if balance.is_some_and(|balance| balance.frozen) {
+            if payer.balances.iter().any(|balance| balance.asset == total.asset && balance.frozen) {
                 obstacles.push(format!("the issuer has frozen the payer's {held_text}"));
             } else if held < total.due {
                 obstacles

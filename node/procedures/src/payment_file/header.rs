@@ -2,7 +2,7 @@
 
 use super::Problem;
 use super::cells::excerpt;
-use super::records::{Record, Records};
+use super::records::{COLUMNS_MAX, Record, Records};
 use quorate_types::AccountId;
 use std::cmp::Reverse;
 use unicode_normalization::UnicodeNormalization;
@@ -27,8 +27,8 @@ const NAMES: [(Role, &str); 5] = [
     (
         Role::Payee,
         "to address account payee recipient receiver beneficiary wallet toaddress toaccount payeeaddress payeeaccount \
-         recipientaddress recipientaccount walletaddress an adresse konto empfanger empfaenger empfangeradresse \
-         empfangerkonto zahlungsempfanger begunstigter compte beneficiaire destinataire",
+         recipientaddress recipientaccount beneficiaryaddress beneficiaryaccount walletaddress an adresse konto empfanger \
+         empfaenger empfangeradresse empfangerkonto zahlungsempfanger begunstigter compte beneficiaire destinataire",
     ),
     (Role::Amount, "amount value sum betrag summe wert montant somme"),
     (
@@ -36,13 +36,16 @@ const NAMES: [(Role, &str); 5] = [
         "reference ref paymentreference paymentid idempotencykey endtoendid invoice invoiceno invoicenumber referenz \
          zahlungsreferenz referenznummer rechnung rechnungsnr rechnungsnummer beleg belegnr belegnummer facture",
     ),
-    (Role::Asset, "asset currency symbol token ccy wahrung waehrung devise monnaie"),
+    (
+        Role::Asset,
+        "asset currency currencycode curr ccy symbol token wahrung waehrung wahrungscode whg devise monnaie",
+    ),
     (Role::Memo, "memo description purpose message verwendungszweck zweck beschreibung libelle motif objet"),
 ];
 
 impl Role {
     /// Returns the usual name of the role's column.
-    const fn name(self) -> &'static str {
+    pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Payee => "to",
             Self::Amount => "amount",
@@ -88,11 +91,17 @@ pub(super) struct Header {
     pub(super) record: Record,
     pub(super) separator: char,
     columns: Vec<(Role, usize)>,
+    /// The columns that the user has named with `--ignore-column`.
+    dismissed: Vec<usize>,
 }
 
 impl Header {
     /// Finds the row with the most known names, trying each usual separator unless the file names one.
-    pub(super) fn find(text: &str, separator: Option<char>) -> Result<Self, Vec<Problem>> {
+    pub(super) fn find(
+        text: &str,
+        separator: Option<char>,
+        dismissed: &[String],
+    ) -> Result<Self, Vec<Problem>> {
         let known_names = |record: &Record| {
             let roles: Vec<_> = record.cells.iter().filter_map(|name| Role::of(name)).collect();
             NAMES.iter().filter(|(role, _)| roles.contains(role)).count()
@@ -108,14 +117,36 @@ impl Header {
                  to,amount,reference,memo",
             )]);
         };
-        let mut header = Self { record, separator, columns: Vec::new() };
+        let mut header = Self { record, separator, columns: Vec::new(), dismissed: Vec::new() };
+        dismissed.iter().try_for_each(|name| header.dismiss(name)).map_err(|problem| vec![problem])?;
         let problems: Vec<_> =
             NAMES.iter().filter_map(|(role, _)| header.assign(*role, text).err()).collect();
         if problems.is_empty() { Ok(header) } else { Err(problems) }
     }
 
+    /// Dismisses the columns with a name, or else the column with these letters.
+    fn dismiss(&mut self, name: &str) -> Result<(), Problem> {
+        let has_name = |column: &usize| self.record.cell(*column).to_lowercase() == name.to_lowercase();
+        let mut found: Vec<_> = (0..self.record.cells.len()).filter(has_name).collect();
+        if found.is_empty() {
+            let mut columns = 0..self.record.width.min(COLUMNS_MAX);
+            found.extend(columns.find(|column| column_letters(*column) == name));
+        }
+        if found.is_empty() {
+            let message = format!("the header has no column {}. Check --ignore-column", excerpt(name));
+            return Err(Problem::new(self.record.number, message));
+        }
+        self.dismissed.extend(found);
+        Ok(())
+    }
+
+    pub(super) fn is_dismissed(&self, column: usize) -> bool {
+        self.dismissed.contains(&column)
+    }
+
     fn assign(&mut self, role: Role, text: &str) -> Result<(), Problem> {
-        let has_role = |column: &usize| Role::of(self.record.cell(*column)) == Some(role);
+        let has_role =
+            |column: &usize| Role::of(self.record.cell(*column)) == Some(role) && !self.is_dismissed(*column);
         let mut candidates: Vec<_> = (0..self.record.cells.len()).filter(has_role).collect();
         if role == Role::Payee && candidates.len() > 1 {
             // "Payee" can be the person's name, and "Address" the street.
@@ -141,8 +172,9 @@ impl Header {
             }
             [first, second, ..] => {
                 let [first, second] = [first, second].map(|column| self.describe(column));
-                let message =
-                    format!("the columns {first} and {second} can both mean {name:?}. Rename or delete one");
+                let message = format!(
+                    "the columns {first} and {second} can both mean {name:?}. Name the wrong one with --ignore-column"
+                );
                 return Err(Problem::new(row, message));
             }
         }

@@ -1,15 +1,15 @@
 //! Finds the rows that are already paid, and their transactions.
 
-use super::{Outcome, PaymentFile};
+use super::cells::excerpt;
+use super::{Outcome, PaymentFile, Problem};
 use crate::error::Error;
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_rpc_client::types::At;
-use quorate_rpc_client::types::block::{self, Block, BlockResults, TransactionView};
+use quorate_rpc_client::types::block::{self, Block, BlockResults};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, keyed_payments};
-use quorate_sdk::requests::ReferenceState;
-use quorate_types::codec::List;
-use quorate_types::{AccountId, ChainId, Height, TransactionBody, TransactionId};
+use quorate_sdk::requests::{Payment, ReferenceState};
+use quorate_types::{AccountId, Height, TransactionId};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PaymentFile {
@@ -17,7 +17,7 @@ impl PaymentFile {
     pub(super) fn read_history(&mut self, session: &Session) -> Result<(), Error> {
         let open: Vec<_> = self.rows.iter_mut().filter(|row| !row.is_paid()).collect();
         let payments: Vec<_> = open.iter().map(|row| row.payment.clone()).collect();
-        let states = run(session.sdk()?.reference_states(self.payer, &payments))?;
+        let states = reference_states(session, self.payer, &payments)?;
         for (row, state) in open.into_iter().zip(states) {
             row.outcome = match state {
                 ReferenceState::Unused => continue,
@@ -27,6 +27,32 @@ impl PaymentFile {
                 ReferenceState::Cancelled => Outcome::Cancelled,
                 _ => Outcome::Conflict,
             };
+        }
+        Ok(())
+    }
+
+    /// Adds a problem for each due row whose reference is used in all capitals or in all small letters. The chain
+    /// distinguishes the spellings, so it would pay the row again.
+    pub(super) fn check_spellings(&mut self, session: &Session) -> Result<(), Error> {
+        let (mut numbers, mut respelled) = (Vec::new(), Vec::new());
+        for row in self.rows.iter().filter(|row| row.is_due()) {
+            let own = row.payment.reference.to_string();
+            let others = [own.to_uppercase(), own.to_lowercase()].into_iter().filter(|other| *other != own);
+            for reference in others.filter_map(|other| other.parse().ok()) {
+                let Payment { to, asset, amount, .. } = row.payment;
+                numbers.push(row.number);
+                respelled.push(Payment::new(reference, to, asset, amount, row.payment.memo.clone()));
+            }
+        }
+        let states = reference_states(session, self.payer, &respelled)?;
+        for ((number, payment), state) in numbers.into_iter().zip(&respelled).zip(states) {
+            if state != ReferenceState::Unused {
+                let used = excerpt(&payment.reference.to_string());
+                let message = format!(
+                    "the reference was already used as {used}. Write it in that way, so that it is not paid twice"
+                );
+                self.problems.push(Problem::new(number, message));
+            }
         }
         Ok(())
     }
@@ -59,6 +85,21 @@ impl PaymentFile {
     }
 }
 
+/// Returns the state of each payment's reference. Before the chain's first block, which every proof needs, all are unused.
+/// A node that claims this falsely gains nothing, because the chain rejects a second payment.
+fn reference_states(
+    session: &Session,
+    payer: AccountId,
+    payments: &[Payment],
+) -> Result<Vec<ReferenceState>, Error> {
+    match run(session.sdk()?.reference_states(payer, payments)) {
+        Err(Error::Sdk(error)) if error.reason() == Some("not_provable") => {
+            Ok(payments.iter().map(|_| ReferenceState::Unused).collect())
+        }
+        states => states,
+    }
+}
+
 /// Returns the transaction of each reference that `payer` has paid in a block.
 fn payments_in_block(
     session: &Session,
@@ -66,7 +107,6 @@ fn payments_in_block(
     height: Height,
 ) -> Result<BTreeMap<IdempotencyKey, TransactionId>, Error> {
     let (sdk, height) = (session.sdk()?, At::Height(height));
-    let chain = run(sdk.chain_id())?;
     // The block can also have failed attempts to pay a reference.
     let receipts = run(sdk.block(BlockResults { height, prove: true }))?.value.receipts;
     let successes = receipts.iter().filter(|result| result.receipt.status == block::Outcome::Success);
@@ -74,15 +114,11 @@ fn payments_in_block(
     let mut found = BTreeMap::new();
     for transaction in run(sdk.block(Block { height, prove: true }))?.value.transactions {
         let id = transaction.id;
-        let Some(body) = body_of(chain, transaction).filter(|_| successes.contains(&id)) else { continue };
+        let Some(body) = transaction.body_without_chain().filter(|_| successes.contains(&id)) else {
+            continue;
+        };
         let own = keyed_payments(&body).into_iter().filter(|payment| payment.payer == payer);
         found.extend(own.map(|payment| (payment.key, id)));
     }
     Ok(found)
-}
-
-fn body_of(chain: ChainId, transaction: TransactionView) -> Option<TransactionBody> {
-    let TransactionView { account, nonce, valid_until, sponsor, instructions, .. } = transaction;
-    let instructions = List::new(instructions).ok()?;
-    Some(TransactionBody { chain: chain.into(), account, nonce, valid_until, sponsor, instructions })
 }

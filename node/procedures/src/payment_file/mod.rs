@@ -1,9 +1,9 @@
 //! Pays the rows of a CSV file exactly once.
 //!
 //! [`PaymentFile::read`] turns the bytes into text (`decoding`), into rows (`records`, `header`, `sheet`) and into payments
-//! (`rows`, with `cells`, `numbers` and `assets`). [`PaymentFile::check`] compares them with the chain (`checks`, `payees`,
-//! `history`). Both collect [`Problem`]s instead of stopping at the first. A file without problems is then paid (`paying`) or
-//! sent for approval (`requesting`), and `report` writes the outcomes.
+//! (`rows`, with `cells`, `numbers`, `assets` and `ignored_columns`). [`PaymentFile::check`] compares them with the chain
+//! (`checks`, `payees`, `history`). Both collect [`Problem`]s instead of stopping at the first. A file without problems is then
+//! paid (`paying`) or sent for approval (`requesting`), and `report` writes the outcomes.
 //!
 //! No local state is kept. Each row's reference is its idempotency key, so the chain knows which rows are paid.
 
@@ -13,6 +13,7 @@ mod checks;
 mod decoding;
 mod header;
 mod history;
+mod ignored_columns;
 mod numbers;
 mod payees;
 mod paying;
@@ -42,6 +43,8 @@ use std::fmt;
 pub struct Options {
     /// The only assets that the file may pay. If there is exactly one, the rows need not name it.
     pub assets: Vec<AssetArg>,
+    /// The names or letters of columns that have no meaning for the payments, whatever they contain.
+    pub ignored_columns: Vec<String>,
     /// The encoding of a file without a byte order mark.
     pub encoding: Option<Encoding>,
     /// The decimal mark of the amounts.
@@ -83,6 +86,8 @@ enum Outcome {
     Unpaid,
     /// The row is part of the open payment request with this short id.
     Requested(String),
+    /// The row is part of the payment request with this short id, which has its approvals and which this run submits.
+    Approved(String),
     /// A transaction may have been sent, and may still be committed.
     Unknown,
     Paid {
@@ -110,6 +115,11 @@ impl Row {
     /// Checks whether the row is still to be sent.
     const fn is_due(&self) -> bool {
         matches!(self.outcome, Outcome::Unpaid | Outcome::Unknown)
+    }
+
+    /// Checks whether this run may pay the row, so that the user must confirm it.
+    const fn is_to_pay(&self) -> bool {
+        self.is_due() || matches!(self.outcome, Outcome::Approved(_))
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! A number is rewritten to the plain form, which the strict parser of `quorate_rpc_types::amount` then converts.
 
+use super::assets::is_like_currency;
 use super::cells::{excerpt, is_formula_error, is_scientific};
 use quorate_rpc_client::types::amount::{self, Mode, Unit};
 use quorate_types::Amount;
@@ -91,6 +92,11 @@ impl<'a> Number<'a> {
             return fail("is not a number such as 1250.50, 1,250.50 or 1.250,50");
         }
         Ok(number)
+    }
+
+    /// Distinguishes `5` and `5 EUR` from `E5` and `5 days`.
+    pub(super) fn is_like_money(&self) -> bool {
+        self.currencies.iter().all(|text| text.is_empty() || is_like_currency(text))
     }
 
     /// Returns the number with a point and without grouping, or `None` if it cannot have this decimal mark.

@@ -14,6 +14,8 @@ pub(super) struct Record {
     pub(super) cells: Vec<String>,
     /// The number of cells, including the empty ones at the end.
     pub(super) width: usize,
+    /// The columns whose next separator stands between two digits, as in an amount that lacks its quotes.
+    pub(super) digit_joints: Vec<usize>,
     /// The reason why the cells cannot be trusted.
     pub(super) damage: Option<&'static str>,
 }
@@ -48,11 +50,23 @@ impl<'a> Records<'a> {
     }
 
     fn read_record(&mut self) -> Record {
+        let is_digit = |sign: char| sign.is_ascii_digit();
         self.number += 1;
-        let mut record = Record { number: self.number, cells: Vec::new(), width: 0, damage: None };
+        let mut record = Record {
+            number: self.number,
+            cells: Vec::new(),
+            width: 0,
+            digit_joints: Vec::new(),
+            damage: None,
+        };
         loop {
+            let start = self.rest;
             self.read_cell(&mut record);
             let Some(rest) = self.rest.strip_prefix(self.separator) else { break };
+            let written = &start[..start.len() - self.rest.len()];
+            if written.ends_with(is_digit) && rest.starts_with(is_digit) && record.width <= COLUMNS_MAX {
+                record.digit_joints.push(record.width - 1);
+            }
             self.rest = rest;
         }
         self.rest = self.rest.strip_prefix('\n').unwrap_or(self.rest);

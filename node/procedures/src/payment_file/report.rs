@@ -42,6 +42,7 @@ pub(super) struct Total<'a> {
     pub(super) unit: &'a Unit,
     rows: usize,
     all: Amount,
+    /// The sum of the rows that this run may pay.
     pub(super) due: Amount,
 }
 
@@ -49,7 +50,7 @@ impl Outcome {
     const fn name(&self) -> &'static str {
         match self {
             Self::Unpaid => "unpaid",
-            Self::Requested(_) => "requested",
+            Self::Requested(_) | Self::Approved(_) => "requested",
             Self::Unknown => "unknown",
             Self::Paid { .. } => "paid",
             Self::Failed { .. } => "failed",
@@ -63,6 +64,7 @@ impl Outcome {
             Self::Unpaid | Self::Paid { is_earlier: false, .. } => String::new(),
             Self::Paid { .. } => "paid before this run".to_owned(),
             Self::Requested(id) => format!("waits in the payment request {id}"),
+            Self::Approved(id) => format!("the approved payment request {id} can pay this row at any time"),
             Self::Unknown => {
                 "may be paid. Repeat the command, and do not pay this row in another way".to_owned()
             }
@@ -92,7 +94,7 @@ impl PaymentFile {
         let mut totals = Vec::new();
         for (asset, unit) in &self.units {
             let rows: Vec<_> = self.rows.iter().filter(|row| row.payment.asset == *asset).collect();
-            let due: Vec<_> = rows.iter().copied().filter(|row| row.is_due()).collect();
+            let due: Vec<_> = rows.iter().copied().filter(|row| row.is_to_pay()).collect();
             totals.push(Total { asset: *asset, unit, rows: rows.len(), all: sum(&rows), due: sum(&due) });
         }
         totals
@@ -101,7 +103,7 @@ impl PaymentFile {
     /// Returns the payer, the count and the totals, which the user should see before anything is signed.
     pub fn summary(&self) -> String {
         let mut lines = vec![("payer", name(self.payer)), ("payments", self.rows.len().to_string())];
-        let (totals, due) = (self.totals(), self.due());
+        let (totals, due) = (self.totals(), self.rows.iter().filter(|row| row.is_to_pay()).count());
         for total in &totals {
             let id = if total.asset == AssetId::NATIVE {
                 String::new()
@@ -110,7 +112,7 @@ impl PaymentFile {
             };
             lines.push(("total", total.unit.count(total.all) + &id));
         }
-        if due < self.rows.len() {
+        if self.due() < self.rows.len() {
             let sums = totals.iter().filter(|total| total.due > Amount(0));
             let sums: Vec<_> = sums.map(|total| format!(", {}", total.unit.count(total.due))).collect();
             lines.push(("so far", self.counts()));
@@ -180,7 +182,7 @@ impl PaymentFile {
     }
 
     pub(super) fn write_result_before_sending(&self, path: &Path) -> Result<(), Error> {
-        self.write_rows(path, |row| if row.is_due() { &Outcome::Unknown } else { &row.outcome })
+        self.write_rows(path, |row| if row.is_to_pay() { &Outcome::Unknown } else { &row.outcome })
     }
 
     fn write_rows(&self, path: &Path, outcome_of: fn(&Row) -> &Outcome) -> Result<(), Error> {

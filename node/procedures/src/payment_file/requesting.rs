@@ -3,11 +3,12 @@
 use super::cells::excerpt;
 use super::{Outcome, PaymentFile, Problem};
 use crate::error::Error;
-use crate::inbox::{Board, Inbox, Reviewed, Selection, Wanted};
+use crate::inbox::{Board, Inbox, Reviewed};
+use crate::links::name;
 use crate::session::Session;
 use quorate_keys::OpenKey;
-use quorate_sdk::requests::{Payment, PaymentState, REQUEST_PAYMENTS_MAX, RequestState};
-use std::collections::BTreeMap;
+use quorate_sdk::requests::{Payment, PaymentRequest, PaymentState, REQUEST_PAYMENTS_MAX, RequestState};
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -47,50 +48,54 @@ impl PaymentFile {
     ) -> Result<Requests<'a>, Error> {
         let is_public = matches!(board, Board::Public);
         let (inbox, mut found) = (Inbox::new(session, Some(board), Some(self.payer)), Vec::new());
-        for review in inbox.list(Selection::default())?.requests {
-            let mut known =
-                review.signed.iter().chain(&review.missing).copied().chain(keys.iter().map(OpenKey::public));
+        let references: BTreeSet<_> = self.rows.iter().map(|row| row.payment.reference.clone()).collect();
+        let shared = |request: &PaymentRequest| {
+            request.payments().iter().filter(|payment| references.contains(&payment.reference)).count()
+        };
+        inbox.each_pending(self.payer, &|request| shared(request) > 0, &mut |reviewed| {
+            let author = reviewed.review.author;
             // Anybody can post on the chain's board, and a stranger's request must not hold up the file.
-            if review.is_cancellation || (is_public && !known.any(|key| key == review.author)) {
-                continue;
+            if is_public && !reviewed.is_approver(author) && keys.iter().all(|key| key.public() != author) {
+                return;
             }
-            let Some(reviewed) = inbox.find(&Wanted::Id(review.id.to_string()))? else { continue };
-            let (shared, all) = (self.follow(&reviewed), reviewed.request.payments().len());
-            if (1..all).contains(&shared) {
-                let (id, others) = (reviewed.short_id(), all - shared);
-                self.warnings
-                    .push(format!("the request {id} also has {others} payments that this file lacks"));
+            let others = reviewed.request.payments().len() - shared(&reviewed.request);
+            if others > 0 {
+                self.warnings.push(format!(
+                    "the request {} also has {others} payments that this file lacks, so this command does not submit it",
+                    reviewed.short_id()
+                ));
             }
-            if shared > 0 {
-                found.push((reviewed, shared == all));
-            }
-        }
+            let request = (reviewed, others == 0);
+            self.follow(&request.0, is_ready(&request));
+            found.push(request);
+        })?;
+        found.sort_by_key(|(reviewed, _)| (reviewed.review.expires_ms, reviewed.review.id));
         Ok(Requests { session, inbox, found })
     }
 
-    /// Updates the open rows from a request's state, and returns the number of references that the two share.
-    fn follow(&mut self, reviewed: &Reviewed) -> usize {
-        let (id, states) =
-            (reviewed.short_id(), reviewed.review.payments.iter().map(|payment| payment.state));
-        let payments = reviewed.request.payments().iter().zip(states);
+    /// Updates the open rows from a request's state. `is_ready` says that this run is going to submit the request.
+    fn follow(&mut self, reviewed: &Reviewed, is_ready: bool) {
+        let (id, review) = (reviewed.short_id(), &reviewed.review);
+        let payments = reviewed.request.payments().iter().zip(&review.payments);
         let payments: BTreeMap<_, _> =
-            payments.map(|(payment, state)| (&payment.reference, (payment, state))).collect();
-        let mut shared = 0;
+            payments.map(|(payment, shown)| (&payment.reference, (payment, shown.state))).collect();
         for row in &mut self.rows {
             let Some((payment, state)) = payments.get(&row.payment.reference) else { continue };
-            shared += 1;
+            let is_held =
+                matches!(&row.outcome, Outcome::Requested(own) | Outcome::Approved(own) if *own == id);
             match state {
-                PaymentState::Waiting if **payment == row.payment => {
-                    row.outcome = Outcome::Requested(id.clone())
+                // Even a request that is no longer open may have a fully approved copy.
+                PaymentState::Waiting if **payment != row.payment => {
+                    self.problems.push(Problem::new(row.number, changed(payment, reviewed)));
                 }
-                PaymentState::Waiting => self.problems.push(Problem::new(row.number, changed(payment, &id))),
-                PaymentState::Unpaid if row.outcome == Outcome::Requested(id.clone()) => {
-                    row.outcome = Outcome::Unpaid
+                PaymentState::Waiting if is_ready => row.outcome = Outcome::Approved(id.clone()),
+                PaymentState::Waiting if review.state.is_open() && (row.is_due() || is_held) => {
+                    row.outcome = Outcome::Requested(id.clone());
                 }
+                PaymentState::Waiting | PaymentState::Unpaid if is_held => row.outcome = Outcome::Unpaid,
                 _ => {}
             }
         }
-        shared
     }
 
     /// Posts a request for the due rows, and submits the file's requests that have enough approvals. It first writes a `result`
@@ -108,20 +113,20 @@ impl PaymentFile {
         let payments: Vec<_> = due.map(|row| row.payment.clone()).collect();
         if !payments.is_empty() {
             let reviewed = requests.inbox.request(keys, self.payer, payments, lifetime)?;
-            self.follow(&reviewed);
+            self.follow(&reviewed, reviewed.review.state == RequestState::Approved);
             requests.found.push((reviewed, true));
         }
         for (reviewed, _) in requests.found.iter_mut().filter(|request| is_ready(request)) {
             requests.session.user.progress(&format!("submitting the request {}", reviewed.short_id()));
             *reviewed = requests.inbox.submit(reviewed.clone())?;
-            self.follow(reviewed);
+            self.follow(reviewed, false);
             self.read_history(requests.session)?;
         }
         Ok(())
     }
 
-    /// Adds a problem if the due rows do not fit into one request.
-    pub(super) fn check_request_size(&mut self) {
+    /// Adds a problem if the due rows do not fit into one request. Call this after [`Self::check`].
+    pub fn check_request_size(&mut self) {
         if self.due() > REQUEST_PAYMENTS_MAX {
             let message =
                 format!("a payment request has at most {REQUEST_PAYMENTS_MAX} payments. Split the file");
@@ -130,10 +135,13 @@ impl PaymentFile {
     }
 }
 
-fn changed(payment: &Payment, id: &str) -> String {
+fn changed(payment: &Payment, reviewed: &Reviewed) -> String {
     format!(
-        "the reference {} waits for approval with another address, amount, asset or memo. Restore the row, or first run: \
-         quorate inbox cancel {id}",
-        excerpt(&payment.reference.to_string())
+        "the reference {} is in the request {id} with another address, amount, asset or memo. Restore the row, or let the \
+         request's author {} withdraw it with: quorate inbox cancel {id}. With any other key, that command proposes to block \
+         the references for ever",
+        excerpt(&payment.reference.to_string()),
+        name(reviewed.review.author.into()),
+        id = reviewed.short_id(),
     )
 }

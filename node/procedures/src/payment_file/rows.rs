@@ -40,7 +40,7 @@ impl PaymentFile {
             new_accounts: 0,
             dialect: Csv::default(),
         };
-        match Sheet::read(bytes, options.encoding) {
+        match Sheet::read(bytes, options) {
             Ok(sheet) => file.add_sheet(sheet, options, Currencies::new(&options.assets, find)?)?,
             Err(problems) => file.problems = problems,
         }
@@ -57,11 +57,21 @@ impl PaymentFile {
         let mut reader =
             RowReader { sheet: &sheet, notation, currencies, references: BTreeMap::new(), file: self };
         sheet.lines.iter().try_for_each(|line| reader.read(line))?;
+        self.check_ignored_columns(&sheet, notation);
         if let Some(line) = sheet.lines.iter().find(|line| sheet.is_encoding_guessed && !line.memo.is_ascii())
         {
             let (row, memo) = (line.number, excerpt(&line.memo));
             self.warnings.push(format!(
                 "the file is read as Windows-1252, so the memo in row {row} is {memo}. If that is wrong, pass --encoding"
+            ));
+        }
+        if let Some(line) =
+            sheet.lines.iter().find(|line| cells::may_lack_letters(&line.memo, sheet.is_encoding_guessed))
+        {
+            let (row, memo) = (line.number, excerpt(&line.memo));
+            self.warnings.push(format!(
+                "the memo in row {row} is {memo}, and a paid memo cannot be corrected. If the question mark has replaced a \
+                 letter, save the original as CSV UTF-8"
             ));
         }
         self.problems.extend(sheet.problems);

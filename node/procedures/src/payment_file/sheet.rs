@@ -1,10 +1,12 @@
 //! Reads the table of a payment file, and rejects rows whose cells may have moved to other columns.
 
-use super::Problem;
-use super::decoding::{Encoding, decode};
+use super::cells::excerpt;
+use super::decoding::decode;
 use super::header::{Header, Role, plain};
+use super::numbers::Number;
 use super::records::{Record, Records};
 use super::report::is_result_header;
+use super::{Options, Problem};
 use quorate_types::AccountId;
 use std::collections::BTreeSet;
 
@@ -25,6 +27,7 @@ pub(super) struct Line {
 
 /// The rows of a payment file whose cells are in place.
 pub(super) struct Sheet {
+    text: String,
     pub(super) header: Header,
     pub(super) lines: Vec<Line>,
     pub(super) ignored_columns: BTreeSet<usize>,
@@ -35,10 +38,10 @@ pub(super) struct Sheet {
 
 impl Sheet {
     /// Reads a file, or fails with the problems that keep all its rows from being read.
-    pub(super) fn read(bytes: &[u8], encoding: Option<Encoding>) -> Result<Self, Vec<Problem>> {
-        let decoded = decode(bytes, encoding).map_err(|cause| vec![Problem::of_file(cause)])?;
+    pub(super) fn read(bytes: &[u8], options: &Options) -> Result<Self, Vec<Problem>> {
+        let decoded = decode(bytes, options.encoding).map_err(|cause| vec![Problem::of_file(cause)])?;
         let (separator, text) = split_separator_line(&decoded.text);
-        let header = Header::find(text, separator)?;
+        let header = Header::find(text, separator, &options.ignored_columns)?;
         // Its references have apostrophes, so they would count as new ones.
         if is_result_header(&header.record.cells) {
             return Err(vec![Problem::of_file(
@@ -74,10 +77,22 @@ impl Sheet {
             }
         }
         let is_encoding_guessed = decoded.is_guessed;
-        let mut sheet =
-            Self { header, lines, ignored_columns, is_encoding_guessed, problems, warnings: Vec::new() };
+        let mut sheet = Self {
+            text: text.to_owned(),
+            header,
+            lines,
+            ignored_columns,
+            is_encoding_guessed,
+            problems,
+            warnings: Vec::new(),
+        };
         sheet.check_end(text);
         Ok(sheet)
+    }
+
+    /// Reads all rows again, with their ignored cells, which would take much memory to keep.
+    pub(super) fn records(&self) -> Records<'_> {
+        Records::new(&self.text, self.header.separator)
     }
 
     /// Looks for signs that the file ends in the middle of a cell. Some programs write no line break after the last row.
@@ -164,7 +179,24 @@ fn check_shape(header: &Header, record: &Record, is_rectangle: bool) -> Result<(
             "the row has {width} cells, but the header has {expected}. Put quotes around an amount or text with {separator:?}"
         ));
     }
+    // A row that also omits its last cell has the right width.
+    if let Some(whole) = split_amount(header, record) {
+        return Err(format!(
+            "the amount can be {} or {}. Put quotes around it, write it with decimals, or save the file with semicolons",
+            excerpt(header.cell(record, Role::Amount)),
+            excerpt(&whole)
+        ));
+    }
     Ok(())
+}
+
+/// Returns the amount together with the next cell, if the two can be one number without quotes, as `1,250.00` and `12,50` can.
+fn split_amount(header: &Header, record: &Record) -> Option<String> {
+    let column = header.column(Role::Amount).filter(|column| record.digit_joints.contains(column))?;
+    let rest = record.cell(column + 1);
+    let whole = format!("{}{}{rest}", record.cell(column), header.separator);
+    let is_short = rest.bytes().take_while(u8::is_ascii_digit).count() <= 3;
+    (is_short && Number::parse(&whole).is_ok_and(|number| number.is_like_money())).then_some(whole)
 }
 
 fn is_total(header: &Header, record: &Record) -> bool {

@@ -140,9 +140,11 @@ fn every_dialect_gives_the_same_payments_and_the_spreadsheets_row_numbers() {
     }
 }
 
+/// `QUORATE_FUZZ_RUNS` sets the number of files for a longer search.
 #[test]
 fn damaged_files_never_panic_and_never_pay_another_account() {
-    for seed in 0..600 {
+    let runs = std::env::var("QUORATE_FUZZ_RUNS").map_or(600, |text| text.parse().unwrap());
+    for seed in 0..runs {
         let mut choices = Choices::new(seed);
         let (mut bytes, _) = random_file(&mut choices);
         for _ in 0..=choices.below(3) {
@@ -245,12 +247,27 @@ fn a_reference_that_a_spreadsheet_changes_is_rejected() {
         "a\u{a0}b",
         "a\u{200b}b",
     ];
-    for cell in wrong {
+    let rewritten = "2027:17|2027:17:00|5 PM|2027-02-01T10:00|1-Feb 10:00|5%|5.00%|$5|5 €|CHF 5|Fr. 5|(5)|5-|.5E3|100 1/2|\
+                     1/2|3-4|2027-03|MARCH1|January 2027|March 1, 2027|Ma\u{308}rz 27|true|WAHR";
+    for cell in wrong.into_iter().chain(rewritten.split('|')) {
         assert!(!is_accepted(cell), "{cell}");
     }
-    for cell in
-        ["123", "INV-00123", "2027-01-0042", "2027-01-E0042", "JAN-0001", "#17", "Łódź-1", "2027/0001"]
-    {
+    for cell in [
+        "123",
+        "INV-00123",
+        "2027-01-0042",
+        "2027-01-E0042",
+        "JAN-0001",
+        "#17",
+        "Łódź-1",
+        "2027/0001",
+        "2027-17",
+        "INV 5",
+        "INV:17",
+        "PM-5",
+        "A1",
+        "MARKET1",
+    ] {
         assert!(is_accepted(cell), "{cell}");
     }
 }
@@ -287,6 +304,9 @@ fn a_wrong_table_is_reported_with_its_row() {
         ("to,reference,amount\n@,A,12,50\n", "row 2: the row has 4 cells"),
         ("to,reference,amount,memo\n@,A,12,50,\n", "row 2: the row has 5 cells"),
         ("to,reference,amount,,\n@,A,12,50\n", "row 2: the row has 4 cells"),
+        ("to,reference,amount,memo\n@,A,1,250.00\n", "row 2: the amount can be \"1\" or \"1,250.00\""),
+        ("to,reference,amount,memo\n@,A,1.250,5 €\n", "row 2: the amount can be"),
+        ("to,amount,reference,memo\n@,€12,50,A\n", "row 2: the amount can be"),
         ("to,amount,reference\n@,5,A\n@,5", "row 3: the row has only 2 of 3 cells"),
         ("to,reference,amount\n@,A,1.50\n@,B,2.50\n@,C,12", "row 4: the file seems to be cut off"),
         ("to,amount,reference,memo\n@,5,A,\"cut", "row 2: a quote is never closed"),
@@ -305,6 +325,61 @@ fn a_column_with_names_is_ignored_and_listed() {
     let file = read("Payer,@\nPayee,Address,Amount,Reference,\nAda,@,5,A,note\n", &paying("EUR"));
     assert_eq!((problems(&file), file.rows.len()), (String::new(), 1));
     assert_eq!(file.ignored_columns, ["A \"Payee\"", "E"]);
+}
+
+#[test]
+fn digits_after_an_amount_are_accepted_if_they_cannot_belong_to_it() {
+    for cells in ["\"1\",250", "1,\"250\"", "1.00,250", "1, 250", "1,2027", "1,2 days"] {
+        let file = read(&format!("to,reference,amount,memo\n@,A,{cells}\n"), &paying("EUR"));
+        assert_eq!((problems(&file), found(&file)[0].2), (String::new(), 100), "{cells}");
+    }
+}
+
+/// Reads two payments of 5 EUR with a further column.
+fn with_column(name: &str, [first, second]: [&str; 2], dismissed: &[&str]) -> PaymentFile {
+    let ignored_columns = dismissed.iter().map(ToString::to_string).collect();
+    let text = format!("to;amount;reference;{name}\n@;5;A;{first}\n@;5;B;{second}\n");
+    read(&text, &Options { ignored_columns, ..paying("EUR") })
+}
+
+#[test]
+fn an_ignored_column_that_could_be_paid_is_a_problem_until_it_is_dismissed() {
+    let other = PAYER.bech32m();
+    for (name, cells, role) in [
+        ("Creditor", ["@", other.as_str()], "to"),
+        ("New", ["", "@x"], "to"),
+        ("Net", ["5.00", "4"], "amount"),
+        ("Auszahlung", ["", "1.200,00 €"], "amount"),
+        ("Paid", ["5 €", "5 JPY"], "amount"),
+        ("", ["", "7"], "amount"),
+        ("Valuta", ["EUR", "PLN"], "asset"),
+        ("Unit", ["", "$"], "asset"),
+        ("Payment currency", ["eur", "Yen"], "asset"),
+    ] {
+        let found = problems(&with_column(name, cells, &[]));
+        assert!(found.starts_with("row 3: the column D") && found.ends_with("--ignore-column D"), "{found}");
+        assert!(found.contains(&format!("can also mean {role:?}")), "{found}");
+        for dismissed in ["D", &name.to_uppercase()].into_iter().filter(|name| !name.is_empty()) {
+            assert_eq!(problems(&with_column(name, cells, &[dismissed])), "", "{name}");
+        }
+    }
+    assert_eq!(problems(&with_column("Betrag", ["6", "7"], &["Betrag"])), "");
+    assert!(problems(&with_column("Net", ["5", "5"], &["Gross"])).contains("no column \"Gross\""));
+}
+
+#[test]
+fn an_ignored_column_that_agrees_or_cannot_be_paid_is_accepted() {
+    for (name, cells) in [
+        ("Creditor", ["@", "@"]),
+        ("Net", ["5.00", "5 €"]),
+        ("Valuta", ["EUR", "€"]),
+        ("Employee No.", ["17", "18"]),
+        ("Name", ["LEE", "SMITH"]),
+        ("Due", ["01.02.2027", "2027-02-01"]),
+        ("Office", ["Room 12", "E5"]),
+    ] {
+        assert_eq!(problems(&with_column(name, cells, &[])), "", "{name}");
+    }
 }
 
 #[test]
