@@ -7,6 +7,7 @@ tests/books/explorer_books.py PROGRAM
 from __future__ import annotations
 
 import argparse
+import json
 import re
 import tempfile
 from pathlib import Path
@@ -114,6 +115,13 @@ def check_internal_steps(net: Devnet, workload: Workload) -> None:
     assert [cell.text.strip() for cell in listed.column("Memo")[:2]] == ["Reference A", "Reference B"]
     assert "Transfer and 1 more" in listed.text and carrier.address not in listed.source
     assert [cell.text.strip() for cell in Page(net, "transactions?reference=B").column("Memo")] == ["Reference B"]
+    # A burn has its reference too, even after a deadline.
+    workload.must(payer, step("create_asset", symbol="OLD", decimals=0, rules={"burn": True}, supply=5))
+    asset, _ = workload.issuers.popitem()
+    burn = ("tx", "burn", "--key", workload.admin_file, "--asset", asset, "--amount", 1, "--idempotency-key", "burn", "--wait", "--json")
+    require, record, own = net.call("tx", id=json.loads(net.cli(*burn).stdout)["id"])["transaction"]["instructions"]
+    page = send(workload, payer, [deadline, *guard("C"), own])
+    assert page.column("Memo")[0].text.strip() == "Reference C"
     # An account that also acts for itself is no carrier.
     page = send(workload, carrier, [carried[0], carried[3], pay(payee)], payer)
     assert carrier.address in unfolded(page) and "Payer" not in page.text

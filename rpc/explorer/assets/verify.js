@@ -100,14 +100,16 @@
     return element("span", "", first, ...groups.map((group) => element("span", "group", group)), decimals ? `.${digits.slice(point)}` : "");
   }
 
-  const shortHash = (hex) => Object.assign(element("code", "hash", `${hex.slice(0, 8)}…${hex.slice(-8)}`), { title: hex });
-
-  const shortAddress = (address) => Object.assign(element("code", "hash", `${address.slice(0, 14)}…${address.slice(-6)}`), { title: address });
+  // Shortens a hash or an address as `shortened` in formatting.rs does.
+  function short(text) {
+    const ends = `${text.slice(0, text.startsWith("quorate1") ? 13 : 8)}…${text.slice(-8)}`;
+    return Object.assign(element("code", "hash", ends), { title: text });
+  }
 
   // A net line has no address with a checksum, and the verdict says that its counterparty in a call is inferred.
   function counterparty(line) {
-    if (line.counterparty_address) return shortAddress(line.counterparty_address);
-    if (line.counterparty) return shortAddress(bech32m(line.counterparty));
+    if (line.counterparty_address) return short(line.counterparty_address);
+    if (line.counterparty) return short(bech32m(line.counterparty));
     if (line.remainder) return "Contract call, counterparty not recorded";
     if (line.contract) return "Contract call";
     return line.credit ? "Minted" : "Burned";
@@ -124,10 +126,10 @@
     };
     const isNative = (party) => party.account && party.ethereum_address.startsWith("0xfffffffe");
     const line = element("div", "action", element("span", "tag", action.type.replace("_", " ")), " ", decimal(action.amount, decimals));
-    if (action.hold) line.append(", hold ", shortHash(action.hold));
+    if (action.hold) line.append(", hold ", short(action.hold));
     for (const [field, role] of Object.entries(roles)) {
       const party = action[field];
-      if (party) line.append(`, ${role} `, shortAddress(isNative(party) ? bech32m(party.account) : party.ethereum_address));
+      if (party) line.append(`, ${role} `, short(isNative(party) ? bech32m(party.account) : party.ethereum_address));
     }
     if (action.reason) line.append(element("div", "", "Reason: ", element("q", "", element("bdi", "memo", visible(action.reason)))));
     return line;
@@ -147,7 +149,7 @@
       const actions = line.actions && element("div", "", ...line.actions.map((action) => actionLine(action, decimals)));
       const details = actions ?? (line.memo && element("bdi", "memo", memoText(line.memo)));
       body.append(row("td", [
-        element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", shortHash(line.transaction))),
+        element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", short(line.transaction))),
         counterparty(line),
         line.reference ? element("div", "", details, element("small", "line", "Reference: ", element("bdi", "memo", visible(line.reference)))) : details,
         line.credit ? "" : amount,

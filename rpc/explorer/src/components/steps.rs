@@ -7,18 +7,31 @@ use crate::components::formatting::{count, reference};
 use crate::components::instructions_and_events::{instruction, kind};
 use crate::components::labels::Labels;
 use maud::{Markup, html};
-use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
 };
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::Movement;
-use quorate_types::codec::List;
 use quorate_types::receipt::Event;
-use quorate_types::transaction::ChainTag;
+use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Instruction, Step, TransactionBody};
 
 /// Steps with their positions in the transaction.
 type Numbered<'a> = Vec<(usize, &'a Step)>;
+
+/// A movement with the reference of its payment.
+pub(crate) struct Moved {
+    pub(crate) movement: Movement,
+    pub(crate) reference: Option<String>,
+}
+
+impl Moved {
+    /// Sets the reference if the amount left its payer, because anybody can put a guard around another account's step.
+    fn name(&mut self, payer: AccountId, reference: &impl ToString) {
+        self.reference = (self.movement.from == Some(payer)).then(|| reference.to_string());
+    }
+}
 
 /// The steps of one transaction.
 pub(crate) struct Steps<'a> {
@@ -68,29 +81,39 @@ impl<'a> Steps<'a> {
         self.payments.iter().any(|payment| payment.payer == *namespace && payment.key.entry_key() == *key)
     }
 
-    /// Returns the reference of each movement. `movements` are in execution order, and may lack those that a filter removed.
-    pub(crate) fn references(&self, movements: &[Movement]) -> Vec<Option<IdempotencyKey>> {
-        let mut steps = self.body.instructions.iter().enumerate();
-        let reference = |movement: &Movement| {
-            let payment = if movement.contract || movement.from.and(movement.to).is_none() {
-                // Only a transfer can be traced to its step.
-                self.payments
-                    .first()
-                    .filter(|payment| payment.steps == (GUARD_STEPS..self.body.instructions.len()))
-            } else {
-                let (position, _) = steps.find(|(_, step)| self.causes(step, movement))?;
-                self.payments.iter().find(|payment| payment.steps.contains(&position))
-            };
-            // Anybody can put a guard around another account's step.
-            payment.filter(|payment| movement.from == Some(payment.payer)).map(|payment| payment.key.clone())
-        };
-        movements.iter().map(reference).collect()
+    /// Returns the movements that the events of the transaction's receipt report, with the references that statements give them.
+    #[cfg_attr(
+        not(feature = "v0_5"),
+        expect(unused_mut, reason = "statements have references only with the feature")
+    )]
+    pub(crate) fn moved(&self, events: &[Event]) -> Vec<Moved> {
+        let movements = Movement::all_of(&self.body.instructions, events).into_iter();
+        let mut all: Vec<_> = movements.map(|movement| Moved { movement, reference: None }).collect();
+        #[cfg(feature = "v0_5")]
+        if !self.payments.is_empty() {
+            let mut rest = all.iter_mut();
+            for step in GrossStep::all_of(self.body, events) {
+                for moved in rest.by_ref().take(step.net_movements as usize) {
+                    if let Some((payer, reference)) = &step.reference {
+                        moved.name(*payer, reference);
+                    }
+                }
+            }
+        }
+        all
     }
 
-    fn causes(&self, step: &Step, movement: &Movement) -> bool {
-        let Instruction::Transfer { to, asset, amount, memo } = &step.instruction else { return false };
-        (Some(self.body.actor(step)), Some(*to), *asset, *amount, memo)
-            == (movement.from, movement.to, movement.asset, movement.amount, &movement.memo)
+    /// Returns the transfers, mints and burns that the steps cause if they succeed. The effects of contract calls are left out.
+    pub(crate) fn requested(&self) -> Vec<Moved> {
+        let requested = |(position, step): (usize, &Step)| {
+            let movement = requested_by(self.body.actor(step), &step.instruction)?;
+            let mut moved = Moved { movement, reference: None };
+            if let Some(payment) = self.payments.iter().find(|payment| payment.steps.contains(&position)) {
+                moved.name(payment.payer, &payment.key);
+            }
+            Some(moved)
+        };
+        self.body.instructions.iter().enumerate().filter_map(requested).collect()
     }
 
     /// Returns the first reference that the transaction's owner uses.
@@ -173,14 +196,20 @@ const fn is_deadline(step: &Step) -> bool {
     false
 }
 
-/// Rebuilds a transaction's body from the API's form, except for its chain. Returns `None` if the steps do not fit.
-pub(crate) fn body_of(view: &TransactionView) -> Option<TransactionBody> {
-    Some(TransactionBody {
-        chain: ChainTag([0; 4]),
-        account: view.account,
-        nonce: view.nonce,
-        valid_until: view.valid_until,
-        sponsor: view.sponsor,
-        instructions: List::new(view.instructions.clone()).ok()?,
-    })
+/// Returns the transfer, mint or burn that an instruction causes if it succeeds.
+fn requested_by(actor: AccountId, instruction: &Instruction) -> Option<Movement> {
+    let mut movement = Movement::default();
+    (movement.from, movement.to, movement.asset, movement.amount) = match instruction {
+        Instruction::Transfer { to, asset, amount, memo } => {
+            movement.memo = memo.clone();
+            (Some(actor), Some(*to), *asset, *amount)
+        }
+        Instruction::Mint { asset, to, amount } => (None, Some(*to), *asset, *amount),
+        Instruction::Burn { asset, amount } => (Some(actor), None, *asset, *amount),
+        Instruction::CreateAsset { symbol, supply, .. } if supply.0 > 0 => {
+            (None, Some(actor), asset_id(actor, symbol), *supply)
+        }
+        _ => return None,
+    };
+    Some(movement)
 }

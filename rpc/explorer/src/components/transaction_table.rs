@@ -7,16 +7,15 @@ use crate::components::formatting::{block_link, count, memo, moment, reference_l
 use crate::components::instructions_and_events::{CONDITION, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
-use crate::components::steps::{Steps, body_of};
+use crate::components::steps::{Moved, Steps};
 use maud::{Markup, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::IdempotencyKey;
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::Action;
-use quorate_rpc_types::movements::{Movement, TransactionRow};
+use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::instruction::{Instruction, Step};
-use quorate_types::receipt::ExecutionError;
-use quorate_types::state::asset_id;
+use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionBody, TransactionId};
 
 /// The maximum number of movements (amounts transferred, minted or burned) that a list shows for one
@@ -39,9 +38,7 @@ pub(crate) struct Summary {
     status: Markup,
     /// The reason why the transaction failed, if the list has it.
     error: Option<ExecutionError>,
-    movements: Vec<Movement>,
-    /// The reference of each movement. The list is empty if the transaction's steps are not known.
-    references: Vec<Option<IdempotencyKey>>,
+    movements: Vec<Moved>,
     /// The reference that is shown if there are no movements.
     first_reference: Option<IdempotencyKey>,
     documents: Vec<Digest>,
@@ -52,10 +49,11 @@ pub(crate) struct Summary {
 impl Summary {
     /// Summarises a pending transaction with the transfers, mints and burns that it requests.
     pub(crate) fn pending(transaction: &TransactionView) -> Self {
-        Self::with_movements(transaction, requested_movements(transaction.account, &transaction.instructions))
+        Self::of_view(transaction, None)
     }
 
-    fn with_movements(transaction: &TransactionView, movements: Vec<Movement>) -> Self {
+    /// Summarises a transaction with the movements that `events` report, or without events with those that it requests.
+    fn of_view(transaction: &TransactionView, events: Option<&[Event]>) -> Self {
         let steps = &transaction.instructions;
         let digest = |step: &Step| match step.instruction {
             Instruction::AnchorDocument { digest, .. } => Some(digest),
@@ -69,35 +67,42 @@ impl Summary {
             kinds: Vec::new(),
             status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
             error: None,
-            movements,
-            references: Vec::new(),
+            movements: Vec::new(),
             first_reference: None,
             documents: steps.iter().filter_map(digest).collect(),
             #[cfg(feature = "v0_5")]
             actions: Vec::new(),
         };
-        if let Some(body) = body_of(transaction) {
-            summary.read_steps(&body);
+        if let Some(body) = transaction.body_without_chain() {
+            let steps = Steps::of(&body);
+            summary.read_steps(&steps);
+            summary.movements = events.map_or_else(|| steps.requested(), |events| steps.moved(events));
         }
         summary
     }
 
-    /// Takes the types, the references and the real payer from the transaction's steps, and leaves out the internal ones.
-    pub(crate) fn read_steps(&mut self, body: &TransactionBody) {
-        let steps = Steps::of(body);
+    /// Takes the types and the real payer from the transaction's steps, and leaves out the internal ones.
+    fn read_steps(&mut self, steps: &Steps<'_>) {
         self.sender = steps.owner();
         self.kinds = steps.kinds();
-        self.references = steps.references(&self.movements);
         self.first_reference = steps.first_reference();
+    }
+
+    /// Adds the details that a row of a list lacks. Movements that a filter has removed from the row stay removed.
+    pub(crate) fn complete(&mut self, body: &TransactionBody, events: &[Event]) {
+        let steps = Steps::of(body);
+        self.read_steps(&steps);
+        let mut all = steps.moved(events).into_iter();
+        for kept in &mut self.movements {
+            kept.reference = all.find(|one| one.movement == kept.movement).and_then(|one| one.reference);
+        }
     }
 
     /// Removes the movements with other references, if any has this one.
     pub(crate) fn keep_reference(&mut self, wanted: &str) {
-        let pairs = self.movements.iter().cloned().zip(self.references.iter().cloned());
-        let kept: Vec<_> =
-            pairs.filter(|(_, key)| key.as_ref().is_some_and(|key| key.to_string() == wanted)).collect();
-        if !kept.is_empty() {
-            (self.movements, self.references) = kept.into_iter().unzip();
+        let matches = |moved: &Moved| moved.reference.as_deref() == Some(wanted);
+        if self.movements.iter().any(matches) {
+            self.movements.retain(matches);
         }
     }
 
@@ -138,14 +143,12 @@ impl Summary {
     /// Returns the cells of each table row of this transaction. With a `viewpoint`, only the amounts moved to
     /// or from that account are shown.
     fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Markup; 4]> {
-        let concerns = |one: &Movement| viewpoint.is_none() || one.from == viewpoint || one.to == viewpoint;
-        let movements: Vec<_> = self.movements.iter().enumerate().filter(|(_, one)| concerns(one)).collect();
-        let row = |&(position, one): &(usize, &Movement)| {
-            let reference = self.references.get(position).and_then(Option::as_ref);
-            match viewpoint {
-                Some(account) => directed_cells(labels, account, one, reference),
-                None => party_cells(labels, one, reference),
-            }
+        let concerns =
+            |one: &&Moved| viewpoint.is_none() || [one.movement.from, one.movement.to].contains(&viewpoint);
+        let movements: Vec<_> = self.movements.iter().filter(concerns).collect();
+        let row = |one: &&Moved| match viewpoint {
+            Some(account) => directed_cells(labels, account, one),
+            None => party_cells(labels, one),
         };
         let mut rows: Vec<_> = movements.iter().take(MOVEMENTS_MAX).map(row).collect();
         let note = |note: Markup| [html! {}, html! {}, html! {}, note];
@@ -183,7 +186,7 @@ impl Summary {
 impl From<&TransactionAnswer> for Summary {
     fn from(answer: &TransactionAnswer) -> Self {
         let receipt = &answer.committed.receipt;
-        let mut summary = Self::with_movements(&answer.transaction, answer.movements());
+        let mut summary = Self::of_view(&answer.transaction, Some(&receipt.events));
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
@@ -206,8 +209,12 @@ impl From<&TransactionRow> for Summary {
             kinds: row.instructions.iter().map(|name| kind_of_type(name)).collect(),
             status: outcome(row.success),
             error: None,
-            movements: row.movements.clone(),
-            references: Vec::new(),
+            movements: row
+                .movements
+                .iter()
+                .cloned()
+                .map(|movement| Moved { movement, reference: None })
+                .collect(),
             first_reference: None,
             documents: row.documents.clone(),
             #[cfg(feature = "v0_5")]
@@ -220,29 +227,6 @@ fn outcome(success: bool) -> Markup {
     html! { @if success { span.ok { "✓ success" } } @else { span.bad { "✗ failed" } } }
 }
 
-/// Returns the transfers, mints and burns that the instructions of a transaction from `sender` cause if it
-/// succeeds. The effects of contract calls are left out.
-pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Movement> {
-    let requested = |step: &Step| {
-        let actor = Some(step.actor.unwrap_or(sender));
-        let mut movement = Movement::default();
-        (movement.from, movement.to, movement.asset, movement.amount) = match &step.instruction {
-            Instruction::Transfer { to, asset, amount, memo } => {
-                movement.memo = memo.clone();
-                (actor, Some(*to), *asset, *amount)
-            }
-            Instruction::Mint { asset, to, amount } => (None, Some(*to), *asset, *amount),
-            Instruction::Burn { asset, amount } => (actor, None, *asset, *amount),
-            Instruction::CreateAsset { symbol, supply, .. } if supply.0 > 0 => {
-                (None, actor, asset_id(actor?, symbol), *supply)
-            }
-            _ => return None,
-        };
-        Some(movement)
-    };
-    steps.iter().filter_map(requested).collect()
-}
-
 /// Links to the payer or payee of a moved amount. Without an account, it names the contract call, or else
 /// shows `otherwise`.
 fn party(labels: &Labels<'_>, account: Option<AccountId>, contract: bool, otherwise: &str) -> Markup {
@@ -250,25 +234,22 @@ fn party(labels: &Labels<'_>, account: Option<AccountId>, contract: bool, otherw
     account.map_or_else(|| html! { span.tag { (otherwise) } }, |account| labels.account(account))
 }
 
-fn memo_cell(movement: &Movement, reference: Option<&IdempotencyKey>) -> Markup {
-    html! { (memo(&movement.memo)) (reference_line(reference)) }
+fn memo_cell(moved: &Moved) -> Markup {
+    html! { (memo(&moved.movement.memo)) (reference_line(moved.reference.as_ref())) }
 }
 
-fn party_cells(labels: &Labels<'_>, movement: &Movement, reference: Option<&IdempotencyKey>) -> [Markup; 4] {
+fn party_cells(labels: &Labels<'_>, moved: &Moved) -> [Markup; 4] {
+    let movement = &moved.movement;
     [
         party(labels, movement.from, movement.contract, "Minted"),
         party(labels, movement.to, movement.contract, "Burned"),
         labels.amount_cell("", movement.amount, movement.asset),
-        memo_cell(movement, reference),
+        memo_cell(moved),
     ]
 }
 
-fn directed_cells(
-    labels: &Labels<'_>,
-    account: AccountId,
-    movement: &Movement,
-    reference: Option<&IdempotencyKey>,
-) -> [Markup; 4] {
+fn directed_cells(labels: &Labels<'_>, account: AccountId, moved: &Moved) -> [Markup; 4] {
+    let movement = &moved.movement;
     let (class, direction, sign, other) = match (movement.from == Some(account), movement.to == Some(account))
     {
         (true, true) => ("tag", "Self", "", party(labels, movement.to, movement.contract, "")),
@@ -276,13 +257,12 @@ fn directed_cells(
         (false, _) => ("tag ok", "In", "+", party(labels, movement.from, movement.contract, "Minted")),
     };
     let amount = labels.amount_cell(sign, movement.amount, movement.asset);
-    [html! { span class=(class) { (direction) } }, other, amount, memo_cell(movement, reference)]
+    [html! { span class=(class) { (direction) } }, other, amount, memo_cell(moved)]
 }
 
 /// Shows all amounts that one transaction transferred, minted or burned.
-pub(crate) fn movements(labels: &Labels<'_>, steps: &Steps<'_>, movements: &[Movement]) -> Markup {
-    let rows = movements.iter().zip(steps.references(movements));
-    table("", PARTIES, rows.map(|(movement, reference)| party_cells(labels, movement, reference.as_ref())))
+pub(crate) fn movements(labels: &Labels<'_>, movements: &[Moved]) -> Markup {
+    table("", PARTIES, movements.iter().map(|moved| party_cells(labels, moved)))
 }
 
 /// Shows a list of transactions. With a `viewpoint`, it shows directions and counterparties for that account.

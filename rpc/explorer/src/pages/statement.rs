@@ -83,11 +83,17 @@ fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: Ti
     };
     let periods = periods.iter().filter(|period| period.parse().is_ok_and(is_available));
     let asset = filters.only(&["asset"]);
+    // A URL without parameters would choose the account's usual asset.
+    let whole = if filters.has_any(&["asset"]) {
+        asset.clone()
+    } else {
+        asset.clone().with("asset", AssetId::NATIVE)
+    };
     html! {
         p.neighbours.screen {
             span.note { "Period:" }
             @for period in periods { a href=(asset.clone().with("from", period).with("to", period).url(path)) { (period) } }
-            a href=(asset.clone().with("asset", filters.parse("asset").ok().flatten().unwrap_or(AssetId::NATIVE)).url(path)) { "Since genesis" }
+            a href=(whole.url(path)) { "Since genesis" }
         }
     }
 }

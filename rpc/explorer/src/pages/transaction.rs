@@ -21,7 +21,6 @@ use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_ledger::TransactionRecord;
-use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::{Event, ExecutionError, ReceiptStatus};
 use quorate_types::{AccountId, Height, PublicKey, TimestampMs, TransactionId};
 
@@ -73,7 +72,7 @@ pub(crate) fn body(
 ) -> Markup {
     let body = record.transaction.body();
     let steps = Steps::of(body);
-    let moved = Movement::all_of(&body.instructions, &record.receipt.events);
+    let moved = steps.moved(&record.receipt.events);
     #[cfg(feature = "v0_5")]
     let transfers = tokens::transfers_section(labels, &record.receipt);
     #[cfg(not(feature = "v0_5"))]
@@ -87,7 +86,7 @@ pub(crate) fn body(
         (actions)
         @if !moved.is_empty() {
             h2 { "Amounts moved" }
-            (movements(labels, &steps, &moved))
+            (movements(labels, &moved))
         }
         (transfers)
         @if !moved.is_empty() || !transfers.0.is_empty() || !actions.0.is_empty() { h2 { "Details" } }

@@ -218,7 +218,7 @@ fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow) -> Summary 
     if row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"])
         && let Ok(Some(record)) = reader.transaction(row.id)
     {
-        summary.read_steps(record.transaction.body());
+        summary.complete(record.transaction.body(), &record.receipt.events);
     }
     if let Some(wanted) = filters.get("reference") {
         summary.keep_reference(wanted);

@@ -3,10 +3,11 @@
 
 use crate::components::formatting::{expiry, full, transaction_link, with_commands};
 use crate::components::layout;
-use crate::components::steps::{Steps, body_of};
-use crate::components::transaction_table::{movements, requested_movements};
+use crate::components::steps::Steps;
+use crate::components::transaction_table::movements;
 use crate::context::Explorer;
 use maud::{Markup, html};
+use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::status::{TxState, TxStatusView};
 use quorate_types::TransactionId;
 
@@ -28,23 +29,21 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
         vec![("Transaction id", full(&id.to_string())), ("Checked at height", html! { (status.height) })];
     rows.extend(status.committed.as_ref().map(|committed| ("Committed as", transaction_link(committed.id))));
     rows.extend(status.replaced_by.map(|other| ("Nonce used by", transaction_link(other))));
-    let body = status.transaction.as_ref().and_then(body_of);
+    let body = status.transaction.as_ref().and_then(TransactionView::body_without_chain);
     let steps = body.as_ref().map(Steps::of);
     rows.extend(steps.iter().flat_map(|steps| steps.sender_rows(&labels)));
     rows.extend(body.as_ref().map(|body| ("Valid until", expiry(body.valid_until))));
     // The script reloads the page once the transaction is no longer pending.
     let poll = (status.status == TxState::Pending).then(|| format!("/v1/transactions/{id}/status"));
-    let requested =
-        status.transaction.iter().flat_map(|one| requested_movements(one.account, &one.instructions));
-    let requested: Vec<_> = requested.collect();
+    let requested = steps.as_ref().map(Steps::requested).unwrap_or_default();
     layout::page(
         "Transaction",
         &html! {
             h1 { "Transaction" }
             p class=(class) data-pending=[poll] { strong { (title) } ": " (with_commands(&status.message)) }
-            @if let Some(steps) = steps.as_ref().filter(|_| !requested.is_empty()) {
+            @if !requested.is_empty() {
                 h2 { "Amounts requested" }
-                (movements(&labels, steps, &requested))
+                (movements(&labels, &requested))
                 h2 { "Details" }
             }
             (layout::facts(&rows))

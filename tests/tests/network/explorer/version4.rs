@@ -225,7 +225,7 @@ fn a_visitor_reads_and_verifies_a_hold_and_a_forced_transfer() {
     scene.open(&format!("/explorer{statement}"));
     browser.click("main a[href^='/explorer/verify']");
     browser.wait_for_text("#verdict", "✓ Verified");
-    let beneficiary = format!("beneficiary {:.14}", investor.bech32m());
+    let beneficiary = format!("beneficiary {:.13}", investor.bech32m());
     assert_says(
         &browser.text("#statement").unwrap(),
         &["forced transfer", r"</script>\n\u{202e}", &beneficiary],
