@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import inbox_boards
+import inbox_safety
 from devnet import FIRST_PORT, until
 from office import Office, opened, repeated
 from signing import Key
@@ -138,7 +139,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as scratch, opened(Path(sys.argv[1]), Path(scratch), FIRST_PORT) as office:
         scenario(office, seed)
         print("of 50 payments and a file, exactly the approved ones were paid")
-        for check in inbox_boards.CHECKS:
+        for check in (*inbox_safety.CHECKS, *inbox_boards.CHECKS):
             check(office)
             print(f"passed: {check.__name__}")
 

@@ -71,6 +71,9 @@ def the_list_shows_what_awaits_a_key(office: Office) -> None:
     assert "pass --yes" in office.refusal(0, "approve", request["id"], "--key", third)
     assert "has no account" in office.command(0, "inbox", *office.payment("LIST-3", "1 EUR", Key(b"nobody").public)).stderr
     assert "cannot send alone" in office.refusal(0, *office.payment("LIST-4", "1 EUR")[:-1], office.directory / "payer.json")
+    assert "has no currency" in office.refusal(0, *office.payment("LIST-2", "2500"))
+    assert "typing error" in office.refusal(0, *office.payment("LIST-2", "1 EUR", "quorate1typo"))
+    assert "has none" in office.refusal(0, "cancel", request["id"], "--key", second)
     assert "2500" in office.refusal(0, *office.payment("LIST-2", "2500"), "--asset", office.euro())
 
     for answer, state in [("no", "waiting"), ("yes", "paid")]:
@@ -140,10 +143,13 @@ def bad_files_hide_nothing(office: Office) -> None:
 
     for number in range(1000):
         (board / f"{number:064x}.filler.json").touch()
-    assert "the board is full" in office.refusal(0, *office.payment("DRIVE-3", "1 EUR"), **on_drive)
+    full = office.refusal(0, *office.payment("DRIVE-3", "1 EUR"), **on_drive)
+    assert "the board is full" in full and "The new request was withdrawn" in full, full
     with ThreadPoolExecutor() as pool:
         approvals = [pool.submit(office.inbox, 0, "approve", good[:32], "--key", key, "--yes", **on_drive) for key in office.approvers[:2]]
     assert "paid" in [approval.result()["state"] for approval in approvals]
+    office.net.cli("inbox", "list", "--board", board)
+    assert not (board / "finished").exists(), "an unverified state moves nothing"
     assert ids(office.inbox(0, "list", **on_drive)) == {other}
     assert not [file for file in board.glob(f"{good}.*") if file.is_file()]
     assert (board / "finished").stat().st_mode == board.stat().st_mode
@@ -186,6 +192,7 @@ def the_public_board_needs_no_server(office: Office) -> None:
     assert not ids(office.inbox(1, "list", *payer, "--all", **public))
     for signer in office.signers[:2]:
         office.transact("register-account", "--address", signer, "--role", "member", "--key", office.admin)
+    assert "everybody can read" in office.command(0, "inbox", *office.payment("PUBLIC-1", "1 GBP"), check=False, **public).stderr
     request = office.inbox(0, *office.payment("PUBLIC-1", "1 EUR"), **public)
     assert "--account" in office.refusal(1, "list", **public)
     assert ids(office.inbox(1, "list", *payer, "--key", office.approvers[0], **public)) == {request["id"]}

@@ -5,7 +5,7 @@
 //! therefore leave two files, which readers merge. Finished requests move to the subdirectory `finished`.
 
 use crate::error::BoardError;
-use crate::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, Listed, REQUEST_FILE, Shelf};
+use crate::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, Listed, PayerKeys, REQUEST_FILE, Shelf, merge_copy};
 use quorate_platform::files::{read_bytes, sync_name, unnamed_in};
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_sdk::requests::PaymentRequest;
@@ -96,16 +96,16 @@ impl DirectoryBoard {
         }
     }
 
-    /// Adds a request to the board, or adds its signatures to those that the board has.
+    /// Adds a request to the board, or adds its signatures to those that the board has, as [`merge_copy`] does.
     ///
     /// # Errors
     /// Fails if the directory cannot be written, or if the request is new and the board is full.
-    pub fn post(&self, request: &PaymentRequest) -> Result<(), BoardError> {
+    pub fn post(&self, request: &PaymentRequest, payer_keys: &PayerKeys<'_>) -> Result<(), BoardError> {
         let id = request.id();
         let Copies { merged, sources, .. } = self.copies(id)?;
         let json = if let Some(mut merged) = merged {
             let before = merged.to_json();
-            merged.merge(request)?;
+            merge_copy(&mut merged, request, payer_keys)?;
             let after = merged.to_json();
             // A new file must have more than its sources, or two posts could each delete the other's.
             if after == before {

@@ -27,9 +27,14 @@ pub enum BoardError {
     /// The board has reached its maximum number of requests.
     #[error(
         "the board is full, because it holds {BOARD_REQUESTS_MAX} requests. Approve or cancel some of them, and then run \
-         `quorate inbox list` on its directory, which moves the finished ones aside"
+         `quorate inbox list --genesis FILE` on its directory, which moves the finished ones aside"
     )]
     Full,
+    /// The paying account's keys could not be read.
+    #[error(
+        "the request has too many signers, and the paying account's keys cannot be read to drop the others: {0}"
+    )]
+    Keys(String),
     /// The inbox server could not be reached, or has rejected the call.
     #[error("cannot use the inbox server at {url}: {cause}")]
     Server {
@@ -53,7 +58,7 @@ impl IntoResponse for BoardError {
             Self::NotFound(_) => (StatusCode::NOT_FOUND, "not_found"),
             Self::Damaged(_) => (StatusCode::UNPROCESSABLE_ENTITY, "damaged"),
             Self::Full => (StatusCode::INSUFFICIENT_STORAGE, "board_full"),
-            Self::File(_) | Self::Server { .. } => {
+            Self::File(_) | Self::Keys(_) | Self::Server { .. } => {
                 tracing::error!(error = %self, "cannot use the board");
                 (StatusCode::INTERNAL_SERVER_ERROR, "internal")
             }

@@ -23,8 +23,8 @@ pub use remote::RemoteBoard;
 pub use server::{ServerSettings, routes};
 
 use quorate_input::FileKind;
-use quorate_sdk::requests::REQUEST_BYTES_MAX;
-use quorate_sdk::types::Digest;
+use quorate_sdk::requests::{PaymentRequest, REQUEST_BYTES_MAX};
+use quorate_sdk::types::{AccountId, Digest, PublicKey};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -34,6 +34,29 @@ pub const BOARD_REQUESTS_MAX: usize = 1000;
 pub const FINISHED_LISTED_MAX: usize = 200;
 /// The size limit of a request file.
 pub const REQUEST_FILE: FileKind = FileKind::binary("a payment request", REQUEST_BYTES_MAX);
+
+/// A function that returns the current keys of a paying account, or the reason why they cannot be read.
+pub type PayerKeys<'a> = dyn Fn(AccountId) -> Result<Vec<PublicKey>, String> + Send + Sync + 'a;
+
+/// Adds the signatures of `copy` to `request`. A file has room for only so many signers, and anybody can sign. So if the
+/// signatures do not fit, those of keys that are not the payer's are dropped. Only then is `payer_keys` called.
+///
+/// # Errors
+/// Fails if the copy is another request, or if the keys are needed and cannot be read.
+pub fn merge_copy(
+    request: &mut PaymentRequest,
+    copy: &PaymentRequest,
+    payer_keys: &PayerKeys<'_>,
+) -> Result<(), BoardError> {
+    if request.merge(copy).is_ok() {
+        return Ok(());
+    }
+    let keys = payer_keys(request.payer()).map_err(BoardError::Keys)?;
+    let mut copy = copy.clone();
+    copy.retain_signers(&keys);
+    request.retain_signers(&keys);
+    Ok(request.merge(&copy)?)
+}
 
 /// A part of a board.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

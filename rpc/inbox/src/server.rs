@@ -11,7 +11,7 @@
 
 use crate::directory::DirectoryBoard;
 use crate::error::{BoardError, refusal};
-use crate::{Listing, Shelf, page};
+use crate::{Listing, PayerKeys, Shelf, page};
 use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::{Path, Query, Request, State};
 use axum::http::{HeaderValue, StatusCode, header};
@@ -45,6 +45,7 @@ const JSON: &str = "application/json";
 pub struct ServerSettings {
     board: DirectoryBoard,
     node: Client,
+    payer_keys: Box<PayerKeys<'static>>,
     /// The hash of the token, which is kept because hashes are compared in constant time.
     token: blake3::Hash,
     genesis: Bytes,
@@ -57,9 +58,15 @@ pub struct ServerSettings {
 impl ServerSettings {
     /// Creates the settings. `genesis` is the text of the chain's genesis document.
     #[must_use]
-    pub fn new(board: DirectoryBoard, node: Client, token: &str, genesis: String) -> Self {
+    pub fn new(
+        board: DirectoryBoard,
+        node: Client,
+        payer_keys: Box<PayerKeys<'static>>,
+        token: &str,
+        genesis: String,
+    ) -> Self {
         let token = blake3::hash(token.as_bytes());
-        Self { board, node, token, genesis: genesis.into(), checkpoint: None, explorer: None }
+        Self { board, node, payer_keys, token, genesis: genesis.into(), checkpoint: None, explorer: None }
     }
 }
 
@@ -174,7 +181,7 @@ async fn read(State(server): Shared, Path(id): Path<String>) -> Response {
 async fn add(State(server): Shared, body: Body) -> Response {
     run(Arc::clone(&server.board_calls), body, REQUEST_BYTES_MAX, move |body| {
         let request = PaymentRequest::from_json(body)?;
-        server.settings.board.post(&request)?;
+        server.settings.board.post(&request, &*server.settings.payer_keys)?;
         Ok::<_, BoardError>(Json(json!({ "id": request.id() })))
     })
     .await
@@ -218,7 +225,16 @@ mod tests {
         let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let node = Client::new(&format!("http://{closed}")).unwrap();
         let board = DirectoryBoard::open(directory.path()).unwrap();
-        (directory, Server::new(ServerSettings::new(board, node, "token", String::new())))
+        (
+            directory,
+            Server::new(ServerSettings::new(
+                board,
+                node,
+                Box::new(|_| Ok(Vec::new())),
+                "token",
+                String::new(),
+            )),
+        )
     }
 
     /// Checks that a call with an oversized body is not even read while all `count` places are taken.

@@ -1,17 +1,17 @@
 //! Creates, withdraws and cancels requests.
 
-use super::board::{Board, Search};
-use super::{Inbox, Reviewed, short_id};
+use super::{Board, Inbox, Reviewed};
 use crate::error::{Error, reject};
 use crate::links::name;
 use crate::sdk::{run, signers};
 use crate::session::Session;
 use crate::tx::check_consent;
-use quorate_inbox::Shelf;
 use quorate_keys::OpenKey;
+use quorate_platform::clock::now;
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::state;
 use quorate_sdk::Account;
-use quorate_sdk::requests::{Payment, PaymentRequest, PaymentState};
+use quorate_sdk::requests::{Payment, PaymentRequest, PaymentState, RequestReview};
 use quorate_types::state::AccountKey;
 use quorate_types::{AccountId, PublicKey};
 use std::collections::BTreeSet;
@@ -27,9 +27,15 @@ pub(super) fn author(session: &Session, keys: &Arc<[OpenKey]>) -> Result<Account
     Ok(session.sdk()?.account(signer))
 }
 
+/// Makes all open requests of the first key void, without their files. Returns their number.
+pub fn withdraw_all(session: &Session, keys: &Arc<[OpenKey]>) -> Result<usize, Error> {
+    run(author(session, keys)?.withdraw_all_requests()).map_err(unproven)
+}
+
 impl Inbox<'_> {
     /// Posts a request for payments, with the approvals of those `keys` that are the payer's. The first key is the author.
-    /// If the board has an open request for the same payments, that one is used instead. Nothing is submitted.
+    /// If one of the keys has already requested the same payments, and for no longer, that request is used instead. Nothing
+    /// is submitted.
     pub fn request(
         &self,
         keys: &Arc<[OpenKey]>,
@@ -37,64 +43,71 @@ impl Inbox<'_> {
         payments: Vec<Payment>,
         lifetime: Duration,
     ) -> Result<Reviewed, Error> {
-        let references = payments.iter().map(|payment| payment.reference.to_string()).collect();
-        let earlier = self.earlier(keys, payer, &references, &|other| other.payments() == payments)?;
+        let references = payments.iter().map(|payment| folded(&payment.reference)).collect();
+        let shared = |other: &PaymentRequest| shared_reference(other, &references);
+        let latest_ms = u128::from(now().0) + lifetime.as_millis();
+        let mut earlier = None;
+        self.each_pending(payer, &|other| shared(other).is_some(), &mut |other| {
+            // The keys approve without a question, so the terms must be their own.
+            let is_same = other.request.payments() == payments
+                && is_author(keys, &other.request)
+                && u128::from(other.review.expires_ms.0) <= latest_ms;
+            if is_same && other.review.state.is_open() && earlier.is_none() {
+                earlier = Some(other);
+            } else if let Some(reference) = shared(&other.request) {
+                self.session.user.warn(&rival_warning(&other, &reference));
+            }
+        })?;
         self.reuse_or_create(earlier, keys, |author| run(author.request_payments(payer, payments, lifetime)))
     }
 
-    /// Posts a request that cancels the unused references of another, in the way of [`Self::request`].
+    /// Posts a request that cancels the unused references of another, with the approvals of those `keys` that are the
+    /// payer's. If the board has such a cancellation, that one is used instead. Nothing is submitted.
     pub fn request_cancellation(&self, keys: &Arc<[OpenKey]>, target: &Reviewed) -> Result<Reviewed, Error> {
         let unused = target.review.payments.iter();
         let unused =
             unused.filter(|payment| matches!(payment.state, PaymentState::Waiting | PaymentState::Unpaid));
         let references: BTreeSet<_> = unused.map(|payment| payment.reference.to_string()).collect();
+        // On the chain's board, a stranger could post the cancellation, and withdraw it before it has its approvals.
+        let is_public = matches!(self.board, Some(Board::Public));
         let is_same = |other: &PaymentRequest| {
-            other.id() != target.review.id && other.is_cancellation() && references_of(other) == references
+            other.is_cancellation()
+                && other.id() != target.review.id
+                && other.expires_ms() >= target.review.expires_ms
+                && (!is_public || is_author(keys, other))
+                && references_of(other) == references
         };
-        // The target itself shares the references, so nothing is reported as an overlap.
-        let earlier = self.earlier(keys, target.review.payer, &BTreeSet::new(), &is_same)?;
+        let mut earlier = None;
+        self.each_pending(target.review.payer, &is_same, &mut |other| {
+            if other.review.state.is_open() {
+                earlier.get_or_insert(other);
+            }
+        })?;
         self.reuse_or_create(earlier, keys, |author| run(author.request_cancellation(&target.request)))
     }
 
     /// Makes a request void with the key of its author. Check the result, because a submission may have come first.
     pub fn withdraw(&self, keys: &Arc<[OpenKey]>, reviewed: Reviewed) -> Result<Reviewed, Error> {
-        let review = run(author(self.session, keys)?.withdraw_request(&reviewed.request))?;
+        let review =
+            run(author(self.session, keys)?.withdraw_request(&reviewed.request)).map_err(unproven)?;
         Ok(Reviewed { review, ..reviewed })
     }
 
-    /// Returns an open request of the board that `is_same` accepts. It warns of other open requests with one of `references`.
-    fn earlier(
-        &self,
-        keys: &[OpenKey],
-        payer: AccountId,
-        references: &BTreeSet<String>,
-        is_same: &dyn Fn(&PaymentRequest) -> bool,
-    ) -> Result<Option<Reviewed>, Error> {
-        let Some(board) = &self.board else { return Ok(None) };
-        let mut found = None;
-        board.each(self.session, &Search { shelf: Shelf::Open, prefix: "", payer: Some(payer) }, &mut |request| {
-            let (is_same, shared) = (is_same(&request), references_of(&request).intersection(references).next().cloned());
-            if found.is_some() || (!is_same && shared.is_none()) {
-                return Ok(());
-            }
-            let review = self.review_or_warn(&request)?;
-            let Some(review) = review.filter(|review| review.state.is_open() && !review.is_overdue) else {
-                return Ok(());
-            };
-            let other = Reviewed { request, review, file: None };
-            // A stranger could copy the payments to the chain's board, and withdraw the copy once it has its approvals.
-            let is_known = other.is_approver(other.review.author) || keys.iter().any(|key| key.public() == other.review.author);
-            if is_same && (is_known || !matches!(board, Board::Public)) {
-                found = Some(other);
-            } else if let Some(reference) = shared {
-                self.session.user.warn(&format!(
-                    "the open request {} also has the reference \"{reference}\". Only the first to be submitted can use it",
-                    short_id(other.review.id)
-                ));
-            }
-            Ok(())
-        })?;
-        Ok(found)
+    /// Adds a warning to the review of an open request for each other request of the board that shares a reference.
+    pub fn note_rivals(&self, reviewed: &mut Reviewed) -> Result<(), Error> {
+        if !reviewed.review.state.is_open() {
+            return Ok(());
+        }
+        let (id, payer) = (reviewed.review.id, reviewed.review.payer);
+        let references = reviewed.request.references().into_iter().map(folded).collect();
+        let shared =
+            |other: &PaymentRequest| shared_reference(other, &references).filter(|_| other.id() != id);
+        self.each_pending(payer, &|other| shared(other).is_some(), &mut |other| {
+            reviewed
+                .review
+                .warnings
+                .extend(shared(&other.request).map(|reference| rival_warning(&other, &reference)));
+        })
     }
 
     fn reuse_or_create(
@@ -103,16 +116,34 @@ impl Inbox<'_> {
         keys: &Arc<[OpenKey]>,
         create: impl FnOnce(&Account) -> Result<PaymentRequest, Error>,
     ) -> Result<Reviewed, Error> {
-        let is_new = earlier.is_none();
-        let reviewed = if let Some(earlier) = earlier {
+        if let Some(earlier) = earlier {
             self.session.user.progress("the board already has this request, so no second one was created");
-            earlier
-        } else {
-            let author = author(self.session, keys)?;
-            check_sends_alone(self.session, keys[0].public())?;
-            check_consent(self.session, [author.address()], &[keys[0].public()])?;
-            self.review(create(&author)?, None)?
-        };
+            return self.approve_if_possible(earlier, keys, false);
+        }
+        let author = author(self.session, keys)?;
+        check_sends_alone(self.session, keys[0].public())?;
+        check_consent(self.session, [author.address()], &[keys[0].public()])?;
+        let request = create(&author)?;
+        let posted =
+            self.review(request.clone(), None).and_then(|new| self.approve_if_possible(new, keys, true));
+        // A failed post may still have arrived. Otherwise the request would only block one of the author's places.
+        posted.map_err(|error| {
+            let outcome = match run(author.withdraw_request(&request)) {
+                Ok(review) if is_stopped(&review) => "The new request was withdrawn",
+                _ => "The new request could not be withdrawn, so it may still be paid. Repeat the command, or run `quorate \
+                      inbox cancel --all`",
+            };
+            Error::Usage(format!("{}. {outcome}", error.to_string().trim_end_matches('.')))
+        })
+    }
+
+    /// Adds the approvals of those `keys` that are the payer's, and saves the request if it has changed or is new.
+    fn approve_if_possible(
+        &self,
+        reviewed: Reviewed,
+        keys: &Arc<[OpenKey]>,
+        is_new: bool,
+    ) -> Result<Reviewed, Error> {
         let mut approvers = signers(keys);
         approvers.retain(|signer| reviewed.review.missing.contains(&signer.public_key()));
         for key in keys.iter().skip(1).filter(|key| !reviewed.is_approver(key.public())) {
@@ -129,9 +160,15 @@ impl Inbox<'_> {
     }
 }
 
-/// Fails if a key's own account needs other keys, as it does once its owner has turned it into a multisig account.
+/// Fails if a key has no account, or one that needs other keys, as it does once its owner has turned it into a multisig account.
 fn check_sends_alone(session: &Session, key: PublicKey) -> Result<(), Error> {
-    let Some(account) = session.find(state::Account::new(key.into()))? else { return Ok(()) };
+    let Some(account) = session.find(state::Account::new(key.into()))? else {
+        return reject(format!(
+            "a new request or cancellation must be created by a key with an account of its own, but {} has none. Ask an admin \
+             to register it, or ask a colleague who has an account. An existing request can be withdrawn by its author",
+            name(key.into())
+        ));
+    };
     let is_enough =
         |listed: &AccountKey| listed.key == key && u32::from(listed.weight) >= u32::from(account.threshold);
     if account.keys.is_empty() || account.keys.iter().any(is_enough) {
@@ -142,6 +179,45 @@ fn check_sends_alone(session: &Session, key: PublicKey) -> Result<(), Error> {
          first, and repeat --key for the keys that approve",
         name(key.into())
     ))
+}
+
+/// Words the unknown outcome of a withdrawal, which unlike a payment is safe to repeat.
+fn unproven(error: Error) -> Error {
+    match error {
+        Error::Unknown { source, .. } => Error::Usage(format!(
+            "the withdrawal is not confirmed, so the payments may still be made: {}. Repeat the command, with another node if \
+             necessary",
+            source.to_string().trim_end_matches('.')
+        )),
+        error => error,
+    }
+}
+
+/// Returns a reference in lower case. The chain tells `inv-1` from `INV-1`, but people mean the same payment.
+fn folded(reference: &IdempotencyKey) -> String {
+    reference.to_string().to_lowercase()
+}
+
+fn shared_reference(request: &PaymentRequest, folded_references: &BTreeSet<String>) -> Option<String> {
+    let shared = request.references().into_iter().find(|one| folded_references.contains(&folded(one)));
+    shared.map(ToString::to_string)
+}
+
+fn rival_warning(other: &Reviewed, reference: &str) -> String {
+    let action = if other.review.is_cancellation { "cancel" } else { "pay" };
+    format!(
+        "Another request would {action} the reference \"{reference}\". Compare it: quorate inbox show {}",
+        other.short_id()
+    )
+}
+
+fn is_author(keys: &[OpenKey], request: &PaymentRequest) -> bool {
+    keys.iter().any(|key| key.public() == request.author())
+}
+
+/// Checks that nothing of a request has taken effect or still can.
+fn is_stopped(review: &RequestReview) -> bool {
+    review.payments.iter().all(|payment| payment.state == PaymentState::Unpaid)
 }
 
 fn references_of(request: &PaymentRequest) -> BTreeSet<String> {

@@ -1,13 +1,14 @@
 //! One interface to the three kinds of boards: a directory, an inbox server and the chain.
 
+use super::is_finished;
 use crate::error::{Error, reject};
 use crate::session::Session;
 use crate::validator::board as chain_board;
-use quorate_inbox::{BoardError, DirectoryBoard, Listed, RemoteBoard, Shelf};
+use quorate_inbox::{BoardError, DirectoryBoard, Listed, PayerKeys, RemoteBoard, Shelf};
 use quorate_keys::OpenKey;
 use quorate_rpc_client::Access;
 use quorate_rpc_client::types::state::Account;
-use quorate_sdk::requests::PaymentRequest;
+use quorate_sdk::requests::{PaymentRequest, RequestReview};
 use quorate_types::{AccountId, Digest, PublicKey};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -95,10 +96,9 @@ impl Board {
         poster: Option<&OpenKey>,
     ) -> Result<(), Error> {
         match (self, poster) {
-            (Self::Directory(board), _) => Ok(board.post(request)?),
+            (Self::Directory(board), _) => Ok(board.post(request, &*keys_source(session))?),
             (Self::Server(board), _) => Ok(board.post(request)?),
             (Self::Public, Some(key)) => {
-                session.user.warn("everybody who can read the chain can read this request for ever, even if it is never paid");
                 let (keys, json) = (std::slice::from_ref(key), request.to_json());
                 chain_board::post(
                     session,
@@ -115,11 +115,15 @@ impl Board {
         }
     }
 
-    /// Moves a finished request aside. A server does that itself, and posts on the chain expire.
-    pub(super) fn finish(&self, id: Digest) {
-        if let Self::Directory(board) = self {
+    /// Moves a request aside if it is proven to be finished. A server does that itself, and posts on the chain expire.
+    pub(super) fn tidy(&self, review: &RequestReview) {
+        // Without a proof, one reader's node could hide an open request from everybody.
+        if let Self::Directory(board) = self
+            && review.verified
+            && is_finished(review)
+        {
             // A reader who may not write to the board leaves this to the others.
-            let _ = board.finish(id);
+            let _ = board.finish(review.id);
         }
     }
 }
@@ -132,6 +136,22 @@ fn entries(
     prefix.parse::<Digest>().map_or_else(|_| list(), |id| Ok(vec![id.into()]))
 }
 
+fn payer_keys(session: &Session, payer: AccountId) -> Result<Vec<PublicKey>, Error> {
+    let listed = session.find(Account::new(payer))?.map(|account| account.keys).unwrap_or_default();
+    // An account that lists no keys has the key of its address.
+    Ok(if listed.is_empty() {
+        vec![PublicKey(payer.0)]
+    } else {
+        listed.iter().map(|listed| listed.key).collect()
+    })
+}
+
+/// Returns the function with which a board reads a paying account's keys through a session.
+pub fn keys_source(session: &Session) -> Box<PayerKeys<'static>> {
+    let session = session.clone();
+    Box::new(move |payer| payer_keys(&session, payer).map_err(|error| error.to_string()))
+}
+
 /// Reads and merges the posts about a payer. Anybody can post, so everything but the payer's signatures is dropped.
 fn read_public(
     session: &Session,
@@ -142,8 +162,7 @@ fn read_public(
             "the chain's board is searched by the paying account. Pass its address with --account",
         );
     };
-    let listed = session.find(Account::new(payer))?.map(|account| account.keys).unwrap_or_default();
-    let keys: Vec<_> = listed.iter().map(|listed| listed.key).chain([PublicKey(payer.0)]).collect();
+    let keys = payer_keys(session, payer)?;
     let (mut requests, mut ignored) = (BTreeMap::new(), 0_usize);
     for post in chain_board::posts(session, payer)? {
         let Some(mut copy) = PaymentRequest::from_json(&post).ok().filter(|copy| copy.payer() == payer)

@@ -9,7 +9,8 @@ mod reading;
 mod setup;
 mod signing;
 
-pub use board::Board;
+pub use authoring::withdraw_all;
+pub use board::{Board, keys_source};
 pub use reading::{Listing, Selection, Wanted};
 pub use setup::{allow_requests, identity_key, server_token, write_setup};
 

@@ -1,15 +1,15 @@
 //! Finds and lists requests, and reads and writes their files.
 
-use super::board::Search;
+use super::board::{Search, keys_source};
 use super::{Inbox, Reviewed, SHORT_ID_DIGITS, is_finished, short_id};
 use crate::error::{Error, reject};
 use crate::sdk::run;
-use quorate_inbox::{REQUEST_FILE, Shelf};
+use quorate_inbox::{REQUEST_FILE, Shelf, merge_copy};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_bytes, write_out};
 use quorate_sdk::ErrorKind;
 use quorate_sdk::requests::{PaymentRequest, RequestReview, RequestState};
-use quorate_types::PublicKey;
+use quorate_types::{AccountId, PublicKey};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -81,7 +81,7 @@ pub struct Listing {
 }
 
 impl Inbox<'_> {
-    /// Lists the board's requests, and moves the finished ones aside.
+    /// Lists the board's requests, and moves those aside that are proven to be finished.
     pub fn list(&self, selection: Selection) -> Result<Listing, Error> {
         let (mut listing, mut seen) = (Listing::default(), BTreeSet::new());
         let Some(board) = &self.board else { return Ok(listing) };
@@ -93,8 +93,8 @@ impl Inbox<'_> {
                     return Ok(());
                 }
                 let Some(mut review) = self.review_or_warn(&request)? else { return Ok(()) };
-                if shelf == Shelf::Open && is_finished(&review) {
-                    board.finish(review.id);
+                if shelf == Shelf::Open {
+                    board.tidy(&review);
                 }
                 if selection.includes(&review) {
                     if review.payments.len() > 1 {
@@ -109,6 +109,28 @@ impl Inbox<'_> {
         }
         listing.requests.sort_by_key(|review| (review.expires_ms, review.id));
         Ok(listing)
+    }
+
+    /// Reviews those of a payer's unfinished requests that `is_wanted` selects, and passes them to `visit`. It skips overdue ones.
+    pub(crate) fn each_pending(
+        &self,
+        payer: AccountId,
+        is_wanted: &dyn Fn(&PaymentRequest) -> bool,
+        visit: &mut dyn FnMut(Reviewed),
+    ) -> Result<(), Error> {
+        let Some(board) = &self.board else { return Ok(()) };
+        let search = Search { shelf: Shelf::Open, prefix: "", payer: Some(payer) };
+        board.each(self.session, &search, &mut |request| {
+            if !is_wanted(&request) {
+                return Ok(());
+            }
+            match self.review_or_warn(&request)? {
+                Some(review) if is_pending(&review) => visit(Reviewed { request, review, file: None }),
+                Some(review) => board.tidy(&review),
+                None => {}
+            }
+            Ok(())
+        })
     }
 
     /// Returns a request with its review, or `None` if the board has none with the id. A file's request also gets the
@@ -129,7 +151,8 @@ impl Inbox<'_> {
         if let Some(board) = &self.board {
             let prefix = &request.id().to_string();
             let search = Search { shelf: Shelf::Open, prefix, payer: Some(request.payer()) };
-            board.each(self.session, &search, &mut |copy| Ok(request.merge(&copy)?))?;
+            let keys = keys_source(self.session);
+            board.each(self.session, &search, &mut |copy| Ok(merge_copy(&mut request, &copy, &*keys)?))?;
         }
         self.review(request, file)
     }
@@ -140,7 +163,7 @@ impl Inbox<'_> {
     }
 
     /// Reviews a request of the board. One that does not fit the chain only causes a warning, so that it hides no other.
-    pub(super) fn review_or_warn(&self, request: &PaymentRequest) -> Result<Option<RequestReview>, Error> {
+    fn review_or_warn(&self, request: &PaymentRequest) -> Result<Option<RequestReview>, Error> {
         match run(self.session.sdk()?.review_request(request)) {
             Err(Error::Sdk(error))
                 if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::NotFound) =>
@@ -187,10 +210,13 @@ fn read_file(path: &Path) -> Result<PaymentRequest, Error> {
     PaymentRequest::from_json(&read_bytes(path, REQUEST_FILE)?).map_err(|error| Error::in_file(path, error))
 }
 
+/// Writes a request, with the signatures of the copy that the file already has if they fit.
 pub(super) fn write_file(path: &Path, mut request: PaymentRequest) -> Result<(), Error> {
     let earlier = path.is_file().then(|| read_file(path).ok()).flatten();
-    let is_same = earlier.is_some_and(|earlier| request.merge(&earlier).is_ok());
-    Ok(write_out(path, request.to_json().as_bytes(), |_| is_same)?)
+    let same = earlier.filter(|earlier| earlier.id() == request.id());
+    // A file that is full of strangers' signatures must not keep an approval from being saved.
+    let _ = same.as_ref().map(|same| request.merge(same));
+    Ok(write_out(path, request.to_json().as_bytes(), |_| same.is_some())?)
 }
 
 #[cfg(test)]

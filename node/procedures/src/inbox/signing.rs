@@ -3,7 +3,6 @@
 use super::reading::write_file;
 use super::{Inbox, Reviewed};
 use crate::error::{Error, reject};
-use crate::links::name;
 use crate::sdk::{run, signers};
 use crate::tx::check_consent;
 use quorate_keys::OpenKey;
@@ -16,22 +15,6 @@ impl Reviewed {
     /// Checks whether a key is one of the payer's.
     pub fn is_approver(&self, key: PublicKey) -> bool {
         self.review.signed.contains(&key) || self.review.missing.contains(&key)
-    }
-
-    /// Fails unless the keys can approve the request, so that nobody is asked to confirm in vain.
-    pub fn check_approvers(&self, keys: &[OpenKey]) -> Result<(), Error> {
-        let (review, id) = (&self.review, self.short_id());
-        if review.is_overdue || !review.state.is_open() {
-            let state = if review.is_overdue { RequestState::Expired } else { review.state };
-            return reject(format!("nothing was signed, because the state of the request {id} is: {state}"));
-        }
-        keys.iter().find(|key| !self.is_approver(key.public())).map_or(Ok(()), |key| {
-            reject(format!(
-                "nothing was signed, because {} is not a key of the account {}, which pays the request {id}. Check --key",
-                name(key.public().into()),
-                name(review.payer)
-            ))
-        })
     }
 
     /// Fails unless the request has taken effect completely.

@@ -90,15 +90,11 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
         });
     }
     let keys = args.keys.open()?;
-    for item in &items {
-        if let Item::Request(reviewed) = item {
-            reviewed.check_approvers(&keys)?;
-        }
-    }
     let Membership { home, identity } = &args.member;
     for item in items {
         match item {
-            Item::Request(reviewed) => {
+            Item::Request(mut reviewed) => {
+                inbox.note_rivals(&mut reviewed)?;
                 let question = "An approval cannot be taken back. Approve this request?";
                 session.user.confirm(&text::details(&reviewed.review), question)?;
                 conclude(&inbox, inbox.approve(*reviewed, &keys)?, !args.no_submit, output)?;

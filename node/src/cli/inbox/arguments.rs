@@ -43,6 +43,11 @@ impl BoardArgs {
                 .user
                 .warn("--board is not an https address, so the network can read the token and the payments");
         }
+        if matches!(board, Board::Public) {
+            session.user.warn(
+                "the board is public, so everybody can read its requests for ever, even those that are never paid",
+            );
+        }
         Ok(Some(board))
     }
 }
@@ -82,7 +87,7 @@ impl Places {
 #[derive(Debug, Args)]
 pub(super) struct Lookup {
     /// Look only for requests of this paying account. `--board public` needs it.
-    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+    #[arg(long, value_name = "ADDRESS", value_parser = address)]
     account: Option<AccountId>,
     #[command(flatten)]
     places: Places,
@@ -130,6 +135,18 @@ impl Membership {
     pub(super) const fn is_given(&self) -> bool {
         self.home.is_some() || self.identity.is_some()
     }
+}
+
+/// Parses an address, and names a wrong checksum as a typing error.
+pub(super) fn address(text: &str) -> Result<AccountId, String> {
+    account_id(text).map_err(|cause| {
+        let has_checksum = text.to_ascii_lowercase().starts_with("quorate1");
+        if has_checksum {
+            "the address has a typing error. Copy it again from its source".to_owned()
+        } else {
+            cause
+        }
+    })
 }
 
 /// Parses the value of `--expires`. `m` is minutes, and `M` is months.

@@ -1,12 +1,12 @@
 //! `quorate inbox request`, `cancel` and `setup`.
 
-use super::arguments::{KeyFiles, Lookup, Places, lifetime};
-use super::{NO_BOARD, conclude, find, print_request};
+use super::arguments::{KeyFiles, Lookup, Places, address, lifetime};
+use super::{NO_BOARD, conclude, not_found, print_request};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
 use crate::cli::trust::Trust;
-use crate::cli::tx::{account_id, open_keys, sender};
+use crate::cli::tx::{open_keys, sender};
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
@@ -14,7 +14,7 @@ use quorate_platform::files::check_out;
 use quorate_platform::output::{Output, quoted};
 use quorate_procedures::amounts::{Units, WrittenAmount};
 use quorate_procedures::bad;
-use quorate_procedures::inbox::{Inbox, Reviewed, Wanted, allow_requests, write_setup};
+use quorate_procedures::inbox::{Inbox, Reviewed, Wanted, allow_requests, withdraw_all, write_setup};
 use quorate_procedures::links::name;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::state::Account;
@@ -29,12 +29,12 @@ use std::time::Duration;
 #[derive(Debug, Args)]
 pub(crate) struct RequestArgs {
     /// The address of the paying account.
-    #[arg(long, visible_alias = "from", value_name = "ADDRESS", value_parser = account_id)]
+    #[arg(long, visible_alias = "from", value_name = "ADDRESS", value_parser = address)]
     account: AccountId,
     /// The address of the receiving account.
-    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+    #[arg(long, value_name = "ADDRESS", value_parser = address)]
     to: AccountId,
-    /// The amount with its unit, such as "5.25 EUR" or "525 units". An ambiguous amount is rejected.
+    /// The amount with its symbol, such as "5.25 EUR". With --asset, it can be "525 units". An ambiguous amount is rejected.
     #[arg(long, value_name = "AMOUNT")]
     amount: WrittenAmount,
     /// The asset's id [default: the paying account's asset with the amount's symbol].
@@ -61,8 +61,12 @@ pub(crate) struct RequestArgs {
 #[derive(Debug, Args)]
 pub(crate) struct CancelArgs {
     /// The id of a request, or a request file.
-    #[arg(value_name = "ID|FILE")]
-    request: Wanted,
+    #[arg(value_name = "ID|FILE", required_unless_present = "all")]
+    request: Option<Wanted>,
+    /// Withdraw all open requests of which your key is the author, for every paying account. This needs neither the board nor
+    /// the requests' files.
+    #[arg(long, conflicts_with_all = ["request", "block_references", "out", "no_submit", "account"])]
+    all: bool,
     /// Create a cancellation even with the author's key, so that no other request or transaction can pay the references.
     #[arg(long)]
     block_references: bool,
@@ -114,7 +118,7 @@ pub(crate) struct SetupArgs {
     #[arg(long = "admin-key", value_name = "FILE", required_unless_present = "out")]
     admin_keys: Vec<PathBuf>,
     /// The address of the admin's account [default: the address of the first --admin-key].
-    #[arg(long, value_name = "ADDRESS", value_parser = account_id, requires = "admin_keys")]
+    #[arg(long, value_name = "ADDRESS", value_parser = address, requires = "admin_keys")]
     admin: Option<AccountId>,
     /// Write a file that an admin sends with `quorate tx steps`, so that the two keys need not be on one machine.
     #[arg(long, value_name = "FILE", conflicts_with = "admin_keys")]
@@ -131,6 +135,11 @@ pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), CliError
     let session = args.places.session(Terminal::new(output))?;
     let inbox = args.places.inbox(&session, Some(args.account))?;
     args.result.check(&inbox)?;
+    if args.amount.symbol().is_none() && args.asset.is_none() {
+        return reject(
+            "the amount has no currency. Write it with its symbol, such as \"1250.00 EUR\", or pass --asset",
+        );
+    }
     let memo = Bytes::new(args.memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
     let mut units = Units::of(&session)?;
     units.strict = true;
@@ -150,8 +159,23 @@ pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), CliError
 
 pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> {
     let session = args.lookup.session(Terminal::new(output))?;
+    let Some(wanted) = &args.request else {
+        let count = withdraw_all(&session, &args.keys.open()?)?;
+        let text = format!(
+            "Open requests that were stopped: {count}. No request of this key can be paid any more. Check the account's statement \
+             for payments that were made before."
+        );
+        return Ok(output.answer(&text, &json!({ "withdrawn": count }))?);
+    };
     let inbox = args.lookup.inbox(&session)?;
-    let target = find(&inbox, &args.request)?;
+    let Some(target) = inbox.find(wanted)? else {
+        return not_found(&inbox, wanted).map_err(|error| {
+            CliError::Usage(format!(
+                "{error}. Nothing was cancelled, and a copy of the request may still be paid. Give its file, or let its author \
+                 run `quorate inbox cancel --all`"
+            ))
+        });
+    };
     let keys = args.keys.open()?;
     if args.block_references || keys[0].public() != target.review.author {
         args.result.check(&inbox)?;
@@ -165,6 +189,11 @@ pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> 
     let withdrawn = inbox.withdraw(&keys, target)?;
     print_request(&withdrawn, output)?;
     let review = &withdrawn.review;
+    if review.payments.iter().any(|payment| payment.state == PaymentState::Waiting) {
+        return reject(
+            "the withdrawal has not taken effect, so the request can still be paid. Repeat it with another node",
+        );
+    }
     let effect = if review.is_cancellation { PaymentState::Cancelled } else { PaymentState::Paid };
     match review.payments.iter().filter(|payment| payment.state == effect).count() {
         0 => Ok(()),

@@ -25,7 +25,7 @@ pub(crate) enum InboxCommand {
     /// Ask an account's keys to approve a payment.
     ///
     /// The first --key is the author, and needs an account of its own. Each --key that belongs to the paying account also
-    /// approves. Repeating the command with the same board creates no second request. For a CSV file of payments, use
+    /// approves, and the payment is made at once if that is enough. Repeating the command with the same board creates no second request. For a CSV file of payments, use
     /// `quorate pay`.
     Request(authoring::RequestArgs),
     /// List the payments and proposals that await approval.
@@ -53,7 +53,8 @@ pub(crate) enum InboxCommand {
     /// Stop a request, so that it can never be paid.
     ///
     /// The author's key withdraws the request at once, and its references stay free for a corrected request. Any other key
-    /// creates a cancellation, which needs the same approvals as a payment and blocks the references for ever.
+    /// creates a cancellation, which needs the same approvals as a payment and blocks the references for ever. Until the
+    /// state is withdrawn or cancelled, the request can still be paid.
     Cancel(authoring::CancelArgs),
     /// Add a request file and its signatures to the board.
     Post(approving::PostArgs),

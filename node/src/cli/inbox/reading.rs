@@ -1,9 +1,8 @@
 //! `quorate inbox list` and `show`.
 
-use super::arguments::{Lookup, Membership};
+use super::arguments::{Lookup, Membership, address};
 use super::{NO_BOARD, not_found, text};
 use crate::cli::terminal::Terminal;
-use crate::cli::tx::account_id;
 use crate::cli::validator::show_proposal;
 use crate::error::{CliError, reject};
 use clap::Args;
@@ -22,7 +21,7 @@ pub(crate) struct ListArgs {
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// List the payments that await the key with this address or name.
-    #[arg(long, value_name = "ADDRESS", value_parser = account_id, conflicts_with = "key")]
+    #[arg(long, value_name = "ADDRESS", value_parser = address, conflicts_with = "key")]
     signer: Option<AccountId>,
     /// Also list those that you have created, approved or declined, and the latest finished ones.
     #[arg(long)]
@@ -87,7 +86,7 @@ pub(super) fn list(args: &ListArgs, output: Output) -> Result<(), CliError> {
 pub(super) fn show(args: &ShowArgs, output: Output) -> Result<(), CliError> {
     let session = args.lookup.session(Terminal::new(output))?;
     let inbox = args.lookup.inbox(&session)?;
-    let Some(reviewed) = inbox.find(&args.request)? else {
+    let Some(mut reviewed) = inbox.find(&args.request)? else {
         return match &args.request {
             Wanted::Id(id) if args.out.is_none() && (args.member.is_given() || is_proposal(&session, id)) => {
                 show_proposal(&session, id, output)
@@ -95,6 +94,7 @@ pub(super) fn show(args: &ShowArgs, output: Output) -> Result<(), CliError> {
             wanted => not_found(&inbox, wanted),
         };
     };
+    inbox.note_rivals(&mut reviewed)?;
     args.out.iter().try_for_each(|path| reviewed.write(path))?;
     Ok(output.answer(&text::details(&reviewed.review), &text::to_json(&reviewed.review))?)
 }

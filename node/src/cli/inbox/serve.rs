@@ -12,7 +12,7 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_platform::output::{Output, table};
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
-use quorate_procedures::inbox::{Board, Inbox, Selection, server_token};
+use quorate_procedures::inbox::{Board, Inbox, Selection, keys_source, server_token};
 use quorate_procedures::{Session, User};
 use quorate_rpc::{Listener, ServeError, ServerConfig, TlsFiles};
 use serde_json::json;
@@ -107,7 +107,8 @@ pub(super) fn run(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     }
     let token = server_token(&args.board_token_file)?;
     let genesis = read_as(&args.genesis, FileKind::GENESIS)?;
-    let mut settings = ServerSettings::new(board.clone(), session.node.clone(), &token, genesis);
+    let mut settings =
+        ServerSettings::new(board.clone(), session.node.clone(), keys_source(&session), &token, genesis);
     settings.checkpoint = checkpoint;
     settings.explorer.clone_from(&args.explorer);
 

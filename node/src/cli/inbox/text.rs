@@ -97,6 +97,9 @@ pub(crate) fn print_request(reviewed: &Reviewed, output: Output) -> Result<(), C
     let review = &reviewed.review;
     let request = reviewed.file.as_ref().map_or_else(|| reviewed.short_id(), quoted);
     let next = match review.state {
+        RequestState::Waiting if !review.declined.is_empty() => format!(
+            "\nA decline does not stop the request. To stop it, its author runs:  quorate inbox cancel {request} --key FILE"
+        ),
         RequestState::Waiting => {
             format!("\nThe other approvers run:  quorate inbox approve {request} --key FILE")
         }

@@ -3,7 +3,7 @@
 use crate::directory::COPIES_MAX;
 use crate::{BOARD_REQUESTS_MAX, BoardError, DirectoryBoard, FINISHED_LISTED_MAX, Shelf};
 use quorate_sdk::requests::PaymentRequest;
-use quorate_sdk::types::PublicKey;
+use quorate_sdk::types::{AccountId, PublicKey};
 use std::fs;
 use tempfile::TempDir;
 
@@ -11,6 +11,10 @@ fn board() -> (TempDir, DirectoryBoard) {
     let directory = tempfile::tempdir().unwrap();
     let board = DirectoryBoard::open(directory.path()).unwrap();
     (directory, board)
+}
+
+fn no_node(_: AccountId) -> Result<Vec<PublicKey>, String> {
+    panic!("an ordinary post needs no node")
 }
 
 /// Returns the request with both approvals, and a copy with each one.
@@ -31,10 +35,10 @@ fn copies() -> (PaymentRequest, Vec<PaymentRequest>) {
 #[test]
 fn posts_only_add_signatures_and_leave_one_file() {
     let ((directory, board), (whole, halves)) = (board(), copies());
-    board.post(&halves[0]).unwrap();
+    board.post(&halves[0], &no_node).unwrap();
     let first = board.list(Shelf::Open).unwrap().remove(0);
-    board.post(&halves[1]).unwrap();
-    board.post(&halves[0]).unwrap();
+    board.post(&halves[1], &no_node).unwrap();
+    board.post(&halves[0], &no_node).unwrap();
     assert_eq!(board.get(whole.id(), &|problem| panic!("{problem}")).unwrap(), whole);
     assert_ne!(board.list(Shelf::Open).unwrap()[0].version, first.version);
     assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
@@ -46,10 +50,10 @@ fn a_full_board_accepts_approvals_and_gets_room_when_a_request_is_finished() {
     for number in 0..BOARD_REQUESTS_MAX {
         fs::write(directory.path().join(format!("{number:064x}.a.json")), "").unwrap();
     }
-    assert!(matches!(board.post(&halves[0]), Err(BoardError::Full)));
+    assert!(matches!(board.post(&halves[0], &no_node), Err(BoardError::Full)));
     board.finish("0".repeat(64).parse().unwrap()).unwrap();
-    board.post(&halves[0]).unwrap();
-    board.post(&halves[1]).unwrap();
+    board.post(&halves[0], &no_node).unwrap();
+    board.post(&halves[1], &no_node).unwrap();
     assert_eq!(board.list(Shelf::Open).unwrap().len(), BOARD_REQUESTS_MAX);
     assert_eq!(board.get(whole.id(), &|_| ()).unwrap(), whole);
 }
@@ -57,7 +61,7 @@ fn a_full_board_accepts_approvals_and_gets_room_when_a_request_is_finished() {
 #[test]
 fn a_finished_request_that_is_too_old_for_the_list_can_still_be_read() {
     let ((directory, board), (whole, _)) = (board(), copies());
-    board.post(&whole).unwrap();
+    board.post(&whole, &no_node).unwrap();
     board.finish(whole.id()).unwrap();
     for number in 0..FINISHED_LISTED_MAX {
         fs::write(directory.path().join(format!("finished/{number:064x}.a.json")), "").unwrap();
@@ -75,6 +79,6 @@ fn only_so_many_copies_are_read_and_a_post_keeps_the_others() {
         fs::write(path(number), halves[usize::from(number == COPIES_MAX)].to_json()).unwrap();
     }
     assert_eq!(board.get(whole.id(), &|_| ()).unwrap(), halves[0]);
-    board.post(&whole).unwrap();
+    board.post(&whole, &no_node).unwrap();
     assert!(path(COPIES_MAX).exists() && !path(0).exists());
 }

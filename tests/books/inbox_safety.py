@@ -1,0 +1,87 @@
+"""Checks that a request can be approved and stopped although a board, a node or a colleague misbehaves."""
+
+from __future__ import annotations
+
+import json
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+from devnet import FIRST_PORT, free_ports, post
+from inbox_boards import call, send_unchecked
+from office import Office, repeated
+from signing import Key
+
+
+def a_dropped_withdrawal_is_a_failure(office: Office) -> None:
+    class DroppingNode(BaseHTTPRequestHandler):
+        """Forwards reads to the node, but drops transactions and claims that their nonces are used."""
+
+        def do_POST(self) -> None:
+            body = self.rfile.read(int(self.headers["content-length"]))
+            error = {"code": 1, "message": "no history", "data": {"reason": "no_history"}}
+            is_read = self.path == "/" and not json.loads(body)["method"].startswith(("broadcast", "tx"))
+            response = post(office.net.url, json.loads(body)) if is_read else {"jsonrpc": "2.0", "id": 1, "error": error}
+            self.send_response(200 if self.path == "/" else 410)
+            self.end_headers()
+            self.wfile.write(json.dumps(response).encode())
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    request = office.request("DROPPED-1", "1 EUR")["id"]
+    with ThreadingHTTPServer(("127.0.0.1", free_ports(FIRST_PORT + 10, 1)), DroppingNode) as node:
+        threading.Thread(target=node.serve_forever, daemon=True).start()
+        dropping = {"QUORATE_RPC": f"http://127.0.0.1:{node.server_port}"}
+        assert office.inbox(0, "show", request, **dropping)["state"] == "waiting"
+        office.refusal(0, "cancel", request, "--key", office.clerk, **dropping)
+        office.refusal(0, "cancel", "--all", "--key", office.clerk, **dropping)
+        node.shutdown()
+    assert office.inbox(0, "cancel", request, "--key", office.clerk)["state"] == "withdrawn"
+
+
+def a_missing_request_can_be_withdrawn(office: Office) -> None:
+    request = office.request("MISSING-1", "1 EUR")["id"]
+    office.inbox(0, "approve", request, *repeated("--key", office.approvers[:2]), "--yes", "--no-submit")
+    (file,) = office.board.glob(f"{request}.*")
+    copy = file.rename(office.machines[1] / "missing.json")
+    assert "may still be paid" in office.refusal(0, "cancel", request, "--key", office.clerk)
+    assert office.inbox(0, "cancel", "--all", "--key", office.clerk, QUORATE_BOARD="")["withdrawn"] >= 1
+    assert "withdrawn" in office.refusal(1, "submit", copy)
+    assert send_unchecked(office, copy) != "success"
+
+
+def strangers_signatures_block_no_approval(office: Office) -> None:
+    request = office.request("CROWDED-1", "1 EUR")["id"]
+    message = b"quorate/payment-request-decline/1\0" + bytes.fromhex(request)
+    strangers = [Key(bytes([number])) for number in range(32)]
+    signatures = [{"kind": "ed25519", "key": key.public, "signature": key.sign(message).hex()} for key in strangers]
+    copy = json.loads(call(office, "GET", f"/board/{request}")[1])
+    # Each time, the strangers take all the room that the approvals have left.
+    for approvals, board in enumerate((office.url, str(office.board))):
+        copy["declines"] = [{"reason": "", "signature": signature} for signature in signatures[approvals:]]
+        assert call(office, "POST", "/board", json.dumps(copy).encode())[0] == 200
+        assert len(json.loads(call(office, "GET", f"/board/{request}")[1])["declines"]) == 32 - approvals
+        office.inbox(0, "approve", request, "--key", office.approvers[approvals], "--yes", "--no-submit", QUORATE_BOARD=board)
+        assert office.inbox(1, "show", request)["weight"] == approvals + 1
+    assert office.inbox(1, "submit", request)["state"] == "paid"
+
+
+def only_own_terms_are_reused(office: Office) -> None:
+    payment = office.payment("TERMS-1", "1 EUR")
+    long = office.inbox(0, *payment, "--expires", "366d")["id"]
+    short = office.inbox(0, *payment, "--expires", "1h")["id"]
+    other = office.inbox(0, *payment[:-1], office.admin, "--key", office.approvers[0], "--expires", "366d")["id"]
+    assert len({long, short, other}) == 3
+    assert [office.inbox(1, "show", request)["weight"] for request in (long, short, other)] == [0, 0, 1]
+    assert office.inbox(0, *payment, "--expires", "1h")["id"] == short
+    rival = office.request("terms-1", "9 EUR")
+    assert len([warning for warning in office.inbox(1, "show", rival["id"])["warnings"] if "TERMS-1" in warning]) == 3
+    assert rival["short_id"] in office.command(1, "inbox", "approve", long, "--key", office.approvers[1], check=False).stderr
+
+
+CHECKS = [
+    a_dropped_withdrawal_is_a_failure,
+    a_missing_request_can_be_withdrawn,
+    strangers_signatures_block_no_approval,
+    only_own_terms_are_reused,
+]
