@@ -192,6 +192,7 @@ def check_references(books: Books) -> None:
     assert table.splitlines() == books.download(payee.address, f".csv?asset={euro}&gross=true").decode().splitlines()
     assert [row["reference"] for row in csv.DictReader(io.StringIO(table))] == ["", f"'{REFERENCE}", *references[1:], ""]
     assert f"    reference: {REFERENCE}\n" in net.cli("statement", payee.address, "--asset", euro).stdout
+    assert f"add --asset {euro}" in net.cli("statement", payee.address).stderr
     assert b"reference" not in books.download(payee.address, f".json?asset={euro}")
 
 

@@ -78,6 +78,7 @@ class Books:
         keys = [f"--key={self.files[signer]}" for signer in signers]
         done = self.net.cli("tx", "name-account", "--address", self.address(self.payer), *keys, *options, "--wait", check=not error)
         assert not error or (done.returncode and error in done.stderr), done.stderr
+        assert error or "must sign too" not in done.stderr, done.stderr
 
     def catch_up(self) -> None:
         for database in self.databases:
@@ -258,6 +259,23 @@ def check_leaving(books: Books) -> None:
         same("the name's places", is_shown(), [False] * 3)
 
 
+def check_setup(books: Books) -> None:
+    """Follows the manual from an account without an organisation to its name."""
+    net, root = books.net, ("--key", books.workload.admin_file, "--wait")
+    admin, treasury, bank = books.new_account(), books.new_account(), books.new_account().address
+    books.workload.must(books.workload.admin, step("transfer", to=treasury, asset=NATIVE, amount=1, memo=b""))
+    books.workload.must(treasury, step("require_height_below", height=2**52))
+    keys = [f"--key={books.files[one]}" for one in (admin, treasury)]
+    naming = ("tx", "name-account", "--address", treasury.address, "--name=Till", *keys, "--wait")
+    assert "quorate tx set-organisation" in net.cli(*naming, check=False).stderr
+    assert "not a valid Ed25519" in net.cli("tx", "register-organisation", "--organisation", "00" * 32, "--name=C", *root, check=False).stderr
+    net.cli("tx", "register-organisation", "--organisation", bank, "--name=Bank C", *root)
+    net.cli("tx", "register-account", "--address", admin.address, "--organisation", bank, "--role=admin", *root)
+    net.cli("tx", "set-organisation", "--address", treasury.address, "--organisation", bank, *root, keys[1])
+    net.cli(*naming)
+    assert "Bank C: Till" in net.cli("query", "account", treasury.address).stdout
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", type=Path)
@@ -274,8 +292,9 @@ def main() -> None:
             print(f"passed: {check.__name__}", flush=True)
         check_migration(books, server, options.released)
         print("passed: check_migration", flush=True)
-        check_leaving(books)
-        print("passed: check_leaving")
+        for check in (check_leaving, check_setup):
+            check(books)
+            print(f"passed: {check.__name__}", flush=True)
 
 
 if __name__ == "__main__":

@@ -8,11 +8,14 @@ use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, print_bytes};
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_procedures::Session;
-use quorate_procedures::amounts::AssetArg;
+use quorate_procedures::amounts::{AssetArg, Units};
 use quorate_procedures::links::AccountArg;
 use quorate_procedures::query::explain_pruned;
 use quorate_procedures::statement::{Format, StatementPages};
+use quorate_rpc_client::types::state::Account;
 use quorate_rpc_client::types::statement::{Csv, StatementOf};
+use quorate_types::text::shown;
+use quorate_types::{AccountId, AssetId};
 use serde_json::json;
 use std::io::Write;
 use std::path::PathBuf;
@@ -20,6 +23,8 @@ use std::path::PathBuf;
 const FORMATS: [&str; 3] = ["text", "csv", "json"];
 /// Extensions of formats that users may expect, and that a text file must not pretend to have.
 const UNSUPPORTED: [&str; 5] = ["html", "ods", "pdf", "xls", "xlsx"];
+/// The number of an account's other assets that an empty statement of the native asset names.
+const SUGGESTED_ASSETS: usize = 5;
 
 /// Print an account statement for one asset and period.
 ///
@@ -66,8 +71,32 @@ pub(crate) fn run(args: &StatementArgs, output: Output) -> Result<(), CliError> 
         return reject("--proof and --out name the same file. Give two names");
     }
     let session = args.source.session()?.reporting(Terminal::new(output));
-    let written = fetch(args, &session).and_then(|statement| args.export.write(statement, output));
+    let written = fetch(args, &session).and_then(|statement| {
+        let is_unused = statement.page.movements.is_empty() && statement.page.closing.balance.0 == 0;
+        let account = statement.page.account;
+        args.export.write(statement, output)?;
+        if is_unused && args.asset.is_none() {
+            suggest_assets(&session, account, output);
+        }
+        Ok(())
+    });
     written.map_err(|error| explain_pruned(error, &session.node))
+}
+
+/// Names the other assets of an account that does not use the native one. It is only a hint, so a failure is ignored.
+fn suggest_assets(session: &Session, account: AccountId, output: Output) {
+    let (Ok(Some(found)), Ok(units)) = (session.find(Account::new(account)), Units::of(session)) else {
+        return;
+    };
+    let others = found.balances.iter().filter(|one| one.asset != AssetId::NATIVE && one.amount.0 > 0);
+    for other in others.take(SUGGESTED_ASSETS) {
+        let held = units.words(other.asset, other.amount);
+        output.progress(&format!(
+            "note: this statement is for the native asset. The account holds {}. For that asset, add --asset {}",
+            shown(&held),
+            other.asset
+        ));
+    }
 }
 
 fn fetch(args: &StatementArgs, session: &Session) -> Result<StatementPages, CliError> {

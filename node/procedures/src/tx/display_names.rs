@@ -1,6 +1,7 @@
 //! Builds the steps that give an account a display name or remove it.
 
 use super::StepBuilder;
+use crate::account_keys::is_key_of;
 use crate::error::{Error, reject};
 use crate::links::name;
 use quorate_rpc_client::types::account_names::{
@@ -14,11 +15,12 @@ impl StepBuilder<'_> {
     /// Returns the steps with which the sender names an account of its organisation. The account acts too, unless it has
     /// already chosen the sender as the admin that names it.
     pub fn name_account(&self, account: AccountId, display_name: &DisplayName) -> Result<Vec<Step>, Error> {
-        let Some(organisation) =
-            self.session.find(Account::new(account))?.and_then(|found| found.organisation)
-        else {
+        let named = self.session.find(Account::new(account))?;
+        let Some(organisation) = named.as_ref().and_then(|found| found.organisation) else {
             return reject(format!(
-                "{} is not an account of any organisation, so it cannot have a display name. Check --address",
+                "{} is not an account of any organisation, so it cannot have a display name. Check --address. A chain admin \
+                 adds an account to an organisation with `quorate tx set-organisation`, and creates an organisation with \
+                 `quorate tx register-organisation`",
                 name(account)
             ));
         };
@@ -35,7 +37,9 @@ impl StepBuilder<'_> {
         let mut steps = vec![display_name.give(self.sender, account).into()];
         if self.is_repeatable || self.naming_admin(account)? != Some(self.sender) {
             let actor = (account != self.sender).then_some(account);
-            if actor.is_some() {
+            let has_key =
+                named.is_some_and(|found| self.signers.iter().any(|key| is_key_of(&found, account, *key)));
+            if actor.is_some() && !has_key {
                 self.session.user.progress(
                     "note: the account must sign too, to let this admin name it. Add its --key, or use --out and let it sign",
                 );

@@ -1,7 +1,7 @@
 //! The subcommands of `quorate tx` that each build one instruction.
 
 use super::arguments::{SigningArgs, account_id};
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{Subcommand, ValueEnum};
 use quorate_input::FileKind;
 use quorate_platform::files::read_bytes;
@@ -9,6 +9,7 @@ use quorate_procedures::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use quorate_procedures::bad;
 use quorate_procedures::tx::steps::anchor;
 use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::crypto::check_registrable;
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
 use quorate_types::{AccountId, Address, AssetId, OrganisationId, PublicKey};
@@ -41,7 +42,7 @@ pub(crate) enum InstructionCommand {
     ///
     /// An organisation groups accounts under common admins and a shared quota.
     RegisterOrganisation {
-        /// The organisation's id, which is normally the public identity key of its validator.
+        /// The organisation's id, which is an Ed25519 public key in hexadecimal, normally the identity key of its validator.
         #[arg(long, value_name = "ID")]
         organisation: OrganisationId,
         /// The display name of the organisation.
@@ -346,6 +347,12 @@ impl InstructionCommand {
                 Instruction::Transfer { to, asset, amount, memo }
             }
             Self::RegisterOrganisation { organisation, ref name, .. } => {
+                if check_registrable(PublicKey(organisation.0)).is_err() {
+                    return reject(
+                        "--organisation is not a valid Ed25519 public key. Use the identity key of the organisation's \
+                         validator, or the `public key` that `quorate keys account` prints",
+                    );
+                }
                 let name = Text::new(name.as_str()).map_err(bad("--name"))?;
                 Instruction::RegisterOrganisation { organisation, name }
             }
