@@ -157,7 +157,7 @@ def main() -> int:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(130))
     tutorials = sorted(ROOT.glob("docs/getting-started/*.md"))
-    tutorials += [ROOT / f"docs/building/{name}.md" for name in ("statements", "private-invoice", "bond-register")]
+    tutorials += [ROOT / f"docs/building/{name}.md" for name in ("payment-files", "statements", "private-invoice", "bond-register")]
     pages = options.pages or [ROOT / "README.md", *tutorials]
     examples = {page: parse(page.read_text(encoding="utf-8")) for page in pages}
     results = [check_page(options.program.resolve(), page, found) for page, found in examples.items() if found]

@@ -200,11 +200,22 @@ SLOW_STEPS = {
         "python3 -B tests/statements/spreadsheet.py {optimised}",
         packages="libreoffice-calc-nogui",
     ),
+    "payroll": Step(
+        "all",
+        "10,000 rows from LibreOffice are paid exactly once, across a killed client and a killed node",
+        "python3 -B tests/books/payroll.py {optimised}",
+        packages="libreoffice-calc-nogui",
+    ),
     "books-long": Step(
         "all",
         "the step `books` with four validators, and 50 kills of each indexer and of PostgreSQL",
         "python3 -B tests/books/agree.py {optimised} --long",
         packages="postgresql procps sqlite3",
+    ),
+    "gross-lines-long": Step(
+        "all",
+        "the step `gross-lines` with 10,000 calls, on a chain that release 0.5.0 starts and whose proofs it verifies",
+        "python3 -B tests/books/gross_lines.py {optimised} --calls 10000 --released {0.5.0}",
     ),
     "heavy-contracts": Step(
         "all",

@@ -117,6 +117,27 @@ FULL_STEPS = {
         "python3 -B tests/books/agree.py {optimised}",
         packages="postgresql procps sqlite3",
     ),
+    "gross-lines": Step(
+        "full",
+        "statements name the real payers of random contract calls",
+        "python3 -B tests/books/gross_lines.py {optimised}",
+    ),
+    "payment-files": Step(
+        "full",
+        "`quorate pay` reports problems and conflicts, and pays each row once",
+        "python3 -B tests/books/payment_files.py {optimised}",
+    ),
+    "inbox": Step(
+        "full",
+        "of 50 payments and a file that wait at once, exactly the approved ones are paid, on every kind of board",
+        "python3 -B tests/books/inbox.py {optimised}",
+    ),
+    "names": Step(
+        "full",
+        "display addresses, display names and references agree in the commands, the API, the search box and SQL",
+        "python3 -B tests/books/names.py {debug}",
+        packages="postgresql",
+    ),
     "index-connections": Step(
         "full",
         "the indexer connects to PostgreSQL where psql does, or names the setting that it does not support",
@@ -147,7 +168,12 @@ FULL_STEPS = {
     "explorer": Step(
         "full",
         "the explorer's lists and statements against a hostile workload",
-        "python3 -B tests/books/explorer.py {optimised}",
+        """sh -c 'python3 -B tests/books/explorer.py "$0" && python3 -B tests/books/explorer_books.py "$0"' {optimised}""",
+    ),
+    "governance": Step(
+        "full",
+        "proposals on the chain's board, offline signing and hostile posts",
+        "python3 -B tests/books/governance.py {optimised}",
     ),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {optimised}", packages="python3-venv"),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {optimised}", packages="curl openssl python3-venv"),

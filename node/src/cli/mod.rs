@@ -15,11 +15,13 @@ mod events;
 mod files;
 mod genesis;
 mod help;
+mod inbox;
 mod index;
 mod keys;
 mod ledger;
 mod node_address;
 mod parsing;
+mod pay;
 mod private;
 mod progress;
 mod proof;
@@ -90,6 +92,10 @@ enum Command {
     /// Sign and submit transactions.
     #[command(subcommand)]
     Tx(tx::TxCommand),
+    Pay(pay::PayArgs),
+    /// Request, list and approve payments and governance proposals.
+    #[command(subcommand)]
+    Inbox(inbox::InboxCommand),
     /// Deploy, call, trace and prove Solidity contracts.
     #[command(subcommand)]
     Contract(contract::ContractCommand),
@@ -210,6 +216,8 @@ pub fn run() -> ExitCode {
         Command::Backup(command) => backup::run(&command, output),
         Command::SupportBundle(args) => support::run(&args, output),
         Command::Tx(command) => tx::run(command, output),
+        Command::Pay(args) => pay::run(&args, output),
+        Command::Inbox(command) => inbox::run(&command, output),
         Command::Contract(command) => contract::run(&command, output),
         Command::Service(command) => service::run(command, output),
         Command::Private(command) => private::run(&command, output),

@@ -14,6 +14,7 @@
 //! - `contracts` reads the contract settings, Ethereum addresses, code and storage. It needs the feature `v0_5`.
 //! - `private` writes, reads, erases and discloses private records. It needs the feature `v0_5`.
 //! - `system_state` reads consent, issuer's controls and holds, which `operations` changes. They need the feature `v0_5`.
+//! - `board` reads the posts on the chain's board, and `proposals` the pending governance proposals. They need the feature `v0_5`.
 //! - `traces` returns the internal calls of a transaction. It needs the feature `v0_5`.
 //! - [`submit`] submits, checks and simulates transactions.
 //! - [`status`] reports what became of a transaction, and an account's pending nonce.
@@ -50,8 +51,12 @@
 //! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents. The
 //! feature `v0_5` adds protocol versions 3 and 4, with contracts and more kinds of keys.
 
+pub mod account_names;
+pub mod address;
 pub mod amount;
 pub mod block;
+#[cfg(feature = "v0_5")]
+pub mod board;
 pub mod building;
 pub mod call;
 #[cfg(feature = "v0_5")]
@@ -80,6 +85,8 @@ pub mod node;
 pub mod operations;
 #[cfg(feature = "v0_5")]
 pub mod private;
+#[cfg(feature = "v0_5")]
+pub mod proposals;
 pub mod proven;
 #[cfg(feature = "v0_5")]
 pub mod publishers;
