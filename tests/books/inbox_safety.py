@@ -79,9 +79,22 @@ def only_own_terms_are_reused(office: Office) -> None:
     assert rival["short_id"] in office.command(1, "inbox", "approve", long, "--key", office.approvers[1], check=False).stderr
 
 
+def another_spelling_is_not_paid_again(office: Office) -> None:
+    request = office.request("SPELLING-1", "1 EUR")["id"]
+    (office.machines[0] / "spelling.csv").write_text(f"to,amount,reference\n{office.signers[0]},1,spelling-1\n")
+    options = ["--asset", "EUR", "--account", office.payer, "--key", office.clerk, "--check"]
+    checked = office.command(0, "pay", "spelling.csv", *options, check=False)
+    assert checked.returncode == 1 and "is in the request" in checked.stdout + checked.stderr, checked
+    keys = repeated("--key", office.approvers[:2])
+    assert "author's key first" in office.refusal(0, "cancel", request, *keys, "--key", office.clerk)
+    assert office.inbox(0, "approve", request, *keys, "--yes")["state"] == "paid"
+    assert 'already used as "SPELLING-1"' in office.refusal(0, *office.payment("spelling-1", "1 EUR"))
+
+
 CHECKS = [
     a_dropped_withdrawal_is_a_failure,
     a_missing_request_can_be_withdrawn,
     strangers_signatures_block_no_approval,
     only_own_terms_are_reused,
+    another_spelling_is_not_paid_again,
 ]

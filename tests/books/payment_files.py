@@ -157,6 +157,7 @@ def no_column_or_cell_is_chosen_silently(office: Office) -> None:
     for text, words in [
         ("To,Amount,Currency Code,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", 'marked "JPY"'),
         ("To,Amount,Moneda,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", "--ignore-column C"),
+        ("To,Amount,Cur,Reference\n@,100,EUR,G1\n@,9000,JPY,G2\n@,1,see note,G3", "--ignore-column C"),
         (f"Account,Beneficiary Account,Amount,Reference\n@,{office.accounts[2]},1,G1", 'can both mean "to"'),
         (f"Account,Creditor,Amount,Reference\n@,{office.accounts[2]},1,G1", "--ignore-column B"),
         ("to,reference,amount,memo\n@,G1,1,250.00", 'or "1,250.00"'),

@@ -226,6 +226,14 @@ def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_br
     assert outcomes
 
 
+def test_requests_that_share_a_reference_warn_of_each_other(office, page):
+    requests = [office.request("RIVAL-1", "1 EUR"), office.request("rival-1", "9 EUR"), office.request("RIVAL-2", "1 EUR")]
+    page.refresh()
+    assert ["Another open request also has" in page.text(card(one)) for one in requests] == [True, True, False]
+    for request in requests:
+        office.inbox(0, "cancel", request["id"], "--key", office.clerk)
+
+
 def test_a_board_that_swaps_a_shown_request_gets_no_signature_for_the_other(site, office, page, ethers):
     shown, other = office.request("E-1", "1 EUR", to=payee("e1")), office.request("E-2", "999 EUR", to=payee("e2"))
     for request in (shown, other):

@@ -34,6 +34,7 @@ pub mod private;
 pub mod proof;
 pub mod query;
 pub mod receipts;
+mod references;
 mod sdk;
 mod session;
 pub mod statement;

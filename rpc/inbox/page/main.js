@@ -5,7 +5,7 @@ import { card, shortId } from "./cards.js";
 import { Core, messageOf, toHex } from "./core.js";
 import { ActionDialog } from "./dialog.js";
 import { counted, element, localTime, part, sentence } from "./dom.js";
-import { Queue, listOf } from "./queue.js";
+import { Queue, listOf, withRivals } from "./queue.js";
 import { connectWallet, createPasskey, findPasskey, sign } from "./signers.js";
 
 /** @import { Shown } from "./queue.js" */
@@ -75,7 +75,7 @@ function showCards(requests) {
 }
 
 function showQueue() {
-  const all = queue.shown();
+  const all = withRivals(queue.shown());
   /** @param {string} name */
   const requestsIn = (name) => all.filter(({ review }) => listOf(review, identity?.key ?? "") === name);
   for (const name of Object.keys(EMPTY_LISTS)) part(`tab-${name}`).ariaCurrent = name === list ? "page" : null;

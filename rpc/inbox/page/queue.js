@@ -56,6 +56,29 @@ export function listOf(review, key) {
 }
 
 /**
+ * Adds a warning to each open request that shares a reference with another. People mean the same payment by `inv-1` and `INV-1`.
+ *
+ * @param {Shown[]} requests
+ * @returns {Shown[]}
+ */
+export function withRivals(requests) {
+  /** @type {(review: Review, reference: string) => string} */
+  const nameOf = ({ payer }, reference) => `${payer} ${reference.toLowerCase()}`;
+  /** @type {Map<string, number>} */
+  const uses = new Map();
+  for (const { review } of requests.filter(({ review }) => isOpen(review))) {
+    for (const name of new Set(review.payments.map(({ reference }) => nameOf(review, reference)))) {
+      uses.set(name, (uses.get(name) ?? 0) + 1);
+    }
+  }
+  return requests.map(({ file, review }) => {
+    const shared = isOpen(review) && review.payments.find(({ reference }) => (uses.get(nameOf(review, reference)) ?? 0) > 1);
+    const warnings = shared ? [`Another open request also has the reference "${shared.reference}". Compare the two.`] : [];
+    return { file, review: { ...review, warnings: [...review.warnings, ...warnings] } };
+  });
+}
+
+/**
  * @param {Entry | undefined} entry
  * @param {string} version The version that the board lists.
  * @param {boolean} isForced

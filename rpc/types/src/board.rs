@@ -78,6 +78,10 @@ pub struct Posts<T> {
 }
 
 impl Listing {
+    fn describes(&self, post: &[u8]) -> bool {
+        Self::new(post, self.expires_ms) == *self
+    }
+
     /// Describes a post.
     #[must_use]
     pub fn new(post: &[u8], expires_ms: TimestampMs) -> Self {
@@ -133,11 +137,21 @@ impl Topic {
         poster: AccountId,
         listing: &Listing,
     ) -> Result<Option<Vec<u8>>, S::Error> {
+        Ok(Some(self.pieces(source, poster, listing)?).filter(|post| listing.describes(post)))
+    }
+
+    /// Joins those pieces of a post that exist.
+    fn pieces<S: Source>(
+        self,
+        source: &S,
+        poster: AccountId,
+        listing: &Listing,
+    ) -> Result<Vec<u8>, S::Error> {
         let mut post = Vec::new();
         for piece in values(source, poster, &self.piece_keys(listing))? {
             post.extend(piece.unwrap_or_default());
         }
-        Ok((Listing::new(&post, listing.expires_ms) == *listing).then_some(post))
+        Ok(post)
     }
 
     /// Reads the posts of at most `size_max` bytes that have not expired at `now`. `list` runs the method `list_publishers`.
@@ -180,9 +194,11 @@ impl Topic {
                 continue;
             }
             posts_left -= 1;
-            bytes_left -= listing.size as usize;
+            // A listing's size is only a claim, which costs its poster nothing.
+            let post = self.pieces(source, poster, &listing)?;
+            bytes_left = bytes_left.saturating_sub(post.len());
             // A digest counts only once its post has been read, because anybody can list another's digest.
-            match self.post(source, poster, &listing)?.and_then(&parse) {
+            match Some(post).filter(|post| listing.describes(post)).and_then(&parse) {
                 Some(post) => {
                     digests.insert(listing.digest);
                     found.posts.push(post);

@@ -3,12 +3,12 @@
 use super::{Board, Inbox, Reviewed};
 use crate::error::{Error, reject};
 use crate::links::name;
+use crate::references::{folded, used_spellings};
 use crate::sdk::{run, signers};
 use crate::session::Session;
 use crate::tx::check_consent;
 use quorate_keys::OpenKey;
 use quorate_platform::clock::now;
-use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::state;
 use quorate_sdk::Account;
 use quorate_sdk::requests::{Payment, PaymentRequest, PaymentState, RequestReview};
@@ -43,6 +43,11 @@ impl Inbox<'_> {
         payments: Vec<Payment>,
         lifetime: Duration,
     ) -> Result<Reviewed, Error> {
+        if let Some((_, used)) = used_spellings(self.session, payer, payments.iter())?.first() {
+            return reject(format!(
+                "no request was created, because the reference was already used as \"{used}\". A further payment needs a new reference"
+            ));
+        }
         let references = payments.iter().map(|payment| folded(&payment.reference)).collect();
         let shared = |other: &PaymentRequest| shared_reference(other, &references);
         let latest_ms = u128::from(now().0) + lifetime.as_millis();
@@ -191,11 +196,6 @@ fn unproven(error: Error) -> Error {
         )),
         error => error,
     }
-}
-
-/// Returns a reference in lower case. The chain tells `inv-1` from `INV-1`, but people mean the same payment.
-fn folded(reference: &IdempotencyKey) -> String {
-    reference.to_string().to_lowercase()
 }
 
 fn shared_reference(request: &PaymentRequest, folded_references: &BTreeSet<String>) -> Option<String> {

@@ -10,6 +10,7 @@ use quorate_rpc_client::Access;
 use quorate_rpc_client::types::state::Account;
 use quorate_sdk::requests::{PaymentRequest, RequestReview};
 use quorate_types::{AccountId, Digest, PublicKey};
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::path::Path;
@@ -163,13 +164,13 @@ fn read_public(
         );
     };
     let keys = payer_keys(session, payer)?;
-    let (mut requests, mut ignored) = (BTreeMap::new(), 0_usize);
-    for post in chain_board::posts(session, payer)? {
-        let Some(mut copy) = PaymentRequest::from_json(&post).ok().filter(|copy| copy.payer() == payer)
-        else {
-            ignored += 1;
-            continue;
-        };
+    let (mut requests, ignored) = (BTreeMap::new(), Cell::new(0_usize));
+    let parse = |post: Vec<u8>| {
+        let copy = PaymentRequest::from_json(&post).ok().filter(|copy| copy.payer() == payer);
+        ignored.set(ignored.get() + usize::from(copy.is_none()));
+        copy
+    };
+    for mut copy in chain_board::posts(session, payer, parse)? {
         copy.retain_signers(&keys);
         match requests.entry(copy.id()) {
             Entry::Vacant(entry) => {
@@ -178,6 +179,7 @@ fn read_public(
             Entry::Occupied(mut entry) => entry.get_mut().merge(&copy)?,
         }
     }
+    let ignored = ignored.get();
     if ignored > 0 {
         session
             .user

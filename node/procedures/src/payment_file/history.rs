@@ -3,12 +3,13 @@
 use super::cells::excerpt;
 use super::{Outcome, PaymentFile, Problem};
 use crate::error::Error;
+use crate::references::{reference_states, used_spellings};
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::{self, Block, BlockResults};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, keyed_payments};
-use quorate_sdk::requests::{Payment, ReferenceState};
+use quorate_sdk::requests::ReferenceState;
 use quorate_types::{AccountId, Height, TransactionId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,25 +35,13 @@ impl PaymentFile {
     /// Adds a problem for each due row whose reference is used in all capitals or in all small letters. The chain
     /// distinguishes the spellings, so it would pay the row again.
     pub(super) fn check_spellings(&mut self, session: &Session) -> Result<(), Error> {
-        let (mut numbers, mut respelled) = (Vec::new(), Vec::new());
-        for row in self.rows.iter().filter(|row| row.is_due()) {
-            let own = row.payment.reference.to_string();
-            let others = [own.to_uppercase(), own.to_lowercase()].into_iter().filter(|other| *other != own);
-            for reference in others.filter_map(|other| other.parse().ok()) {
-                let Payment { to, asset, amount, .. } = row.payment;
-                numbers.push(row.number);
-                respelled.push(Payment::new(reference, to, asset, amount, row.payment.memo.clone()));
-            }
-        }
-        let states = reference_states(session, self.payer, &respelled)?;
-        for ((number, payment), state) in numbers.into_iter().zip(&respelled).zip(states) {
-            if state != ReferenceState::Unused {
-                let used = excerpt(&payment.reference.to_string());
-                let message = format!(
-                    "the reference was already used as {used}. Write it in that way, so that it is not paid twice"
-                );
-                self.problems.push(Problem::new(number, message));
-            }
+        let due: Vec<_> = self.rows.iter().filter(|row| row.is_due()).collect();
+        for (position, used) in used_spellings(session, self.payer, due.iter().map(|row| &row.payment))? {
+            let used = excerpt(&used.to_string());
+            let message = format!(
+                "the reference was already used as {used}. Write it in that way, so that it is not paid twice"
+            );
+            self.problems.push(Problem::new(due[position].number, message));
         }
         Ok(())
     }
@@ -82,21 +71,6 @@ impl PaymentFile {
         if let Some(error) = failure {
             session.user.warn(&format!("some paid rows are listed without their transaction: {error}"));
         }
-    }
-}
-
-/// Returns the state of each payment's reference. Before the chain's first block, which every proof needs, all are unused.
-/// A node that claims this falsely gains nothing, because the chain rejects a second payment.
-fn reference_states(
-    session: &Session,
-    payer: AccountId,
-    payments: &[Payment],
-) -> Result<Vec<ReferenceState>, Error> {
-    match run(session.sdk()?.reference_states(payer, payments)) {
-        Err(Error::Sdk(error)) if error.reason() == Some("not_provable") => {
-            Ok(payments.iter().map(|_| ReferenceState::Unused).collect())
-        }
-        states => states,
     }
 }
 

@@ -29,7 +29,7 @@ enum Finding {
     Agrees,
     /// The cell could replace a part of the payment.
     Differs(Role),
-    /// The cell has a form such as `JPY`. It counts as an asset unless its column also has other text, as names do.
+    /// The cell has a form such as `JPY`. It counts as an asset unless its column has other text and no paid asset, as names do.
     Code,
     Text,
 }
@@ -80,12 +80,16 @@ impl PaymentFile {
         let assets: Vec<_> =
             self.units.iter().map(|(id, unit)| Currency { id: *id, unit: unit.clone() }).collect();
         let (mut doubts, mut codes, mut with_text) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
+        let mut with_asset = BTreeSet::new();
         for record in sheet.records() {
             let Ok(row) = self.rows.binary_search_by_key(&record.number, |row| row.number) else { continue };
             for (position, column) in
                 columns.iter().filter(|(position, _)| !record.cell(*position).is_empty())
             {
                 let cell = record.cell(*position);
+                if assets.iter().any(|asset| asset.has_name(cell)) {
+                    with_asset.insert(*position);
+                }
                 let (found, role) = match column.compare(cell, &self.rows[row].payment, &assets, notation) {
                     Finding::Agrees => continue,
                     Finding::Differs(role) => (&mut doubts, role),
@@ -108,7 +112,7 @@ impl PaymentFile {
                 });
             }
         }
-        codes.retain(|position, _| !with_text.contains(position));
+        codes.retain(|position, _| with_asset.contains(position) || !with_text.contains(position));
         codes.extend(doubts);
         self.problems.extend(codes.into_values());
     }

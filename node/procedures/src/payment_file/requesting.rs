@@ -5,6 +5,7 @@ use super::{Outcome, PaymentFile, Problem};
 use crate::error::Error;
 use crate::inbox::{Board, Inbox, Reviewed};
 use crate::links::name;
+use crate::references::folded;
 use crate::session::Session;
 use quorate_keys::OpenKey;
 use quorate_sdk::requests::{Payment, PaymentRequest, PaymentState, REQUEST_PAYMENTS_MAX, RequestState};
@@ -48,9 +49,13 @@ impl PaymentFile {
     ) -> Result<Requests<'a>, Error> {
         let is_public = matches!(board, Board::Public);
         let (inbox, mut found) = (Inbox::new(session, Some(board), Some(self.payer)), Vec::new());
-        let references: BTreeSet<_> = self.rows.iter().map(|row| row.payment.reference.clone()).collect();
+        let references: BTreeSet<_> = self.rows.iter().map(|row| folded(&row.payment.reference)).collect();
         let shared = |request: &PaymentRequest| {
-            request.payments().iter().filter(|payment| references.contains(&payment.reference)).count()
+            request
+                .payments()
+                .iter()
+                .filter(|payment| references.contains(&folded(&payment.reference)))
+                .count()
         };
         inbox.each_pending(self.payer, &|request| shared(request) > 0, &mut |reviewed| {
             let author = reviewed.review.author;
@@ -78,9 +83,9 @@ impl PaymentFile {
         let (id, review) = (reviewed.short_id(), &reviewed.review);
         let payments = reviewed.request.payments().iter().zip(&review.payments);
         let payments: BTreeMap<_, _> =
-            payments.map(|(payment, shown)| (&payment.reference, (payment, shown.state))).collect();
+            payments.map(|(payment, shown)| (folded(&payment.reference), (payment, shown.state))).collect();
         for row in &mut self.rows {
-            let Some((payment, state)) = payments.get(&row.payment.reference) else { continue };
+            let Some((payment, state)) = payments.get(&folded(&row.payment.reference)) else { continue };
             let is_held =
                 matches!(&row.outcome, Outcome::Requested(own) | Outcome::Approved(own) if *own == id);
             match state {
@@ -137,7 +142,7 @@ impl PaymentFile {
 
 fn changed(payment: &Payment, reviewed: &Reviewed) -> String {
     format!(
-        "the reference {} is in the request {id} with another address, amount, asset or memo. Restore the row, or let the \
+        "the reference {} is in the request {id} with another spelling, address, amount, asset or memo. Restore the row, or let the \
          request's author {} withdraw it with: quorate inbox cancel {id}. With any other key, that command proposes to block \
          the references for ever",
         excerpt(&payment.reference.to_string()),

@@ -33,9 +33,14 @@ impl Source for Session {
 }
 
 /// Returns the unexpired posts that concern an account. It warns if the board has more than a reader examines.
-pub fn posts(session: &Session, topic: AccountId) -> Result<Vec<Vec<u8>>, Error> {
+/// An account is skipped once `parse` has rejected several of its posts.
+pub fn posts<T>(
+    session: &Session,
+    topic: AccountId,
+    parse: impl Fn(Vec<u8>) -> Option<T>,
+) -> Result<Vec<T>, Error> {
     let list = |call: &_| Ok(session.node.ask(call)?);
-    let found = Topic::account(topic).read(session, list, POST_BYTES_MAX, now(), Some)?;
+    let found = Topic::account(topic).read(session, list, POST_BYTES_MAX, now(), parse)?;
     if !found.is_complete {
         session.user.warn(INCOMPLETE);
     }

@@ -26,16 +26,21 @@ pub fn chain_state(session: &Session) -> Result<ChainState, Error> {
 /// Returns the proposals that have a valid approval on the board. It verifies every signature itself, and warns if the board has
 /// more posts than a reader examines.
 pub fn pending(session: &Session) -> Result<Vec<PendingProposal>, Error> {
+    Ok(read_board(session)?.0)
+}
+
+/// Returns the [`pending`] proposals, and whether all posts were examined.
+pub(super) fn read_board(session: &Session) -> Result<(Vec<PendingProposal>, bool), Error> {
     // A chain without blocks has no posts, and no proofs either.
     if session.node.status()?.height.0 == 0 {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), true));
     }
     let chain = Governance::read(session, session.chain_id(None, "--chain-id")?)?;
     let found = chain.pending(|call| Ok(session.node.ask(call)?), now())?;
     if !found.complete {
         session.user.warn(INCOMPLETE);
     }
-    Ok(found.proposals)
+    Ok((found.proposals, found.complete))
 }
 
 /// Returns the pending proposal whose id starts with these digits.

@@ -3,7 +3,7 @@
 use super::approval::{Approved, Signed, read};
 use super::board::Poster;
 use super::decided::Decided;
-use super::posted::{as_file, pending};
+use super::posted::{as_file, read_board};
 use super::review::missing_quorum;
 use crate::error::{Error, reject};
 use crate::session::Session;
@@ -70,13 +70,14 @@ impl<'a> Posting<'a> {
 
     /// Returns why the proposal must not be submitted now, if the board would have its quorum after this post.
     fn obstacle(&self, subject: Subject<'_>, path: &Path, file: &Approved) -> Result<Option<String>, Error> {
-        let posted =
-            pending(self.session)?.into_iter().find(|one| Subject::of(&one.instruction) == Some(subject));
+        let (proposals, is_whole_board) = read_board(self.session)?;
+        let posted = proposals.into_iter().find(|one| Subject::of(&one.instruction) == Some(subject));
         let mut files = vec![(path.to_owned(), file.clone())];
         files.extend(posted.map(|proposal| as_file(self.chain, proposal)));
         let decided = Decided::of(self.chain, &files)?;
         match subject {
-            _ if decided.complete().is_err() => Ok(None),
+            // Posts that were not examined may hold the other approvals.
+            _ if is_whole_board && decided.complete().is_err() => Ok(None),
             // Only the new validator can submit its admission, and `join` checks it.
             Subject::Decision(Decision::Seat(change)) if change.card.is_some() => Ok(None),
             Subject::Decision(Decision::Seat(change)) => missing_quorum(change, self.chain),

@@ -177,7 +177,14 @@ pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> 
         });
     };
     let keys = args.keys.open()?;
-    if args.block_references || keys[0].public() != target.review.author {
+    let author = keys.iter().position(|key| key.public() == target.review.author);
+    if !args.block_references && author.is_some_and(|position| position > 0) {
+        return reject(
+            "nothing was cancelled. Give the author's key first to withdraw the request, or pass --block-references to block its \
+             references for ever",
+        );
+    }
+    if args.block_references || author.is_none() {
         args.result.check(&inbox)?;
         let cancellation = inbox.request_cancellation(&keys, &target)?;
         output.progress(&format!(

@@ -36,8 +36,8 @@ pub(crate) struct ApproveArgs {
     /// The approval file to write [default without --key: NAME.yes, where NAME is your validator's name].
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Post the approval that completes a quorum although this validator is outdated or not connected. Repeat the option for
-    /// several validators.
+    /// Post the approval that completes the quorum of an upgrade although this validator is outdated or not connected. Repeat the
+    /// option for several validators.
     #[arg(long, value_name = "NAME", requires = "key")]
     without: Vec<String>,
     /// Sign the proposal given with --proposal without asking for confirmation.
