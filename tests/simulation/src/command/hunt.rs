@@ -9,7 +9,9 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 /// The counts that show that the workloads succeed. Faults excuse their failure in any single run, but not in all.
-const REQUIRED: [&str; 8] = [
+const REQUIRED: [&str; 10] = [
+    "back office: payroll paid",
+    "back office: request paid",
     "contract: Success",
     "folder: status 201",
     "mempool: restored",

@@ -1,6 +1,7 @@
 //! The clients, which use the network through its API, its SDK and its commands.
 
 mod auditor;
+mod back_office;
 mod contracts;
 mod large_state;
 mod multisig;
@@ -36,4 +37,5 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<version4::Version4>(),
     Kind::of::<swaps::Swaps>(),
     Kind::of::<service::Service>(),
+    Kind::of::<back_office::BackOffice>(),
 ];
