@@ -1189,6 +1189,31 @@ export interface QuotaView {
 }
 
 /** The response to a state query. */
+export interface AccountNameViewAnswer {
+  /** The account's address. */
+  address: AccountId;
+  /** The account's display name. */
+  display_name: DisplayName;
+  /** The id of the account's organisation. */
+  organisation: OrganisationId;
+  /** The name of the account's organisation. */
+  organisation_name: string;
+  /** The admin that has written the display name. */
+  admin: AccountId;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A name of 1 to 64 bytes that has no invisible characters or surrounding spaces, and does not imitate an address. */
+export type DisplayName = string;
+
+/** The response to a state query. */
 export interface AssetViewAnswer {
   /** The id of the asset. */
   id: AssetId;
@@ -2123,6 +2148,10 @@ export interface StatementAnswer {
   closing: BalanceAt;
   /** Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is `false`. A response with a proof lists none, because the verifier derives them from the evidence. */
   lists_actions?: boolean;
+  /** Whether the movements are gross lines with their references. The field is omitted if it is `false`. */
+  gross?: boolean;
+  /** The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. */
+  account_address?: string | null;
   /** The movements, oldest first. A transfer from the account to itself appears as a debit and a credit. */
   movements: Array<Line>;
   /** The cursor of the next page. It is absent on the last page. */
@@ -2155,7 +2184,7 @@ export interface Line {
   transaction: TransactionId;
   /** `true` if the amount was added to the balance, and `false` if it was subtracted. */
   credit: boolean;
-  /** The other account of a transfer, or `null` if the amount was minted or burned, or if a contract call has no single counterparty. */
+  /** The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a contract call is not known. */
   counterparty: AccountId | null;
   /** The amount in the asset's smallest unit. */
   amount: Amount;
@@ -2163,9 +2192,15 @@ export interface Line {
   balance: Amount;
   /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
   memo: string;
-  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
+  /** Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net effect. The field is omitted if it is `false`. */
   contract?: boolean;
-  /** The forced transfers, holds, mints and burns behind a contract call's movement. The movement is a net effect, so their amounts can differ from it. The field is omitted if there are none. */
+  /** Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no counterparty. The field is present only with `gross`, and omitted if it is `false`. */
+  remainder?: boolean;
+  /** The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If `counterparty` is `null`, it is the Ethereum address of a native account that the node has not named. */
+  counterparty_address?: string | null;
+  /** The payer's reference for the payment, which is its idempotency key. It is present only with `gross`. */
+  reference?: string | null;
+  /** The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect, their amounts can differ from it. The field is omitted if there are none. */
   actions?: Array<Action>;
 }
 
@@ -2177,8 +2212,10 @@ export interface Evidence {
   closing: Boundary;
   /** The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest first. */
   blocks: Array<BlockEvidence>;
-  /** The native accounts that the transactions' actions name only by their Ethereum addresses. They need no proof, because such an address is a hash of the account's own. The field is omitted if there are none. */
+  /** The native accounts that the transactions' logs name only by their Ethereum addresses. They need no proof, because such an address is a hash of the account's own. The field is omitted if there are none. */
   parties?: Array<AccountId>;
+  /** Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net effect. The field is omitted if it is `false`. */
+  gross?: boolean;
 }
 
 /** The proof of the state at a point in time. */
@@ -2247,6 +2284,44 @@ export interface PublisherRow {
   publisher: AccountId;
   /** The height at which the publication was last changed. */
   written: Height;
+}
+
+/** The pending governance proposals, as returned by `proposals`. */
+export interface ProposalsView {
+  /** The proposals, with the most approvals first. */
+  proposals: Array<PendingProposal>;
+  /** Whether every post on the board was examined. If it is `false`, valid approvals may be missing. */
+  complete: boolean;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** A governance proposal that at least one current validator has approved. */
+export interface PendingProposal {
+  /** The hash of the chain id and of the proposed change. */
+  id: Digest;
+  /** The changes that the proposal would make, in words. */
+  effect: Array<ProposalEffect>;
+  /** The names of the validators that have approved. */
+  approved: Array<string>;
+  /** The identity keys of the validators that have approved. */
+  identities: Array<PublicKey>;
+  /** The names of the validators that have not approved. */
+  not_approved: Array<string>;
+  /** The number of approvals that the proposal needs. */
+  needed: number;
+  /** The time at which the oldest approval expires, in Unix milliseconds. */
+  expires_ms: TimestampMs;
+  /** The proposal's instruction with its valid approvals. */
+  instruction: Step;
+}
+
+/** One change that a governance proposal would make. */
+export interface ProposalEffect {
+  /** The kind of change, such as `parameter` or `joins`. */
+  name: string;
+  /** The change in words, such as `max_idle_ms: 0 becomes 60000`. */
+  change: string;
 }
 
 /** One page of a list. */
@@ -4446,6 +4521,8 @@ export interface CallServiceStepInput {
 export interface Methods {
   /** Returns an account's balances, nonce, keys, roles and quota. */
   account: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: AccountViewAnswer };
+  /** Returns the display name that an account's organisation has given it. An account without one is not found. */
+  account_name: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: AccountNameViewAnswer };
   /** Verifies signatures and attaches them to a transaction body. Nothing is submitted. */
   assemble_tx: { params: { body: string; signatures: Array<KeySignature> }; result: AssembledView };
   /** Returns an asset's issuer, symbol, rules and supply. */
@@ -4540,8 +4617,8 @@ export interface Methods {
   list_organisations: { params: { order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: OrganisationViewPage };
   /** Lists the accounts that have published an ABI or sources for a contract's code, by address. Nothing is checked. */
   list_publishers: { params: { code_hash: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: PublisherRowPage };
-  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract, collection, action or hold. */
-  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; contract?: string; topic?: string; collection?: string; commitment?: string; action?: "forced_transfer" | "token_minted" | "token_burned" | "hold_created" | "hold_claimed" | "hold_released" | "hold_refunded" | "hold_paid" | "account_left" | null; hold?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
+  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, reference, document, contract, collection, action or hold. */
+  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; reference?: string; digest?: string; contract?: string; topic?: string; token_holder?: string; collection?: string; commitment?: string; action?: "forced_transfer" | "token_minted" | "token_burned" | "hold_created" | "hold_claimed" | "hold_released" | "hold_refunded" | "hold_paid" | "account_left" | null; hold?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
   /** Returns an account's organisation, and whether the account has consented to it. */
   membership: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: MembershipViewAnswer };
   /** Lists the peers that the node is connected to. */
@@ -4552,7 +4629,7 @@ export interface Methods {
   organisation: { params: { id: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: OrganisationViewAnswer };
   /** Counts the transactions that an organisation's accounts sent in each interval of a period. The node must have `history` turned on. */
   organisation_activity: { params: { id: string; from?: string; to?: string; points?: number }; result: ActivityPointSeries };
-  /** Reports the status of the payment that an account made with an idempotency key. Only a successful transaction counts as committed, because a failed one leaves the key unused. */
+  /** Reports the status of the payment that an account made with an idempotency key. Only a successful transaction counts as committed, because a failed one leaves the key unused. A cancelled key gives the error `bad_parameters`. */
   payment_status: { params: { address: AddressLike; idempotency_key: string; min_height?: number }; result: TxStatusView };
   /** Returns the nonce for an account's next transaction, counting those in this node's mempool, and the nonces that hold up its pending transactions. */
   pending_nonce: { params: { address: AddressLike }; result: PendingNonceView };
@@ -4560,6 +4637,8 @@ export interface Methods {
   poll_events: { params: { query?: string; since?: string; wait_ms?: number }; result: EventsView };
   /** Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted. */
   prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null; strict_amounts?: boolean }; result: EncodedTxView };
+  /** Returns the governance proposals that have a valid approval on the chain's board, with their effect and approvers. */
+  proposals: { params: Record<string, never>; result: ProposalsView };
   /** Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist. */
   query_state: { params: { key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: EntryViewAnswer };
   /** Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability. */
@@ -4579,7 +4658,7 @@ export interface Methods {
   /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
   simulate_tx: { params: { tx: string }; result: SimulatedView };
   /** Returns an account's opening balance, movements and closing balance for one asset and period. The node must have `history` turned on. */
-  statement: { params: { address: AddressLike; asset?: string; from?: string; to?: string; cursor?: string; limit?: number }; result: StatementAnswer };
+  statement: { params: { address: AddressLike; asset?: string; from?: string; to?: string; cursor?: string; limit?: number; gross?: boolean }; result: StatementAnswer };
   /** Returns the node's identity, latest block and consensus status. */
   status: { params: Record<string, never>; result: Status };
   /** Returns the range of blocks and the state snapshots that the node stores, and its sync progress. */

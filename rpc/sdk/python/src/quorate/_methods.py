@@ -34,6 +34,10 @@ class Methods:
         """Returns an account's balances, nonce, keys, roles and quota."""
         return cast("api.AccountViewAnswer", self._call("account", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
+    def account_name(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.AccountNameViewAnswer:
+        """Returns the display name that an account's organisation has given it. An account without one is not found."""
+        return cast("api.AccountNameViewAnswer", self._call("account_name", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
     def assemble_tx(self, body: str, signatures: list[api.KeySignature]) -> api.AssembledView:
         """Verifies signatures and attaches them to a transaction body. Nothing is submitted."""
         return cast("api.AssembledView", self._call("assemble_tx", {"body": body, "signatures": signatures}))
@@ -263,14 +267,14 @@ class Methods:
         """Yields the items of all pages of `list_publishers`, without verifying them."""
         return self._items("list_publishers", "items", {"code_hash": code_hash, "order": order, "cursor": cursor, "limit": limit})
 
-    def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, action: Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"] | None = None, hold: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
-        """Lists committed transactions with their amounts and memos, by period, account, asset, memo, document,
-        contract, collection, action or hold."""
-        return cast("api.TransactionRowPage", self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "action": action, "hold": hold, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+    def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, reference: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, token_holder: str | None = None, collection: str | None = None, commitment: str | None = None, action: Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"] | None = None, hold: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
+        """Lists committed transactions with their amounts and memos, by period, account, asset, memo, reference,
+        document, contract, collection, action or hold."""
+        return cast("api.TransactionRowPage", self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "reference": reference, "digest": digest, "contract": contract, "topic": topic, "token_holder": token_holder, "collection": collection, "commitment": commitment, "action": action, "hold": hold, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
 
-    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, action: Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"] | None = None, hold: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.TransactionRow]:
+    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, reference: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, token_holder: str | None = None, collection: str | None = None, commitment: str | None = None, action: Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"] | None = None, hold: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.TransactionRow]:
         """Yields the items of all pages of `list_transactions`, without verifying them."""
-        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "action": action, "hold": hold, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "reference": reference, "digest": digest, "contract": contract, "topic": topic, "token_holder": token_holder, "collection": collection, "commitment": commitment, "action": action, "hold": hold, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
 
     def membership(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.MembershipViewAnswer:
         """Returns an account's organisation, and whether the account has consented to it."""
@@ -295,7 +299,8 @@ class Methods:
 
     def payment_status(self, address: AddressLike, idempotency_key: str, min_height: int | None = None) -> api.TxStatusView:
         """Reports the status of the payment that an account made with an idempotency key. Only a successful transaction
-        counts as committed, because a failed one leaves the key unused."""
+        counts as committed, because a failed one leaves the key unused. A cancelled key gives the error
+        `bad_parameters`."""
         return cast("api.TxStatusView", self._call("payment_status", {"address": address, "idempotency_key": idempotency_key, "min_height": min_height}))
 
     def pending_nonce(self, address: AddressLike) -> api.PendingNonceView:
@@ -311,6 +316,11 @@ class Methods:
     def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None, strict_amounts: bool | None = None) -> api.EncodedTxView:
         """Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted."""
         return cast("api.EncodedTxView", self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key, "strict_amounts": strict_amounts}))
+
+    def proposals(self) -> api.ProposalsView:
+        """Returns the governance proposals that have a valid approval on the chain's board, with their effect and
+        approvers."""
+        return cast("api.ProposalsView", self._call("proposals", {}))
 
     def query_state(self, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.EntryViewAnswer:
         """Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist."""
@@ -353,14 +363,14 @@ class Methods:
         nonce."""
         return cast("api.SimulatedView", self._call("simulate_tx", {"tx": tx}))
 
-    def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None) -> api.StatementAnswer:
+    def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, gross: bool | None = None) -> api.StatementAnswer:
         """Returns an account's opening balance, movements and closing balance for one asset and period. The node must
         have `history` turned on."""
-        return cast("api.StatementAnswer", self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit}))
+        return cast("api.StatementAnswer", self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "gross": gross}))
 
-    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.Line]:
+    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, gross: bool | None = None) -> Iterator[api.Line]:
         """Yields the movements of all pages of `statement`, without verifying them."""
-        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit})
+        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "gross": gross})
 
     def status(self) -> api.Status:
         """Returns the node's identity, latest block and consensus status."""

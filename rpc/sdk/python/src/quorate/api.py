@@ -1309,6 +1309,33 @@ class AccountViewAnswer(TypedDict):
     """The proof of the data. It is present only if the request set `prove`."""
 
 
+DisplayName: TypeAlias = str
+
+
+class AccountNameViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: AccountId
+    """The account's address."""
+    display_name: DisplayName
+    """The account's display name."""
+    organisation: OrganisationId
+    """The id of the account's organisation."""
+    organisation_name: str
+    """The name of the account's organisation."""
+    admin: AccountId
+    """The admin that has written the display name."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
 class AssetRules(TypedDict):
     """The operations that an asset permits, which are fixed when it is created."""
 
@@ -3114,8 +3141,8 @@ class Line(TypedDict):
     credit: bool
     """`true` if the amount was added to the balance, and `false` if it was subtracted."""
     counterparty: AccountId | None
-    """The other account of a transfer, or `null` if the amount was minted or burned, or if a contract call has no
-    single counterparty."""
+    """The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a
+    contract call is not known."""
     amount: Amount
     """The amount in the asset's smallest unit."""
     balance: Amount
@@ -3123,10 +3150,18 @@ class Line(TypedDict):
     memo: str
     """The memo of a transfer, in hexadecimal. It is empty if there is none."""
     contract: NotRequired[bool]
-    """Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
-    `false`."""
+    """Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net
+    effect. The field is omitted if it is `false`."""
+    remainder: NotRequired[bool]
+    """Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no
+    counterparty. The field is present only with `gross`, and omitted if it is `false`."""
+    counterparty_address: NotRequired[str | None]
+    """The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If
+    `counterparty` is `null`, it is the Ethereum address of a native account that the node has not named."""
+    reference: NotRequired[str | None]
+    """The payer's reference for the payment, which is its idempotency key. It is present only with `gross`."""
     actions: NotRequired[list[Action]]
-    """The forced transfers, holds, mints and burns behind a contract call's movement. The movement is a net effect, so
+    """The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect,
     their amounts can differ from it. The field is omitted if there are none."""
 
 
@@ -3163,8 +3198,11 @@ class Evidence(TypedDict):
     """The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest
     first."""
     parties: NotRequired[list[AccountId]]
-    """The native accounts that the transactions' actions name only by their Ethereum addresses. They need no proof,
+    """The native accounts that the transactions' logs name only by their Ethereum addresses. They need no proof,
     because such an address is a hash of the account's own. The field is omitted if there are none."""
+    gross: NotRequired[bool]
+    """Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net
+    effect. The field is omitted if it is `false`."""
 
 
 class StatementAnswer(TypedDict):
@@ -3194,6 +3232,10 @@ class StatementAnswer(TypedDict):
     lists_actions: NotRequired[bool]
     """Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is
     `false`. A response with a proof lists none, because the verifier derives them from the evidence."""
+    gross: NotRequired[bool]
+    """Whether the movements are gross lines with their references. The field is omitted if it is `false`."""
+    account_address: NotRequired[str | None]
+    """The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`."""
     movements: list[Line]
     """The movements, oldest first. A transfer from the account to itself appears as a debit and a credit."""
     next: NotRequired[str | None]
@@ -3254,6 +3296,47 @@ class PublisherRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+class ProposalEffect(TypedDict):
+    """One change that a governance proposal would make."""
+
+    name: str
+    """The kind of change, such as `parameter` or `joins`."""
+    change: str
+    """The change in words, such as `max_idle_ms: 0 becomes 60000`."""
+
+
+class PendingProposal(TypedDict):
+    """A governance proposal that at least one current validator has approved."""
+
+    id: Digest
+    """The hash of the chain id and of the proposed change."""
+    effect: list[ProposalEffect]
+    """The changes that the proposal would make, in words."""
+    approved: list[str]
+    """The names of the validators that have approved."""
+    identities: list[PublicKey]
+    """The identity keys of the validators that have approved."""
+    not_approved: list[str]
+    """The names of the validators that have not approved."""
+    needed: int
+    """The number of approvals that the proposal needs."""
+    expires_ms: TimestampMs
+    """The time at which the oldest approval expires, in Unix milliseconds."""
+    instruction: Step
+    """The proposal's instruction with its valid approvals."""
+
+
+class ProposalsView(TypedDict):
+    """The pending governance proposals, as returned by `proposals`."""
+
+    proposals: list[PendingProposal]
+    """The proposals, with the most approvals first."""
+    complete: bool
+    """Whether every post on the board was examined. If it is `false`, valid approvals may be missing."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
