@@ -333,7 +333,9 @@ mod tests {
         let first = get(&router, path).await;
         assert!(first.contains("in the blocks searched so far."), "{first}");
         assert!(
-            first.contains(&format!("{before}&amp;query=status%3D%27failed%27\">Search older blocks")),
+            first.contains(&format!(
+                "{before}&amp;page=2&amp;query=status%3D%27failed%27\">Search older blocks"
+            )),
             "{first}"
         );
 

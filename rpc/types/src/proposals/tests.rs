@@ -136,9 +136,9 @@ fn the_size_of_a_post_and_of_all_posts_is_bounded() {
 
     let mut board = Board::default();
     let listing = [Listing::new(&largest, NEVER)];
-    (0..64).for_each(|poster| board.announce(poster, &listing));
-    assert!(board.read(POST_BYTES_MAX).is_complete);
-    board.announce(64, &listing);
+    (100..200).for_each(|poster| board.announce(poster, &listing));
+    assert!(board.read(POST_BYTES_MAX).is_complete, "invented listings use up nothing");
+    (0..=64_u8).for_each(|poster| board.post(poster.into(), &[vec![poster; POST_BYTES_MAX]]));
     assert!(!board.read(POST_BYTES_MAX).is_complete);
     assert_eq!(board.pending(TimestampMs(0)), (vec![], true), "no approval is that large");
 }
