@@ -3,6 +3,7 @@
 
 use super::approval::{attended, seat_change};
 use super::decided::{ASK_EVERY, Decided, LOOK_FOR, identities, read_those};
+use super::posted::pending;
 use crate::error::{Error, reject};
 use crate::session::{Session, User};
 use crate::tx;
@@ -12,6 +13,7 @@ use quorate_governance::{ChainState, Reachability};
 use quorate_keys::OpenKey;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::Commit;
+use quorate_rpc_client::types::proposals::PendingProposal;
 use quorate_types::validator::{PRESENCE_MS, SeatChange, Validator};
 use quorate_types::{Instruction, ValidatorSet};
 use std::path::{Path, PathBuf};
@@ -191,7 +193,7 @@ pub fn join(
              is lost, create new keys in a new directory with `quorate keys new` and get new approvals"
         ))
     })?;
-    let chain = begin(session)?;
+    let mut chain = begin(session)?;
     chain.genesis_in(home)?;
     let is_another = chain.status.validator.is_some_and(|seat| chain.set.index_of(consensus) != Some(seat));
     if is_another || Reachability::ask(&chain)?.peers.contains(&card.validator.network) {
@@ -202,6 +204,19 @@ pub fn join(
         ));
     }
     let is_made = |chain: &ChainState| chain.set.index_of(consensus).is_some();
+    if approvals.is_empty() && !is_made(&chain) {
+        // A node that has just connected does not know yet that it lacks the blocks with the approvals.
+        let began = Instant::now();
+        let admits = |one: &PendingProposal| {
+            seat_change(&one.instruction).is_ok_and(|change| change.card == Some(&card))
+        };
+        wait(&*session.user, || {
+            let is_posted = pending(session).is_ok_and(|proposals| proposals.iter().any(admits));
+            Ok((!is_posted && began.elapsed() < LOOK_FOR)
+                .then(|| "the node to receive the approvals".to_owned()))
+        })?;
+        chain = begin(session)?;
+    }
     let (mut files, mut excused) = (Vec::new(), Vec::new());
     if !is_made(&chain) {
         let replaces = replaces.map(|name| chain.named(name)).transpose()?;
