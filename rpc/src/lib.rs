@@ -95,7 +95,7 @@ pub use handlers::bulk::{
 };
 pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 #[doc(hidden)]
-pub use listener::Listener;
+pub use listener::{Listener, ServeError};
 pub use live_tokens::LiveTokens;
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 pub use openapi::{call_table, openapi_document};
@@ -106,7 +106,7 @@ pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
 pub use quorate_types::rejection::Rejection;
 pub use rest_transport::typed_parameter;
-pub use server::{ServeError, Server};
+pub use server::Server;
 pub use service::{JsonRpcService, Notifications, ServiceResult};
 pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};

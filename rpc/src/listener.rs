@@ -3,14 +3,14 @@
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
 use crate::middleware::Client;
-use crate::server::ServeError;
-use crate::tls::{self, Tls};
+use crate::tls::{self, Tls, TlsError};
 use axum::Router;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use hyper_util::service::TowerToHyperService;
 use quorate_system::listener::listen;
+use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,6 +30,27 @@ const PING_EVERY: Duration = Duration::from_secs(60);
 const STREAMS_MAX: u32 = 128;
 /// The size to which an HTTP/1 connection's read buffer may grow, in bytes. It holds the longest URL and ordinary headers.
 const READ_BUFFER_BYTES: usize = 80 * 1024;
+
+/// The reason why the server cannot start.
+#[derive(Debug, thiserror::Error)]
+pub enum ServeError {
+    /// The listen address is in use or does not belong to this machine.
+    #[error(
+        "cannot listen on {address}: {source}. Check the settings `rpc_listen`, `ethereum_listen` and `admin_listen`"
+    )]
+    Bind {
+        /// The configured listen address.
+        address: SocketAddr,
+        /// The operating system's error.
+        source: io::Error,
+    },
+    /// The genesis document is not JSON.
+    #[error("cannot start the API server, because the genesis document is not valid JSON: {0}")]
+    Genesis(#[from] serde_json::Error),
+    /// The TLS certificates or the key cannot be loaded.
+    #[error("cannot load the API server's TLS certificate or key: {0}")]
+    Tls(#[from] TlsError),
+}
 
 /// A bound socket that serves a set of routes. It applies the TLS files and the connection limits of a
 /// [`ServerConfig`], but checks neither tokens nor request bodies.

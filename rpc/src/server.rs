@@ -6,7 +6,7 @@ use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::handlers::recent_activity;
 use crate::json_rpc_transport::{JsonRpc, Methods};
-use crate::listener::Listener;
+use crate::listener::{Listener, ServeError};
 use crate::live_tokens::LiveTokens;
 use crate::mempool_access::MempoolAccess;
 use crate::middleware::{self, Guard};
@@ -14,7 +14,6 @@ use crate::openapi::Documents;
 use crate::previous_chain::Before;
 use crate::route_table::Calls;
 use crate::service::JsonRpcService;
-use crate::tls::TlsError;
 use crate::view::{NodeView, Recoveries};
 use crate::websocket::{self, Door};
 use crate::{admin_server, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
@@ -23,7 +22,6 @@ use axum::http::Uri;
 use axum::response::Redirect;
 use axum::routing::get;
 use quorate_history::History;
-use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -32,27 +30,6 @@ use tower_http::catch_panic::CatchPanicLayer;
 
 /// How often the rate limiter removes addresses without recent requests.
 const FORGET_EVERY: Duration = Duration::from_secs(60);
-
-/// The reason why the server cannot start.
-#[derive(Debug, thiserror::Error)]
-pub enum ServeError {
-    /// The listen address is in use or does not belong to this machine.
-    #[error(
-        "cannot listen on {address}: {source}. Check the settings `rpc_listen`, `ethereum_listen` and `admin_listen`"
-    )]
-    Bind {
-        /// The configured listen address.
-        address: SocketAddr,
-        /// The operating system's error.
-        source: io::Error,
-    },
-    /// The genesis document is not JSON.
-    #[error("cannot start the API server, because the genesis document is not valid JSON: {0}")]
-    Genesis(#[from] serde_json::Error),
-    /// The TLS certificates or the key cannot be loaded.
-    #[error("cannot load the API server's TLS certificate or key: {0}")]
-    Tls(#[from] TlsError),
-}
 
 /// An API server that is bound to its address. It serves no requests until [`Server::run`] is called.
 #[derive(Debug)]

@@ -1,10 +1,8 @@
 //! The names of accounts, which come from their organisations or from the genesis document.
 
-use crate::components::labels::Labels;
 use crate::error::ExplorerError;
 use quorate_rpc_types::account_names::AccountNameView;
 use quorate_types::AccountId;
-use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,20 +11,6 @@ use tokio::sync::Mutex;
 
 /// The time for which searches share one reading of all display names.
 const DIRECTORY_LIFETIME: Duration = Duration::from_secs(10);
-
-/// Returns the display name that an account's organisation has given it. Its text starts with the organisation's name.
-pub(crate) fn display_name(labels: &Labels<'_>, account: AccountId) -> Option<AccountNameView> {
-    AccountNameView::read(&PageState(labels), account).ok().flatten()
-}
-
-/// The state entries that one page has read.
-struct PageState<'a>(&'a Labels<'a>);
-
-impl StateReader for PageState<'_> {
-    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
-        Ok(self.0.entry(key.clone()))
-    }
-}
 
 /// The display names that the search box compares.
 #[derive(Debug)]

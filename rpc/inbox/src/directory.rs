@@ -4,8 +4,9 @@
 //! the union of all signatures to a new file, and only then deletes the files that it has merged. Two concurrent posts
 //! therefore leave two files, which readers merge. Finished requests move to the subdirectory `finished`.
 
+use crate::board::{Listed, PayerKeys, Shelf, merge_copy};
 use crate::error::BoardError;
-use crate::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, Listed, PayerKeys, REQUEST_FILE, Shelf, merge_copy};
+use crate::limits::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, REQUEST_FILE};
 use quorate_platform::files::{read_bytes, sync_name, unnamed_in};
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_sdk::requests::PaymentRequest;

@@ -1,6 +1,6 @@
 //! The error type of this crate, and its form in HTTP responses.
 
-use crate::BOARD_REQUESTS_MAX;
+use crate::limits::BOARD_REQUESTS_MAX;
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};

@@ -1,7 +1,8 @@
 //! The client of an inbox server's board.
 
+use crate::board::{Listed, Listing, Shelf};
 use crate::error::BoardError;
-use crate::{BOARD_REQUESTS_MAX, Listed, Listing, Shelf};
+use crate::limits::BOARD_REQUESTS_MAX;
 use quorate_rpc_client::{Access, Client, ClientError, RpcError};
 use quorate_sdk::requests::PaymentRequest;
 use quorate_sdk::types::Digest;

@@ -9,9 +9,10 @@
 //! | `POST /board` | yes | Adds a request or its signatures |
 //! | `POST /node/`, `/node/v1/transactions/batch` | yes | Relays the SDK's calls to the node |
 
+use crate::board::{Listing, PayerKeys, Shelf};
 use crate::directory::DirectoryBoard;
 use crate::error::{BoardError, refusal};
-use crate::{Listing, PayerKeys, Shelf, page};
+use crate::page;
 use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::{Path, Query, Request, State};
 use axum::http::{HeaderValue, StatusCode, header};

@@ -1,6 +1,8 @@
 //! Creates, withdraws and cancels requests.
 
-use super::{Board, Inbox, Reviewed};
+use super::board::Board;
+use super::handle::Inbox;
+use super::reviewed::Reviewed;
 use crate::error::{Error, reject};
 use crate::links::name;
 use crate::references::{folded, used_spellings};

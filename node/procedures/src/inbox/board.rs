@@ -1,6 +1,6 @@
 //! One interface to the three kinds of boards: a directory, an inbox server and the chain.
 
-use super::is_finished;
+use super::reviewed::is_finished;
 use crate::error::{Error, reject};
 use crate::session::Session;
 use crate::validator::board as chain_board;

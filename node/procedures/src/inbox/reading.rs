@@ -1,7 +1,8 @@
 //! Finds and lists requests, and reads and writes their files.
 
 use super::board::{Search, keys_source};
-use super::{Inbox, Reviewed, SHORT_ID_DIGITS, is_finished, short_id};
+use super::handle::Inbox;
+use super::reviewed::{Reviewed, SHORT_ID_DIGITS, is_finished, short_id};
 use crate::error::{Error, reject};
 use crate::sdk::run;
 use quorate_inbox::{REQUEST_FILE, Shelf, merge_copy};

@@ -1,7 +1,8 @@
 //! Approves, declines, posts and submits a request.
 
+use super::handle::Inbox;
 use super::reading::write_file;
-use super::{Inbox, Reviewed};
+use super::reviewed::Reviewed;
 use crate::error::{Error, reject};
 use crate::sdk::{run, signers};
 use crate::tx::check_consent;

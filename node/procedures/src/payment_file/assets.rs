@@ -1,6 +1,6 @@
 //! Decides which asset a row pays. The options, the header, the asset column and the amount must all agree.
 
-use super::cells::excerpt;
+use super::text::excerpt;
 use crate::amounts::{AssetArg, Unit, Units};
 use crate::error::{Error, reject};
 use crate::session::Session;

@@ -5,7 +5,7 @@
 
 use super::assets::is_usual_currency;
 use super::decoding::{is_garbled, survives_a_guess};
-use super::header::plain;
+use super::text::{excerpt, plain};
 use crate::links::AccountArg;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::AccountId;
@@ -13,8 +13,6 @@ use quorate_types::codec::Bytes;
 use quorate_types::instruction::MEMO_BYTES_MAX;
 use unicode_normalization::UnicodeNormalization;
 
-/// The number of characters of a cell that a message quotes.
-const QUOTED_CHARACTERS: usize = 80;
 /// The number of digits that a spreadsheet keeps of a number.
 const EXACT_DIGITS: usize = 15;
 /// The months in English, German and French, without accents. Each also stands for its first three or more letters.
@@ -25,12 +23,6 @@ const MONTHS: &str = "january janvier february fevrier march marz mrz mars april
 const TRUTH_VALUES: [&str; 6] = ["true", "false", "wahr", "falsch", "vrai", "faux"];
 const NAME_THE_ENCODING: &str = "The file is not Unicode, so its letters are uncertain. Save it as CSV UTF-8, or name its \
                                  encoding, such as --encoding windows-1252";
-
-/// Quotes the start of a cell for a message.
-pub(super) fn excerpt(cell: &str) -> String {
-    let start: String = cell.chars().take(QUOTED_CHARACTERS).collect();
-    format!("{start:?}{}", if start.len() < cell.len() { "…" } else { "" })
-}
 
 fn are_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())

@@ -1,7 +1,7 @@
 //! Compares a payment file with the chain before anything is signed.
 
-use super::cells::excerpt;
-use super::{Options, Outcome, PaymentFile, Problem};
+use super::file::{Options, Outcome, PaymentFile, Problem};
+use super::text::excerpt;
 use crate::account_keys::is_key_of;
 use crate::error::{Error, reject};
 use crate::links::name;

@@ -1,12 +1,10 @@
 //! Finds the header row of a payment file, and the meaning of its columns.
 
-use super::Problem;
-use super::cells::excerpt;
+use super::file::Problem;
 use super::records::{COLUMNS_MAX, Record, Records};
+use super::text::{excerpt, plain};
 use quorate_types::AccountId;
 use std::cmp::Reverse;
-use unicode_normalization::UnicodeNormalization;
-use unicode_normalization::char::is_combining_mark;
 
 const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
 /// The number of rows with content in which the header is searched, and in which a column must have an address.
@@ -63,12 +61,6 @@ impl Role {
     fn of(name: &str) -> Option<Self> {
         Self::named(name).or_else(|| currency_in(name).map(|_| Self::Amount))
     }
-}
-
-/// Returns a name's letters and digits in lower case, without accents.
-pub(super) fn plain(name: &str) -> String {
-    let letters = name.nfd().filter(|letter| letter.is_alphanumeric() && !is_combining_mark(*letter));
-    letters.flat_map(char::to_lowercase).collect()
 }
 
 /// Returns the currency in the name of an amount column, such as `Amount (EUR)` or `Betrag in €`.

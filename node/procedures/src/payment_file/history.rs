@@ -1,7 +1,7 @@
 //! Finds the rows that are already paid, and their transactions.
 
-use super::cells::excerpt;
-use super::{Outcome, PaymentFile, Problem};
+use super::file::{Outcome, PaymentFile, Problem};
+use super::text::excerpt;
 use crate::error::Error;
 use crate::references::{reference_states, used_spellings};
 use crate::sdk::run;

@@ -4,11 +4,12 @@
 //! address, an amount or an asset, and differs from its row's payment.
 
 use super::assets::{Currency, is_like_currency};
-use super::cells::{self, excerpt};
-use super::header::{Role, column_letters, plain};
+use super::cells;
+use super::file::{PaymentFile, Problem};
+use super::header::{Role, column_letters};
 use super::numbers::{Notation, Number};
 use super::sheet::Sheet;
-use super::{PaymentFile, Problem};
+use super::text::{excerpt, plain};
 use quorate_sdk::requests::Payment;
 use std::collections::{BTreeMap, BTreeSet};
 

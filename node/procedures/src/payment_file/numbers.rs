@@ -3,7 +3,8 @@
 //! A number is rewritten to the plain form, which the strict parser of `quorate_rpc_types::amount` then converts.
 
 use super::assets::is_like_currency;
-use super::cells::{excerpt, is_formula_error, is_scientific};
+use super::cells::{is_formula_error, is_scientific};
+use super::text::excerpt;
 use quorate_rpc_client::types::amount::{self, Mode, Unit};
 use quorate_types::Amount;
 use std::str::FromStr;

@@ -3,7 +3,7 @@
 //! These checks find the user's mistakes. They take the node's word, because a proof for each payee would cost more than the
 //! payment. A dishonest node could hide a mistake, but cannot change a payment.
 
-use super::{Options, PaymentFile, Problem, Row};
+use super::file::{Options, PaymentFile, Problem, Row};
 use crate::error::Error;
 use crate::links::name;
 use crate::query::{ask, has_code};

@@ -1,6 +1,6 @@
 //! Sends one transaction for each unpaid row.
 
-use super::{Outcome, PaymentFile, Row};
+use super::file::{Outcome, PaymentFile, Row};
 use crate::error::{Error, reject};
 use crate::receipts::failure;
 use crate::sdk::{run, signers};

@@ -1,6 +1,6 @@
 //! Describes a payment file and its outcomes as text, as JSON and as a result file.
 
-use super::{Outcome, PaymentFile, Row};
+use super::file::{Outcome, PaymentFile, Row};
 use crate::amounts::Unit;
 use crate::error::Error;
 use crate::links::name;

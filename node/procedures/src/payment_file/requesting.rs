@@ -1,7 +1,7 @@
 //! Sends the unpaid rows for approval as one payment request, and follows the requests of earlier runs.
 
-use super::cells::excerpt;
-use super::{Outcome, PaymentFile, Problem};
+use super::file::{Outcome, PaymentFile, Problem};
+use super::text::excerpt;
 use crate::error::Error;
 use crate::inbox::{Board, Inbox, Reviewed};
 use crate::links::name;

@@ -1,10 +1,11 @@
 //! Turns the cells of a payment file into payments, and collects the problems of every row.
 
 use super::assets::{Currencies, Currency};
-use super::cells::{self, excerpt};
+use super::cells;
+use super::file::{Options, Outcome, PaymentFile, Problem, Row};
 use super::numbers::{DecimalMark, Notation, Number};
 use super::sheet::{Line, Sheet};
-use super::{Options, Outcome, PaymentFile, Problem, Row};
+use super::text::excerpt;
 use crate::amounts::AssetArg;
 use crate::error::Error;
 use crate::session::Session;

@@ -1,12 +1,12 @@
 //! Reads the table of a payment file, and rejects rows whose cells may have moved to other columns.
 
-use super::cells::excerpt;
 use super::decoding::decode;
-use super::header::{Header, Role, plain};
+use super::file::{Options, Problem};
+use super::header::{Header, Role};
 use super::numbers::Number;
 use super::records::{Record, Records};
 use super::report::is_result_header;
-use super::{Options, Problem};
+use super::text::{excerpt, plain};
 use quorate_types::AccountId;
 use std::collections::BTreeSet;
 

@@ -1,10 +1,13 @@
 //! Tests of the reader, which needs no node.
 
 use super::assets::{ASSET_NAMES_MAX, Currency};
+use super::file::Row;
 use super::records::COLUMNS_MAX;
 use super::sheet::ROWS_MAX;
 use super::*;
+use crate::amounts::{AssetArg, Unit};
 use crate::error::{Error, reject};
+use quorate_types::{AccountId, AssetId};
 use std::cell::Cell;
 
 const PAYER: AccountId = AccountId([1; 32]);

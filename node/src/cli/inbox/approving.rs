@@ -1,8 +1,9 @@
 //! `quorate inbox approve`, `decline`, `submit` and `post`.
 
 use super::arguments::{KeyFiles, Lookup, Membership, Places};
+use super::common::{NO_BOARD, conclude, find, not_found};
 use super::reading::is_proposal;
-use super::{NO_BOARD, conclude, find, not_found, print_request, text};
+use super::text::{self, print_request};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::terminal::Terminal;
 use crate::cli::validator::approve_proposal;

@@ -1,7 +1,8 @@
 //! `quorate inbox request`, `cancel` and `setup`.
 
 use super::arguments::{KeyFiles, Lookup, Places, address, lifetime};
-use super::{NO_BOARD, conclude, not_found, print_request};
+use super::common::{NO_BOARD, conclude, not_found};
+use super::text::print_request;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;

@@ -3,6 +3,7 @@
 mod approving;
 mod arguments;
 mod authoring;
+mod common;
 mod reading;
 mod serve;
 mod text;
@@ -10,15 +11,9 @@ mod text;
 pub(crate) use arguments::{BoardArgs, lifetime};
 pub(crate) use text::print_request;
 
-use crate::error::{CliError, reject};
+use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
-use quorate_procedures::inbox::{Inbox, Reviewed, Wanted};
-use quorate_sdk::requests::RequestState;
-
-/// The advice for a command that needs a board and has none.
-const NO_BOARD: &str = "no board was given. Pass --board with a shared directory or the URL of an inbox server, or set \
-                        QUORATE_BOARD";
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum InboxCommand {
@@ -81,31 +76,5 @@ pub(crate) fn run(command: &InboxCommand, output: Output) -> Result<(), CliError
         InboxCommand::Post(args) => approving::post(args, output),
         InboxCommand::Setup(args) => authoring::setup(args, output),
         InboxCommand::Serve(args) => serve::run(args, output),
-    }
-}
-
-/// Returns a payment request that must exist.
-fn find(inbox: &Inbox<'_>, wanted: &Wanted) -> Result<Reviewed, CliError> {
-    inbox.find(wanted)?.map_or_else(|| not_found(inbox, wanted), Ok)
-}
-
-fn not_found<T>(inbox: &Inbox<'_>, wanted: &Wanted) -> Result<T, CliError> {
-    match wanted {
-        Wanted::Id(id) if inbox.has_board() => reject(format!(
-            "the board has no payment request {id}. Check the id and --board with `quorate inbox list --all`"
-        )),
-        _ => reject(NO_BOARD),
-    }
-}
-
-/// Prints a request that has just been signed. If it has enough approvals and `submit` is set, it is submitted first.
-fn conclude(inbox: &Inbox<'_>, reviewed: Reviewed, submit: bool, output: Output) -> Result<(), CliError> {
-    if !submit || reviewed.review.state != RequestState::Approved {
-        return print_request(&reviewed, output);
-    }
-    match inbox.submit(reviewed.clone()) {
-        Ok(submitted) => print_request(&submitted, output).and_then(|()| submitted.check_done()),
-        // The output shows that the approval was saved, and how to submit the request later.
-        Err(error) => print_request(&reviewed, output).and(Err(error)),
     }
 }

@@ -1,7 +1,8 @@
 //! `quorate inbox list` and `show`.
 
 use super::arguments::{Lookup, Membership, address};
-use super::{NO_BOARD, not_found, text};
+use super::common::{NO_BOARD, not_found};
+use super::text;
 use crate::cli::terminal::Terminal;
 use crate::cli::validator::show_proposal;
 use crate::error::{CliError, reject};

@@ -3,12 +3,13 @@
 //! Names and symbols are not unique, so an account's name is always followed by both ends of its address, and a symbol
 //! by its issuer.
 
-use crate::account_names::{Names, display_name};
+use crate::account_names::Names;
 use crate::components::formatting::{decimal, readable, short, shortened};
 #[cfg(feature = "v0_5")]
 use crate::decoder::Decoder;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
+use quorate_rpc_types::account_names::AccountNameView;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
@@ -16,6 +17,7 @@ use quorate_types::codec::Text;
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
+use quorate_types::state::{StateError, StateReader};
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId, OrganisationId};
 use std::collections::BTreeMap;
@@ -240,5 +242,19 @@ impl<'a> Labels<'a> {
             strong { (sign) (decimal(amount, self.unit(asset).decimals)) } " " (self.symbol(asset))
             (self.issuer_line(asset))
         }
+    }
+}
+
+/// Returns the display name that an account's organisation has given it. Its text starts with the organisation's name.
+pub(crate) fn display_name(labels: &Labels<'_>, account: AccountId) -> Option<AccountNameView> {
+    AccountNameView::read(&PageState(labels), account).ok().flatten()
+}
+
+/// The state entries that one page has read.
+struct PageState<'a>(&'a Labels<'a>);
+
+impl StateReader for PageState<'_> {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        Ok(self.0.entry(key.clone()))
     }
 }

@@ -1,9 +1,10 @@
 //! The searches of the search box that can have several results: asset symbols, the names of organisations and
 //! accounts, references, memos, document hashes and the commitments of private records.
 
-use crate::account_names::{Directory, display_name};
+use crate::account_names::Directory;
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
+use crate::components::labels::display_name;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::filters::Filters;

@@ -3,7 +3,7 @@
 //! Release 0.5.0 can index blocks of protocol version 4. It stores their logs, but misses their actions, the system accounts,
 //! and that an account has left its organisation.
 
-use super::{for_each_id, from_json};
+use super::stored::{for_each_id, from_json};
 use crate::batch::{ActionFact, NO_ORGANISATION, Rows};
 use crate::error::IndexError;
 use crate::rows::{SYSTEM_CONTRACTS_VERSION, add_actions};

@@ -1,6 +1,6 @@
 //! Fills in the references, call transfers, display addresses and display names of schema version 6.
 
-use super::{IDS_PER_PAGE, for_each_id, from_json};
+use super::stored::{IDS_PER_PAGE, for_each_id, from_json};
 use crate::batch::Rows;
 use crate::error::IndexError;
 use crate::payments::add_details;

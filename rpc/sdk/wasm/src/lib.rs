@@ -18,6 +18,7 @@
 //!
 //! An output frame has one of the fields `done`, `error`, `http`, `sleep_ms` and `sign`.
 
+mod accounts;
 mod amounts;
 mod contract_proofs;
 mod contracts;

@@ -77,7 +77,9 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
         "read_payment_request" => requests::read,
         "merge_payment_requests" => requests::merge,
-        "payment_request_files" => requests::files,
+        "payment_request_files" => |arguments| {
+            Ok(requests::request(arguments, "request")?.transaction_files().iter().map(file_json).collect())
+        },
         "proxy" => |arguments| {
             let variable = |name: &str| arguments["variables"][name].as_str().map(str::to_owned);
             Ok(json!(Proxy::for_url(&argument::<String>(arguments, "url")?, variable)?))

@@ -1,5 +1,6 @@
 //! The operations that use nodes or signers. Each instance of the module has one client, which `connect` creates.
 
+use crate::accounts::{account, signers};
 use crate::offline::{file_json, steps, transaction_file};
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file};
 use crate::trust::checkpoint;
@@ -16,13 +17,10 @@ use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
 use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
-use quorate_sdk::types::{Height, PublicKey, Transaction};
-use quorate_sdk::{
-    Account, Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, Signer, sign_file,
-};
+use quorate_sdk::types::{Height, Transaction};
+use quorate_sdk::{Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, sign_file};
 use serde_json::{Value, json};
 use std::cell::RefCell;
-use std::sync::Arc;
 use std::time::Duration;
 
 thread_local!(static CLIENT: RefCell<Option<Client>> = const { RefCell::new(None) });
@@ -123,15 +121,6 @@ fn connect(arguments: &Value) -> Outcome {
     }
     CLIENT.set(Some(Client::with_host(settings, EffectHost)?));
     Ok(Value::Null)
-}
-
-fn signers(arguments: &Value, name: &str) -> Result<Vec<Arc<dyn Signer>>, Error> {
-    let keys = argument::<Option<Vec<PublicKey>>>(arguments, name)?.unwrap_or_default();
-    Ok(keys.into_iter().map(|key| Arc::new(EffectSigner(key)) as Arc<dyn Signer>).collect())
-}
-
-pub(crate) fn account(client: &Client, arguments: &Value) -> Result<Account, Error> {
-    Ok(client.account_at(argument(arguments, "address")?, signers(arguments, "signers")?))
 }
 
 fn options(arguments: &Value) -> Result<SendOptions, Error> {

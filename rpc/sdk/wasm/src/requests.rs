@@ -1,14 +1,13 @@
 //! The operations on payment requests. Each takes the bytes of a request's file as `request`, in hexadecimal.
 
-use crate::offline::file_json;
-use crate::online::account;
+use crate::accounts::account;
 use crate::tasks::{EffectSigner, Outcome, argument, bytes};
 use quorate_sdk::requests::PaymentRequest;
 use quorate_sdk::{Client, Error};
 use serde_json::{Value, json};
 use std::time::Duration;
 
-fn request(arguments: &Value, name: &str) -> Result<PaymentRequest, Error> {
+pub(crate) fn request(arguments: &Value, name: &str) -> Result<PaymentRequest, Error> {
     PaymentRequest::from_json(&bytes(arguments, name)?)
 }
 
@@ -34,11 +33,6 @@ pub(crate) fn merge(arguments: &Value) -> Outcome {
     let mut merged = request(arguments, "request")?;
     merged.merge(&request(arguments, "other")?)?;
     Ok(request_json(&merged))
-}
-
-/// Returns a request's transactions as transaction files.
-pub(crate) fn files(arguments: &Value) -> Outcome {
-    Ok(request(arguments, "request")?.transaction_files().iter().map(file_json).collect())
 }
 
 /// Runs an operation whose name is `request_` followed by `operation`.

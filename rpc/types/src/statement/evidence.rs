@@ -5,6 +5,9 @@
 //! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce. From
 //! protocol version 3, an omitted debit in another account's transaction shows in a second counter.
 
+#[cfg(feature = "v0_5")]
+mod details;
+
 use super::counters::{COUNTING_VERSION, Counters};
 use super::{BalanceAt, Statement, StatementOf, balance_of};
 use crate::movements::TransactionRow;
@@ -166,7 +169,7 @@ impl Evidence {
         let mut limits = statement.unproven();
         limits.retain(|limit| !is_counted || *limit != UNCOUNTED_DEBITS);
         #[cfg(feature = "v0_5")]
-        limits.extend(super::details::unproven(self, statement));
+        limits.extend(details::unproven(self, statement));
         limits
     }
 
@@ -218,7 +221,7 @@ impl Evidence {
     #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no details"))]
     pub fn add_details(&self, statement: &mut Statement) {
         #[cfg(feature = "v0_5")]
-        super::details::add(self, statement);
+        details::add(self, statement);
     }
 
     /// Appends the proven debits and credits to an account statement, checks that they lead to the closing

@@ -5,8 +5,6 @@
 
 mod counters;
 mod csv;
-#[cfg(feature = "v0_5")]
-mod details;
 mod evidence;
 #[cfg(feature = "v0_5")]
 mod gross;

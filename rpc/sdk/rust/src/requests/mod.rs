@@ -42,6 +42,7 @@ mod wording;
 
 pub use file::{DECLINE_REASON_BYTES_MAX, Decline, PaymentRequest, REQUEST_BYTES_MAX};
 pub use payment::{Payment, ReferenceState};
-pub use review::{PaymentReview, PaymentState, RequestReview, Total};
+pub use review::RequestReview;
 pub use standing::{RequestState, known_balance};
 pub use terms::REQUEST_PAYMENTS_MAX;
+pub use wording::{PaymentReview, PaymentState, Total};

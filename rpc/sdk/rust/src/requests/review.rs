@@ -4,14 +4,13 @@ use super::file::{Decline, PaymentRequest};
 use super::payment::ReferenceState;
 use super::standing::{RequestState, Standing, TOO_MANY_KEYS, fewest_keys};
 use super::terms::totals;
-use super::wording::{Labels, counted, rows, summary};
+use super::wording::{Labels, PaymentReview, PaymentState, Total, counted, rows, summary};
 use crate::client::Client;
 use crate::consent_policy::Consent;
 use crate::error::{Error, cause_of};
 use quorate_rpc_types::At;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::block::{Outcome, ReceiptView, Tx};
-use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::status::TxState;
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, AssetId, Digest, Height, PublicKey, TimestampMs};
@@ -61,51 +60,6 @@ pub struct RequestReview {
     pub height: Height,
     /// The timestamp of the block that the state refers to, in Unix milliseconds. A node can hide later blocks.
     pub timestamp_ms: TimestampMs,
-}
-
-/// The sum of a request's payments in one asset, in words.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct Total {
-    /// The amount, such as `5.25 EUR`.
-    pub amount: String,
-    /// The address of the asset's issuer, unless the asset is native or unknown.
-    pub issuer: Option<String>,
-}
-
-/// One payment of a request in words. In a cancellation, `to`, `amount` and `memo` are empty.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct PaymentReview {
-    /// The payment's reference.
-    pub reference: IdempotencyKey,
-    /// The recipient's address with its checksum.
-    pub to: String,
-    /// The amount, such as `5.25 EUR`. It names the issuer if the request has several assets.
-    pub amount: String,
-    /// The memo with invisible characters escaped, or in hexadecimal if it is not text.
-    pub memo: String,
-    /// The payment's state.
-    pub state: PaymentState,
-    /// The height of the block in which the payment was made.
-    pub height: Option<Height>,
-}
-
-/// The state of one payment of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum PaymentState {
-    /// The request can still pay or cancel the reference.
-    Waiting,
-    /// The payment was made.
-    Paid,
-    /// The reference is unused, but this request can no longer pay or cancel it. A new request can.
-    Unpaid,
-    /// The payer has cancelled the reference.
-    Cancelled,
-    /// The reference was used for a different payment.
-    Conflict,
 }
 
 impl RequestReview {

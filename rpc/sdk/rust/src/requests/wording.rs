@@ -2,16 +2,62 @@
 
 use super::file::PaymentRequest;
 use super::payment::ReferenceState;
-use super::review::{PaymentReview, PaymentState, Total};
 use super::standing::Standing;
 use super::terms::totals;
 use crate::error::Error;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::description::AssetLabel;
+use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::text::shown;
-use quorate_types::{Amount, AssetId};
+use quorate_types::{Amount, AssetId, Height};
+use serde::Serialize;
 use std::collections::BTreeMap;
+
+/// The sum of a request's payments in one asset, in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Total {
+    /// The amount, such as `5.25 EUR`.
+    pub amount: String,
+    /// The address of the asset's issuer, unless the asset is native or unknown.
+    pub issuer: Option<String>,
+}
+
+/// One payment of a request in words. In a cancellation, `to`, `amount` and `memo` are empty.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct PaymentReview {
+    /// The payment's reference.
+    pub reference: IdempotencyKey,
+    /// The recipient's address with its checksum.
+    pub to: String,
+    /// The amount, such as `5.25 EUR`. It names the issuer if the request has several assets.
+    pub amount: String,
+    /// The memo with invisible characters escaped, or in hexadecimal if it is not text.
+    pub memo: String,
+    /// The payment's state.
+    pub state: PaymentState,
+    /// The height of the block in which the payment was made.
+    pub height: Option<Height>,
+}
+
+/// The state of one payment of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum PaymentState {
+    /// The request can still pay or cancel the reference.
+    Waiting,
+    /// The payment was made.
+    Paid,
+    /// The reference is unused, but this request can no longer pay or cancel it. A new request can.
+    Unpaid,
+    /// The payer has cancelled the reference.
+    Cancelled,
+    /// The reference was used for a different payment.
+    Conflict,
+}
 
 /// The labels of a request's assets, as the chain has them.
 pub(super) struct Labels(pub(super) BTreeMap<AssetId, AssetLabel>);

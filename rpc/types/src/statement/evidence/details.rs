@@ -1,8 +1,9 @@
 //! Derives gross lines and actions from the proven receipts of a statement, and names the limits of that.
 
-use super::counters::COUNTING_VERSION;
-use super::{Evidence, Statement};
+use super::Evidence;
 use crate::movements::{Action, GrossStep, TransactionRow};
+use crate::statement::Statement;
+use crate::statement::counters::COUNTING_VERSION;
 use quorate_types::AccountId;
 use quorate_types::contracts::account_address;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};

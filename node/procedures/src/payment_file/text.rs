@@ -1,0 +1,19 @@
+//! Compares and quotes the text of cells.
+
+use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
+
+/// The number of characters of a cell that a message quotes.
+const QUOTED_CHARACTERS: usize = 80;
+
+/// Quotes the start of a cell for a message.
+pub(super) fn excerpt(cell: &str) -> String {
+    let start: String = cell.chars().take(QUOTED_CHARACTERS).collect();
+    format!("{start:?}{}", if start.len() < cell.len() { "…" } else { "" })
+}
+
+/// Returns a name's letters and digits in lower case, without accents.
+pub(super) fn plain(name: &str) -> String {
+    let letters = name.nfd().filter(|letter| letter.is_alphanumeric() && !is_combining_mark(*letter));
+    letters.flat_map(char::to_lowercase).collect()
+}
