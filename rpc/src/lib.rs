@@ -95,7 +95,8 @@ pub use handlers::bulk::{
 };
 pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 #[doc(hidden)]
-pub use listener::{Listener, ServeError};
+pub use listener::Listener;
+pub use listener::ServeError;
 pub use live_tokens::LiveTokens;
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 pub use openapi::{call_table, openapi_document};
