@@ -1,4 +1,4 @@
-//! What all kinds of boards share: their lists, and the merging of copies.
+//! The entries of a board's list, and the merging of signed copies of a request.
 
 use crate::error::BoardError;
 use quorate_sdk::requests::PaymentRequest;

@@ -53,7 +53,7 @@ pub(super) struct Row {
     pub(super) outcome: Outcome,
 }
 
-/// What has become of a row.
+/// The payment status of a row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
     Unpaid,

@@ -1,7 +1,7 @@
 //! `quorate inbox approve`, `decline`, `submit` and `post`.
 
 use super::arguments::{KeyFiles, Lookup, Membership, Places};
-use super::common::{NO_BOARD, conclude, find, not_found};
+use super::find_and_submit::{NO_BOARD, conclude, find, not_found};
 use super::reading::is_proposal;
 use super::text::{self, print_request};
 use crate::cli::account_keys::Unlocking;

@@ -1,7 +1,7 @@
 //! `quorate inbox request`, `cancel` and `setup`.
 
 use super::arguments::{KeyFiles, Lookup, Places, address, lifetime};
-use super::common::{NO_BOARD, conclude, not_found};
+use super::find_and_submit::{NO_BOARD, conclude, not_found};
 use super::text::print_request;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;

@@ -3,7 +3,7 @@
 mod approving;
 mod arguments;
 mod authoring;
-mod common;
+mod find_and_submit;
 mod reading;
 mod serve;
 mod text;

@@ -1,7 +1,7 @@
 //! `quorate inbox list` and `show`.
 
 use super::arguments::{Lookup, Membership, address};
-use super::common::{NO_BOARD, not_found};
+use super::find_and_submit::{NO_BOARD, not_found};
 use super::text;
 use crate::cli::terminal::Terminal;
 use crate::cli::validator::show_proposal;

@@ -1,4 +1,4 @@
-//! The first and the last step of most inbox commands: finding a request, and submitting and printing it.
+//! Finds the request that a command names, and submits it once it has enough approvals.
 
 use super::text::print_request;
 use crate::error::{CliError, reject};
