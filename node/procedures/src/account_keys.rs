@@ -14,6 +14,7 @@ use quorate_platform::output::table;
 use quorate_rpc_client::types::key_signature::kind_label;
 use quorate_rpc_client::types::state::AccountView;
 use quorate_types::crypto::{KeyKind, SecretKey};
+use quorate_types::state::AccountKey;
 use quorate_types::{AccountId, PublicKey};
 use serde_json::{Value, json};
 use std::io::Write;
@@ -130,7 +131,12 @@ pub fn describe(path: Option<&Path>, public: PublicKey) -> (String, Value) {
     (table(&rows), json)
 }
 
-/// Checks whether a key signs for the account `id`. An account that lists no keys has the key of its address.
+/// Returns the keys that sign for the account `id`. An account that lists no keys has the key of its address.
+pub(crate) fn keys_of(id: AccountId, listed: &[AccountKey]) -> Vec<PublicKey> {
+    if listed.is_empty() { vec![PublicKey(id.0)] } else { listed.iter().map(|one| one.key).collect() }
+}
+
+/// Checks whether a key signs for the account `id`.
 pub(crate) fn is_key_of(account: &AccountView, id: AccountId, key: PublicKey) -> bool {
-    account.keys.iter().any(|listed| listed.key == key) || (account.keys.is_empty() && id == key.into())
+    keys_of(id, &account.keys).contains(&key)
 }

@@ -1,6 +1,7 @@
 //! One interface to the three kinds of boards: a directory, an inbox server and the chain.
 
 use super::reviewed::is_finished;
+use crate::account_keys::keys_of;
 use crate::error::{Error, reject};
 use crate::session::Session;
 use crate::validator::board as chain_board;
@@ -139,12 +140,7 @@ fn entries(
 
 fn payer_keys(session: &Session, payer: AccountId) -> Result<Vec<PublicKey>, Error> {
     let listed = session.find(Account::new(payer))?.map(|account| account.keys).unwrap_or_default();
-    // An account that lists no keys has the key of its address.
-    Ok(if listed.is_empty() {
-        vec![PublicKey(payer.0)]
-    } else {
-        listed.iter().map(|listed| listed.key).collect()
-    })
+    Ok(keys_of(payer, &listed))
 }
 
 /// Returns the function with which a board reads a paying account's keys through a session.

@@ -87,7 +87,7 @@ impl Places {
 #[derive(Debug, Args)]
 pub(super) struct Lookup {
     /// Look only for requests of this paying account. `--board public` needs it.
-    #[arg(long, value_name = "ADDRESS", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     account: Option<AccountId>,
     #[command(flatten)]
     places: Places,
@@ -135,18 +135,6 @@ impl Membership {
     pub(super) const fn is_given(&self) -> bool {
         self.home.is_some() || self.identity.is_some()
     }
-}
-
-/// Parses an address, and names a wrong checksum as a typing error.
-pub(super) fn address(text: &str) -> Result<AccountId, String> {
-    account_id(text).map_err(|cause| {
-        let has_checksum = text.to_ascii_lowercase().starts_with("quorate1");
-        if has_checksum {
-            "the address has a typing error. Copy it again from its source".to_owned()
-        } else {
-            cause
-        }
-    })
 }
 
 /// Parses the value of `--expires`. `m` is minutes, and `M` is months.

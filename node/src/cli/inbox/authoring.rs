@@ -1,13 +1,13 @@
 //! `quorate inbox request`, `cancel` and `setup`.
 
-use super::arguments::{KeyFiles, Lookup, Places, address, lifetime};
+use super::arguments::{KeyFiles, Lookup, Places, lifetime};
 use super::find_and_submit::{NO_BOARD, conclude, not_found};
 use super::text::print_request;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
 use crate::cli::trust::Trust;
-use crate::cli::tx::{open_keys, sender};
+use crate::cli::tx::{account_id, open_keys, sender};
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
@@ -30,10 +30,10 @@ use std::time::Duration;
 #[derive(Debug, Args)]
 pub(crate) struct RequestArgs {
     /// The address of the paying account.
-    #[arg(long, visible_alias = "from", value_name = "ADDRESS", value_parser = address)]
+    #[arg(long, visible_alias = "from", value_name = "ADDRESS", value_parser = account_id)]
     account: AccountId,
     /// The address of the receiving account.
-    #[arg(long, value_name = "ADDRESS", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     to: AccountId,
     /// The amount with its symbol, such as "5.25 EUR". With --asset, it can be "525 units". An ambiguous amount is rejected.
     #[arg(long, value_name = "AMOUNT")]
@@ -119,7 +119,7 @@ pub(crate) struct SetupArgs {
     #[arg(long = "admin-key", value_name = "FILE", required_unless_present = "out")]
     admin_keys: Vec<PathBuf>,
     /// The address of the admin's account [default: the address of the first --admin-key].
-    #[arg(long, value_name = "ADDRESS", value_parser = address, requires = "admin_keys")]
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id, requires = "admin_keys")]
     admin: Option<AccountId>,
     /// Write a file that an admin sends with `quorate tx steps`, so that the two keys need not be on one machine.
     #[arg(long, value_name = "FILE", conflicts_with = "admin_keys")]

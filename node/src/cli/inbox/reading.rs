@@ -1,9 +1,10 @@
 //! `quorate inbox list` and `show`.
 
-use super::arguments::{Lookup, Membership, address};
+use super::arguments::{Lookup, Membership};
 use super::find_and_submit::{NO_BOARD, not_found};
 use super::text;
 use crate::cli::terminal::Terminal;
+use crate::cli::tx::account_id;
 use crate::cli::validator::show_proposal;
 use crate::error::{CliError, reject};
 use clap::Args;
@@ -22,7 +23,7 @@ pub(crate) struct ListArgs {
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// List the payments that await the key with this address or name.
-    #[arg(long, value_name = "ADDRESS", value_parser = address, conflicts_with = "key")]
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id, conflicts_with = "key")]
     signer: Option<AccountId>,
     /// Also list those that you have created, approved or declined, and the latest finished ones.
     #[arg(long)]

@@ -156,6 +156,9 @@ pub(crate) fn account_id(text: &str) -> Result<AccountId, String> {
         Err(_) if format!("0x{text}").parse::<Address>().is_ok() => {
             "an Ethereum address must start with 0x".to_owned()
         }
+        Err(_) if text.starts_with("quorate1") => {
+            format!("{error}. This one has a typing error or is incomplete")
+        }
         Err(_) => error.to_string(),
     })
 }

@@ -85,6 +85,11 @@ impl<'a> Labels<'a> {
         self.has_system_contracts().then_some(name)
     }
 
+    /// Returns the display name that an account's organisation has given it. Its text starts with the organisation's name.
+    pub(crate) fn display_name(&self, account: AccountId) -> Option<AccountNameView> {
+        AccountNameView::read(self, account).ok().flatten()
+    }
+
     /// Returns an account's name from the protocol, its organisation or the genesis document, or else "account of" and the
     /// name of its organisation.
     pub(crate) fn account_name(&self, id: AccountId) -> Option<String> {
@@ -92,7 +97,7 @@ impl<'a> Labels<'a> {
         if let Some(name) = id.wallet_address().and_then(|address| self.system_name(address)) {
             return Some(name.to_owned());
         }
-        if let Some(name) = display_name(self, id) {
+        if let Some(name) = self.display_name(id) {
             return Some(name.to_string());
         }
         if let Some(name) = self.names.of_account(id) {
@@ -245,16 +250,9 @@ impl<'a> Labels<'a> {
     }
 }
 
-/// Returns the display name that an account's organisation has given it. Its text starts with the organisation's name.
-pub(crate) fn display_name(labels: &Labels<'_>, account: AccountId) -> Option<AccountNameView> {
-    AccountNameView::read(&PageState(labels), account).ok().flatten()
-}
-
-/// The state entries that one page has read.
-struct PageState<'a>(&'a Labels<'a>);
-
-impl StateReader for PageState<'_> {
+/// An entry that cannot be read counts as missing, so that a page is still shown.
+impl StateReader for Labels<'_> {
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
-        Ok(self.0.entry(key.clone()))
+        Ok(self.entry(key.clone()))
     }
 }

@@ -6,8 +6,7 @@ use crate::components::forms::{form, text_field};
 use crate::components::instructions_and_events::rules;
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
-use crate::components::pager::Pager;
-use crate::context::{Explorer, PER_PAGE};
+use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::filters::Filters;
@@ -15,7 +14,7 @@ use crate::listing::{List, Listing, Sort};
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
-use quorate_rpc_types::lists::{ListAssets, Page};
+use quorate_rpc_types::lists::ListAssets;
 use quorate_rpc_types::state::AssetView;
 
 const PATH: &str = "/explorer/assets";
@@ -28,28 +27,21 @@ const SORTS: [Sort<AssetView>; 1] = [Sort {
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
     let top =
         html! { h1 { "Assets" } (form(PATH, "Filter", &text_field(&filters, "symbol", "Symbol", "EUR"))) };
+    let found = load(&explorer, &filters).await;
+    with_form("Assets", &top, found.map(|page| results(&explorer.labels(), &page)))
+}
+
+/// Loads the page of assets that `filters` select.
+pub(crate) async fn load(
+    explorer: &Explorer,
+    filters: &Filters,
+) -> Result<Listing<AssetView>, ExplorerError> {
     let mut call = ListAssets::default();
     call.symbol = filters.get("symbol").map(str::to_owned);
-    let list = List { path: PATH, noun: "asset", key: "Id", sorts: &SORTS };
-    let found = list.load(&explorer, &call, &filters).await;
-    let render = |page: Listing<_>| html! { (page.orders) (asset_table(&explorer.labels(), &page.items)) (page.pager) };
-    with_form("Assets", &top, found.map(render))
+    List { path: PATH, noun: "asset", key: "Id", sorts: &SORTS }.load(explorer, &call, filters).await
 }
 
-/// Returns the first assets with the symbol in `filters`, for the search box.
-pub(crate) async fn search(explorer: &Explorer, filters: &Filters) -> Result<Page<AssetView>, ExplorerError> {
-    let mut call = ListAssets::default();
-    call.symbol = filters.get("symbol").map(str::to_owned);
-    call.limit = Some(PER_PAGE);
-    explorer.call(&call).await
-}
-
-/// Shows the result of [`search`].
-pub(crate) fn results(labels: &Labels<'_>, filters: &Filters, page: &Page<AssetView>) -> Markup {
-    html! { (asset_table(labels, &page.items)) (Pager::by_key(PATH, filters, page.next.as_deref())) }
-}
-
-fn asset_table(labels: &Labels<'_>, assets: &[AssetView]) -> Markup {
+pub(crate) fn results(labels: &Labels<'_>, page: &Listing<AssetView>) -> Markup {
     let columns =
         [text("Asset"), text("Issuer"), text("Properties"), number("Total supply"), text("Holders")];
     let row = |asset: &AssetView| {
@@ -62,8 +54,10 @@ fn asset_table(labels: &Labels<'_>, assets: &[AssetView]) -> Markup {
         ]
     };
     html! {
-        @if assets.is_empty() { p { "No assets found." } } @else {
-            (table("Different issuers can use the same symbol.", columns, assets.iter().map(row)))
+        (page.orders)
+        @if page.items.is_empty() { p { "No assets found." } } @else {
+            (table("Different issuers can use the same symbol.", columns, page.items.iter().map(row)))
         }
+        (page.pager)
     }
 }

@@ -4,7 +4,6 @@
 use crate::account_names::Directory;
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
-use crate::components::labels::display_name;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::filters::Filters;
@@ -34,13 +33,12 @@ impl Results {
     /// Adds the assets whose symbol is `text`.
     pub(crate) async fn add_assets(&mut self, explorer: &Explorer, text: &str) {
         let filters = Filters::default().with("symbol", text);
-        match asset_list::search(explorer, &filters).await {
+        match asset_list::load(explorer, &filters).await {
             Ok(page) if page.items.is_empty() => {}
             Ok(page) => {
                 self.places.extend(page.items.iter().map(|asset| format!("assets/{}", asset.id)));
-                self.sections.push(
-                    html! { h2 { "Assets" } (asset_list::results(&explorer.labels(), &filters, &page)) },
-                );
+                self.sections
+                    .push(html! { h2 { "Assets" } (asset_list::results(&explorer.labels(), &page)) });
             }
             Err(error) => self.sections.push(notice("Cannot search all assets", &error)),
         }
@@ -81,7 +79,7 @@ impl Results {
             let has_part = |name: &AccountNameView| name.to_string().to_lowercase().contains(&part);
             let found = directory.names.iter().filter(|name| has_part(name)).take(PER_PAGE_MAX as usize);
             // A name may have changed since the directory was read.
-            let current = found.filter_map(|name| display_name(&labels, name.address)).filter(has_part);
+            let current = found.filter_map(|name| labels.display_name(name.address)).filter(has_part);
             Ok(current.map(|name| (name.address, labels.account(name.address))).collect())
         };
         let found: Vec<_> = match explorer.read(search).await {
@@ -144,7 +142,7 @@ async fn directory(explorer: &Explorer) -> Result<Directory, ExplorerError> {
     let shared = explorer.clone();
     let read = move |_: &_| {
         let labels = shared.labels();
-        let names = accounts.into_iter().filter_map(|account| display_name(&labels, account)).collect();
+        let names = accounts.into_iter().filter_map(|account| labels.display_name(account)).collect();
         Ok(Directory { names, is_complete })
     };
     explorer.read(read).await

@@ -87,14 +87,6 @@ impl PendingProposal {
         (self.needed as usize).saturating_sub(self.approved.len())
     }
 
-    /// Returns the effect as one line.
-    #[must_use]
-    pub fn summary(&self) -> String {
-        let changes: Vec<_> =
-            self.effect.iter().map(|effect| format!("{} {}", effect.name, effect.change)).collect();
-        changes.join(", ")
-    }
-
     /// Returns the names and values of a table with the id, the effect and the approvers.
     #[must_use]
     pub fn rows(&self) -> Vec<(&str, String)> {
