@@ -308,6 +308,10 @@ def withhold_unsafe_quorum(members: Members) -> None:
         members.fails(why, "approve", *proposal, *last)
     assert [len(one["approved"]) for one in members.pending()] == [1, 1]
     assert len(members.approve(1, "--rules", 4, "--without", "validator-2")["approved"]) == 2
+    # The other approval could be among the posts that a reader leaves out.
+    for window in range(20, 36):
+        members.approve(0, *members.change(window=window))
+    members.fails("too full to tell", "approve", "--remove", "validator-1", *last)
 
 
 def main() -> None:

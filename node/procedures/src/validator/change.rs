@@ -3,7 +3,6 @@
 
 use super::approval::{attended, seat_change};
 use super::decided::{ASK_EVERY, Decided, LOOK_FOR, identities, read_those};
-use super::posted::pending;
 use crate::error::{Error, reject};
 use crate::session::{Session, User};
 use crate::tx;
@@ -13,7 +12,6 @@ use quorate_governance::{ChainState, Reachability};
 use quorate_keys::OpenKey;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::Commit;
-use quorate_rpc_client::types::proposals::PendingProposal;
 use quorate_types::validator::{PRESENCE_MS, SeatChange, Validator};
 use quorate_types::{Instruction, ValidatorSet};
 use std::path::{Path, PathBuf};
@@ -204,28 +202,26 @@ pub fn join(
         ));
     }
     let is_made = |chain: &ChainState| chain.set.index_of(consensus).is_some();
+    let read_approvals = |chain: &ChainState, session: &Session| {
+        let replaces = replaces.map(|name| chain.named(name)).transpose()?;
+        read_those(approvals, chain, session, |change| {
+            change.card == Some(&card) && replaces.is_none_or(|old| change.leaves == Some(old.identity))
+        })
+    };
     if approvals.is_empty() && !is_made(&chain) {
         // A node that has just connected does not know yet that it lacks the blocks with the approvals.
-        let began = Instant::now();
-        let admits = |one: &PendingProposal| {
-            seat_change(&one.instruction).is_ok_and(|change| change.card == Some(&card))
-        };
+        let (began, silent) = (Instant::now(), session.clone().reporting(()));
         wait(&*session.user, || {
-            let is_posted = pending(session).is_ok_and(|proposals| proposals.iter().any(admits));
-            Ok((!is_posted && began.elapsed() < LOOK_FOR)
+            let is_missing = read_approvals(&ChainState::ask(&session.node)?, &silent).is_err();
+            Ok((is_missing && began.elapsed() < LOOK_FOR)
                 .then(|| "the node to receive the approvals".to_owned()))
         })?;
         chain = begin(session)?;
     }
     let (mut files, mut excused) = (Vec::new(), Vec::new());
     if !is_made(&chain) {
-        let replaces = replaces.map(|name| chain.named(name)).transpose()?;
         excused = identities(&chain, without)?;
-        files = patiently(&*session.user, || {
-            read_those(approvals, &chain, session, |change| {
-                change.card == Some(&card) && replaces.is_none_or(|old| change.leaves == Some(old.identity))
-            })
-        })?;
+        files = patiently(&*session.user, || read_approvals(&chain, session))?;
     }
     let change = Change {
         member: &card.validator,

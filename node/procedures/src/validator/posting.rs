@@ -60,29 +60,33 @@ impl<'a> Posting<'a> {
     fn post_all(&self, path: &Path, file: &Approved) -> Result<(), Error> {
         let subject =
             Subject::of(&file.instruction).ok_or_else(|| Error::in_file(path, "this is not an approval"))?;
-        if let Some(why) = self.obstacle(subject, path, file)? {
-            return reject(format!(
-                "the approval was not posted, because it completes a quorum, which any account could submit, and {why}"
-            ));
-        }
+        self.check_quorum(subject, path, file)?;
         file.approvals(self.chain, path)?.iter().try_for_each(|approval| self.post(subject, approval))
     }
 
-    /// Returns why the proposal must not be submitted now, if the board would have its quorum after this post.
-    fn obstacle(&self, subject: Subject<'_>, path: &Path, file: &Approved) -> Result<Option<String>, Error> {
+    /// Fails if the board may have the proposal's quorum after this post, although the proposal must not be submitted now.
+    fn check_quorum(&self, subject: Subject<'_>, path: &Path, file: &Approved) -> Result<(), Error> {
         let (proposals, is_whole_board) = read_board(self.session)?;
         let posted = proposals.into_iter().find(|one| Subject::of(&one.instruction) == Some(subject));
         let mut files = vec![(path.to_owned(), file.clone())];
         files.extend(posted.map(|proposal| as_file(self.chain, proposal)));
         let decided = Decided::of(self.chain, &files)?;
-        match subject {
-            // Posts that were not examined may hold the other approvals.
-            _ if is_whole_board && decided.complete().is_err() => Ok(None),
+        let completion = match decided.complete() {
+            Ok(_) => "it completes a quorum",
+            Err(_) if is_whole_board => return Ok(()),
+            Err(_) => "the board is too full to tell whether it completes a quorum",
+        };
+        let obstacle = match subject {
             // Only the new validator can submit its admission, and `join` checks it.
-            Subject::Decision(Decision::Seat(change)) if change.card.is_some() => Ok(None),
-            Subject::Decision(Decision::Seat(change)) => missing_quorum(change, self.chain),
-            _ => decided.release_obstacle(self.chain, self.without),
-        }
+            Subject::Decision(Decision::Seat(change)) if change.card.is_some() => None,
+            Subject::Decision(Decision::Seat(change)) => missing_quorum(change, self.chain)?,
+            _ => decided.release_obstacle(self.chain, self.without)?,
+        };
+        obstacle.map_or(Ok(()), |why| {
+            reject(format!(
+                "the approval was not posted, because {completion}, which any account could submit, and {why}"
+            ))
+        })
     }
 
     /// Posts one approval, and deletes the account's earlier posts that are no longer valid.
