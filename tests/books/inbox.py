@@ -65,7 +65,8 @@ def create(office: Office, rng: random.Random, seed: int, payments: int) -> list
 
 def actions(office: Office, rng: random.Random, case: Case, elsewhere: Callable[[str], None] | None) -> list[Callable[[], object]]:
     """Returns what happens to a request, in order."""
-    first, second, third = rng.sample(office.approvers, 3)
+    # If the third key is elsewhere, the first file also takes its part in declines and cancellations.
+    first, second, third, *_ = rng.sample(office.approvers, 3) if not elsewhere else rng.sample(office.approvers[:2], 2) * 2
 
     def command(*arguments: object) -> Callable[[], object]:
         machine = rng.randrange(2)
@@ -100,7 +101,7 @@ def actions(office: Office, rng: random.Random, case: Case, elsewhere: Callable[
 def scenario(office: Office, seed: int, payments: int = 50, approve_elsewhere: Callable[[str], None] | None = None) -> None:
     """Lets payments and a file wait at once, and decides them in random order on two machines.
 
-    `approve_elsewhere` receives the ids of some requests. It must add the approval of a fourth key, and submit if that is enough.
+    `approve_elsewhere` receives the ids of some requests. It must approve in place of the third key file, and submit if that is enough.
     """
     rng, funds = random.Random(seed), office.balance(office.payer)
     cases = create(office, rng, seed, payments)
@@ -120,7 +121,7 @@ def scenario(office: Office, seed: int, payments: int = 50, approve_elsewhere: C
         if case.fate in ("withdrawn", "cancelled", "expired"):
             assert case.fate in office.refusal(0, "submit", f"{case.id}.json", QUORATE_BOARD="")
             inbox_boards.send_unchecked(office, office.machines[0] / f"{case.id}.json")
-            assert case.fate in office.refusal(1, "approve", case.id, "--key", office.approvers[2], "--yes")
+            assert case.fate in office.refusal(1, "approve", case.id, "--key", office.approvers[0], "--yes")
         elif case.fate in ("declined", "half approved"):
             assert "needs more approvals" in office.refusal(1, "submit", case.id)
 

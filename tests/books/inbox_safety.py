@@ -87,8 +87,24 @@ def another_spelling_is_not_paid_again(office: Office) -> None:
     assert checked.returncode == 1 and "is in the request" in checked.stdout + checked.stderr, checked
     keys = repeated("--key", office.approvers[:2])
     assert "author's key first" in office.refusal(0, "cancel", request, *keys, "--key", office.clerk)
+    rival = office.request("spelling-1", "1 EUR", to=office.signers[0])["id"]
+    assert office.inbox(0, "approve", rival, *keys, "--yes", "--no-submit")["state"] == "approved"
     assert office.inbox(0, "approve", request, *keys, "--yes")["state"] == "paid"
+    assert 'already used as "SPELLING-1"' in office.inbox(0, "show", rival)["warnings"][0]
+    repeated_file = office.command(0, "pay", "spelling.csv", *options[:-1], "--yes", check=False)
+    assert repeated_file.returncode == 1 and "already used as" in repeated_file.stdout, repeated_file
+    assert office.inbox(0, "cancel", rival, "--key", office.clerk)["state"] == "withdrawn"
     assert 'already used as "SPELLING-1"' in office.refusal(0, *office.payment("spelling-1", "1 EUR"))
+
+
+def the_second_spelling_is_paid_only_after_a_warning(office: Office) -> None:
+    requests = [office.request(reference, "1 EUR")["id"] for reference in ("CASE-1", "case-1")]
+    keys = repeated("--key", office.approvers[:2])
+    assert 'already used as "CASE-1"' in office.command(0, "inbox", "approve", *requests, *keys, "--yes").stderr
+    first, second = (office.request(reference, "1 EUR")["id"] for reference in ("CASE-2", "case-2"))
+    office.inbox(0, "approve", second, *keys, "--yes", "--no-submit")
+    office.inbox(0, "approve", first, *keys, "--yes")
+    assert 'already used as "CASE-2"' in office.command(0, "inbox", "submit", second).stderr
 
 
 CHECKS = [
@@ -97,4 +113,5 @@ CHECKS = [
     strangers_signatures_block_no_approval,
     only_own_terms_are_reused,
     another_spelling_is_not_paid_again,
+    the_second_spelling_is_paid_only_after_a_warning,
 ]

@@ -54,9 +54,9 @@ class Office:
         """Commits a transaction with `quorate tx`."""
         self.net.cli("tx", *arguments, "--wait")
 
-    def set_keys(self, extra_keys: Sequence[str]) -> None:
-        """Gives the payer further keys besides the three approvers. The threshold stays 2."""
-        keys = repeated("--with", [*self.signers, *extra_keys])
+    def set_keys(self, extra_keys: Sequence[str], files: int = 3) -> None:
+        """Gives the payer the keys of the first `files` approvers, and further ones. The threshold stays 2."""
+        keys = repeated("--with", [*self.signers[:files], *extra_keys])
         self.transact("set-keys", "--account", self.payer, *keys, "--threshold", 2, *repeated("--key", self.approvers[:2]))
 
     def command(self, machine: int, *arguments: object, check: bool = True, **variables: str) -> subprocess.CompletedProcess[str]:
@@ -131,13 +131,11 @@ def repeated(option: str, values: Sequence[object]) -> list[object]:
 
 
 @contextlib.contextmanager
-def opened(program: Path, directory: Path, port: int, extra_keys: Sequence[str] = ()) -> Iterator[Office]:
+def opened(program: Path, directory: Path, port: int) -> Iterator[Office]:
     """Runs an office for the duration of a `with` block. It takes three free ports at or above `port`."""
     directory.mkdir(parents=True, exist_ok=True)
     first = free_ports(port, 3)
     with started(program.resolve(), directory / "net", 1, first) as net:
         office = Office(net, directory.resolve())
-        if extra_keys:
-            office.set_keys(extra_keys)
         with office.served(first + 2):
             yield office

@@ -58,9 +58,10 @@ def site(tmp_path_factory, ethers):
             page.type("#passkey-label", "Alice")
             passkey = page.choose_key("Create a passkey")
             assert passkey in page.text("#your-key")
-            office.set_keys([passkey, page.install_wallet(ethers, WALLET_SECRET)])
+            keys = [passkey, page.install_wallet(ethers, WALLET_SECRET)]
+            office.set_keys(keys)
             identity = browser.run("return JSON.stringify(localStorage)")
-            yield SimpleNamespace(office=office, node=node, web=web, page=page, passkey=passkey, stored=json.loads(identity))
+            yield SimpleNamespace(office=office, node=node, web=web, page=page, passkey=passkey, keys=keys, stored=json.loads(identity))
 
 
 @pytest.fixture
@@ -214,7 +215,7 @@ def test_the_last_approval_of_a_cancellation_cancels_the_payment(office, page):
     assert [page.text(f"{card(one)} .title .tag") for one in (request, cancellation)] == ["Cancelled", "Done"]
 
 
-def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_browser(office, page):
+def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_browser(site, office, page):
     outcomes = []
 
     def approve(request_id):
@@ -222,7 +223,11 @@ def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_br
         outcomes.append(page.approve({"id": request_id}))
         assert outcomes[-1].startswith(("Approved: ", "Paid: "))
 
-    inbox_scenario.scenario(office, 1, int(os.environ.get("QUORATE_INBOX_PAYMENTS", "8")), approve)
+    office.set_keys([site.passkey], files=2)
+    try:
+        inbox_scenario.scenario(office, 1, int(os.environ.get("QUORATE_INBOX_PAYMENTS", "8")), approve)
+    finally:
+        office.set_keys(site.keys)
     assert outcomes
 
 

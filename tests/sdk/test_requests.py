@@ -157,6 +157,16 @@ def test_a_reference_is_paid_once_whichever_tool_pays_it(devnet, client, office)
     assert [one.state for one in client.reference_states(office.payer, [*payments, changed])] == ["paid", "paid", "unused", "conflict"]
 
 
+def test_pay_submits_no_request_with_a_payment_that_its_file_lacks(devnet, client, office, tmp_path):
+    hidden, shown = (RequestedPayment(name, office.supplier, client.native(units)) for name, units in (("row-1", 900), ("ROW-1", 1)))
+    request = office.approve(office.clerk.request_payments(office.payer, [hidden, shown], HOUR))
+    request.save(tmp_path / f"{request.id}.0.json")
+    (tmp_path / "pay.csv").write_text(f"to,amount,reference\n{office.supplier.address},1,ROW-1\n")
+    options = ["--asset", "UNIT", "--account", office.payer.address, "--key", devnet.home / "accounts/demo-1.json", "--yes"]
+    done = devnet.cli("pay", tmp_path / "pay.csv", *options, "--board", tmp_path, check=False)
+    assert "that this file lacks" in done.stderr and office.paid() == 0
+
+
 def test_only_the_chains_time_proves_an_expiry(client, office, monkeypatch):
     request, later = office.approve(office.request()), time.time_ns() + 2 * 3600 * 10**9
     with monkeypatch.context() as patch:

@@ -45,7 +45,7 @@ impl Inbox<'_> {
         payments: Vec<Payment>,
         lifetime: Duration,
     ) -> Result<Reviewed, Error> {
-        if let Some((_, used)) = used_spellings(self.session, payer, payments.iter())?.first() {
+        if let Some((_, used)) = used_spellings(self.session, payer, &payments)?.first() {
             return reject(format!(
                 "no request was created, because the reference was already used as \"{used}\". A further payment needs a new reference"
             ));

@@ -144,11 +144,7 @@ impl Inbox<'_> {
     }
 
     /// Adds the signatures that the board has to a request, and reviews it.
-    pub(super) fn refresh(
-        &self,
-        mut request: PaymentRequest,
-        file: Option<PathBuf>,
-    ) -> Result<Reviewed, Error> {
+    pub fn refresh(&self, mut request: PaymentRequest, file: Option<PathBuf>) -> Result<Reviewed, Error> {
         if let Some(board) = &self.board {
             let prefix = &request.id().to_string();
             let search = Search { shelf: Shelf::Open, prefix, payer: Some(request.payer()) };

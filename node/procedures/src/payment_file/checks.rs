@@ -39,10 +39,10 @@ impl PaymentFile {
             );
             self.problems.push(Problem::new(row.number, message));
         }
+        self.check_spellings(session)?;
         if self.due() == 0 {
             return Ok(());
         }
-        self.check_spellings(session)?;
         self.check_payees(session, options)?;
         let obstacles = self.obstacles(&payer);
         if for_approval {

@@ -32,15 +32,18 @@ impl PaymentFile {
         Ok(())
     }
 
-    /// Adds a problem for each due row whose reference is used in all capitals or in all small letters. The chain
-    /// distinguishes the spellings, so it would pay the row again.
+    /// Adds a problem for each row to pay whose reference is used in another case. The chain would pay that row again.
     pub(super) fn check_spellings(&mut self, session: &Session) -> Result<(), Error> {
-        let due: Vec<_> = self.rows.iter().filter(|row| row.is_due()).collect();
-        for (position, used) in used_spellings(session, self.payer, due.iter().map(|row| &row.payment))? {
+        let due: Vec<_> = self.rows.iter().filter(|row| row.is_to_pay()).collect();
+        let payments: Vec<_> = due.iter().map(|row| row.payment.clone()).collect();
+        for (position, used) in used_spellings(session, self.payer, &payments)? {
             let used = excerpt(&used.to_string());
-            let message = format!(
-                "the reference was already used as {used}. Write it in that way, so that it is not paid twice"
-            );
+            let advice = match &due[position].outcome {
+                Outcome::Approved(id) => format!("Stop its request with `quorate inbox cancel {id}`"),
+                _ => "Write it in that way".to_owned(),
+            };
+            let message =
+                format!("the reference was already used as {used}. {advice}, so that it is not paid twice");
             self.problems.push(Problem::new(due[position].number, message));
         }
         Ok(())

@@ -3,7 +3,7 @@
 //! No list of names covers every language and export format, so the content decides. A cell is doubtful if it could be an
 //! address, an amount or an asset, and differs from its row's payment.
 
-use super::assets::{Currency, is_like_currency};
+use super::assets::{Currency, is_like_currency, is_usual_currency};
 use super::cells;
 use super::file::{PaymentFile, Problem};
 use super::header::{Role, column_letters};
@@ -30,7 +30,7 @@ enum Finding {
     Agrees,
     /// The cell could replace a part of the payment.
     Differs(Role),
-    /// The cell has a form such as `JPY`. It counts as an asset unless its column has other text and no paid asset, as names do.
+    /// The cell has a form such as `JPY`. It counts as an asset unless its column has other text and no known currency, as names do.
     Code,
     Text,
 }
@@ -88,7 +88,7 @@ impl PaymentFile {
                 columns.iter().filter(|(position, _)| !record.cell(*position).is_empty())
             {
                 let cell = record.cell(*position);
-                if assets.iter().any(|asset| asset.has_name(cell)) {
+                if is_usual_currency(cell) || assets.iter().any(|asset| asset.has_name(cell)) {
                     with_asset.insert(*position);
                 }
                 let (found, role) = match column.compare(cell, &self.rows[row].payment, &assets, notation) {
@@ -96,7 +96,7 @@ impl PaymentFile {
                     Finding::Differs(role) => (&mut doubts, role),
                     Finding::Code => (&mut codes, Role::Asset),
                     Finding::Text => {
-                        with_text.insert(*position);
+                        with_text.extend(cell.contains(char::is_alphanumeric).then_some(*position));
                         continue;
                     }
                 };

@@ -49,21 +49,19 @@ impl PaymentFile {
     ) -> Result<Requests<'a>, Error> {
         let is_public = matches!(board, Board::Public);
         let (inbox, mut found) = (Inbox::new(session, Some(board), Some(self.payer)), Vec::new());
-        let references: BTreeSet<_> = self.rows.iter().map(|row| folded(&row.payment.reference)).collect();
-        let shared = |request: &PaymentRequest| {
-            request
-                .payments()
-                .iter()
-                .filter(|payment| references.contains(&folded(&payment.reference)))
-                .count()
+        let references: BTreeSet<_> = self.rows.iter().map(|row| row.payment.reference.clone()).collect();
+        let folded_references: BTreeSet<_> = references.iter().map(folded).collect();
+        let shares_a_row = |request: &PaymentRequest| {
+            request.payments().iter().any(|payment| folded_references.contains(&folded(&payment.reference)))
         };
-        inbox.each_pending(self.payer, &|request| shared(request) > 0, &mut |reviewed| {
+        inbox.each_pending(self.payer, &shares_a_row, &mut |reviewed| {
             let author = reviewed.review.author;
             // Anybody can post on the chain's board, and a stranger's request must not hold up the file.
             if is_public && !reviewed.is_approver(author) && keys.iter().all(|key| key.public() != author) {
                 return;
             }
-            let others = reviewed.request.payments().len() - shared(&reviewed.request);
+            let payments = reviewed.request.payments().iter();
+            let others = payments.filter(|payment| !references.contains(&payment.reference)).count();
             if others > 0 {
                 self.warnings.push(format!(
                     "the request {} also has {others} payments that this file lacks, so this command does not submit it",

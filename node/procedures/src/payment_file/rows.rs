@@ -8,6 +8,7 @@ use super::sheet::{Line, Sheet};
 use super::text::excerpt;
 use crate::amounts::AssetArg;
 use crate::error::Error;
+use crate::references::folded;
 use crate::session::Session;
 use quorate_input::FileKind;
 use quorate_platform::files::read_bytes;
@@ -129,7 +130,7 @@ impl RowReader<'_, '_> {
 
     fn reference(&mut self, line: &Line) -> Result<IdempotencyKey, String> {
         let reference = cells::reference(&line.reference, self.sheet.is_encoding_guessed)?;
-        let first = *self.references.entry(reference.to_string().to_lowercase()).or_insert(line.number);
+        let first = *self.references.entry(folded(&reference)).or_insert(line.number);
         if first != line.number {
             let reference = excerpt(&line.reference);
             return Err(format!(

@@ -366,6 +366,9 @@ fn an_ignored_column_that_could_be_paid_is_a_problem_until_it_is_dismissed() {
             assert_eq!(problems(&with_column(name, cells, &[dismissed])), "", "{name}");
         }
     }
+    for cells in [["JPY", "see note"], ["PLN", "-"]] {
+        assert!(problems(&with_column("Cur", cells, &[])).contains("can also mean \"asset\""), "{cells:?}");
+    }
     assert_eq!(problems(&with_column("Betrag", ["6", "7"], &["Betrag"])), "");
     assert!(problems(&with_column("Net", ["5", "5"], &["Gross"])).contains("no column \"Gross\""));
 }

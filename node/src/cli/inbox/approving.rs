@@ -11,6 +11,7 @@ use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_platform::output::Output;
 use quorate_procedures::inbox::{Reviewed, Wanted};
+use quorate_sdk::requests::RequestState;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -92,9 +93,13 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
     }
     let keys = args.keys.open()?;
     let Membership { home, identity } = &args.member;
-    for item in items {
+    for (position, item) in items.into_iter().enumerate() {
         match item {
             Item::Request(mut reviewed) => {
+                // An earlier request may have used this one's references or funds.
+                if position > 0 {
+                    *reviewed = inbox.refresh(reviewed.request, reviewed.file)?;
+                }
                 inbox.note_rivals(&mut reviewed)?;
                 let question = "An approval cannot be taken back. Approve this request?";
                 session.user.confirm(&text::details(&reviewed.review), question)?;
@@ -127,7 +132,11 @@ pub(super) fn decline(args: &DeclineArgs, output: Output) -> Result<(), CliError
 pub(super) fn submit(args: &SubmitArgs, output: Output) -> Result<(), CliError> {
     let session = args.lookup.session(Terminal::new(output))?;
     let inbox = args.lookup.inbox(&session)?;
-    let submitted = inbox.submit(find(&inbox, &args.request)?)?;
+    let reviewed = find(&inbox, &args.request)?;
+    if reviewed.review.state == RequestState::Approved && !reviewed.review.warnings.is_empty() {
+        session.user.warn_or_ask(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
+    }
+    let submitted = inbox.submit(reviewed)?;
     print_request(&submitted, output)?;
     submitted.check_done()
 }

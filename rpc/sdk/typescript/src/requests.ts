@@ -19,7 +19,7 @@ export interface RequestedPayment {
   memo?: string | Uint8Array;
 }
 
-/** What the chain has recorded under a payment's reference. */
+/** The status of a payment's reference on the chain. */
 export interface ReferenceState {
   /** The state. With `conflict`, the reference was used for a different payment. */
   state: "unused" | "paid" | "cancelled" | "conflict";

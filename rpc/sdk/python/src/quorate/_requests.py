@@ -38,7 +38,7 @@ def payment_json(payment: RequestedPayment) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class ReferenceState:
-    """What the chain has recorded under a payment's reference."""
+    """The status of a payment's reference on the chain."""
 
     #: The state. With `conflict`, the reference was used for a different payment.
     state: Literal["unused", "paid", "cancelled", "conflict"]

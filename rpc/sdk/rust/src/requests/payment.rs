@@ -1,4 +1,4 @@
-//! A payment with its reference, and what the chain has recorded under that reference.
+//! A payment with its reference, and the status of that reference on the chain.
 
 use crate::amount::AssetAmount;
 use crate::client::Client;
@@ -27,7 +27,7 @@ pub struct Payment {
     pub memo: Bytes<MEMO_BYTES_MAX>,
 }
 
-/// What the chain has recorded under a payment's reference.
+/// The status of a payment's reference on the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 #[non_exhaustive]
@@ -107,6 +107,27 @@ impl Client {
         let entries = self.reference_entries(payer, &references).await?;
         let states = payments.iter().zip(&entries);
         Ok(states.map(|(payment, entry)| ReferenceState::of(entry.as_ref(), payer, Some(payment))).collect())
+    }
+
+    /// Returns the position of each payment whose reference is used in all capitals or in all small letters, with that
+    /// spelling. The chain would pay `inv-1` after `INV-1`, although people mean the same payment.
+    ///
+    /// # Errors
+    /// Fails as [`Self::reference_states`] does.
+    pub async fn used_spellings(
+        &self,
+        payer: AccountId,
+        payments: &[Payment],
+    ) -> Result<Vec<(usize, IdempotencyKey)>, Error> {
+        let mut spellings = Vec::new();
+        for (position, payment) in payments.iter().enumerate() {
+            let own = payment.reference.to_string();
+            let others = [own.to_uppercase(), own.to_lowercase()].into_iter().filter(|other| *other != own);
+            spellings.extend(others.filter_map(|other| Some((position, other.parse().ok()?))));
+        }
+        let references: Vec<_> = spellings.iter().map(|(_, reference)| reference).collect();
+        let entries = self.reference_entries(payer, &references).await?;
+        Ok(spellings.into_iter().zip(entries).filter_map(|(used, entry)| entry.and(Some(used))).collect())
     }
 
     /// Returns the data entry of each reference.

@@ -216,6 +216,12 @@ impl Client {
                 None => warnings.push(format!("The symbol and issuer of the asset {asset} are unknown.")),
             }
         }
+        let remaining = request.terms.payments_from(standing.progress.used_parts);
+        if let Some((_, used)) = self.used_spellings(payer.address, remaining).await?.first() {
+            warnings.push(format!(
+                "A reference of this request was already used as \"{used}\". Check that the payment is not made twice."
+            ));
+        }
         if let Some(organisation) = self.awaiting_consent(payer, At::Latest).await? {
             warnings.push(Consent::warning(visible(payer.address), organisation));
         }
