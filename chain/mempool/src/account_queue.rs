@@ -144,6 +144,17 @@ impl Queue {
         self.find_end();
     }
 
+    /// Exchanges the transaction with this nonce for another, and returns it.
+    pub(super) fn replace(&mut self, nonce: Nonce, waiting: Waiting) -> Option<Waiting> {
+        let added = waiting.bytes();
+        let replaced = std::mem::replace(self.waiting.get_mut(&nonce)?, waiting);
+        self.bytes = self.bytes + added - replaced.bytes();
+        if nonce >= self.end {
+            self.gapped_bytes = self.gapped_bytes + added - replaced.bytes();
+        }
+        Some(replaced)
+    }
+
     /// Removes a transaction that will not be committed. Those with higher nonces then wait behind the gap.
     pub(super) fn remove(&mut self, nonce: Nonce) -> Option<Waiting> {
         let waiting = self.waiting.remove(&nonce)?;

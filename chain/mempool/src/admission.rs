@@ -5,7 +5,8 @@ use crate::account_queue::{Queue, Waiting};
 use crate::claim::Claim;
 use crate::eviction::Victims;
 use crate::limits::Limits;
-use quorate_types::ids::{Height, Nonce, TimestampMs};
+use crate::round_robin::Place;
+use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs};
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::Transaction;
 
@@ -17,8 +18,8 @@ pub enum Refused {
     Duplicate,
     /// The mempool holds another transaction of the same account with this nonce.
     #[error(
-        "the mempool already has another transaction from this account with nonce {0}, and it cannot be \
-         replaced"
+        "the mempool already has another transaction from this account with nonce {0}, and this one cannot \
+         replace it"
     )]
     NonceTaken(Nonce),
     /// The nonce has been used, or is too far ahead.
@@ -91,7 +92,8 @@ impl Mempool {
     }
 
     /// Adds a validated transaction, and returns the transactions that were evicted to make room for it.
-    /// `next` is the account's next nonce in the last committed state.
+    /// `next` is the account's next nonce in the last committed state. An Ethereum transaction replaces a pending
+    /// one with its nonce and a lower fee.
     ///
     /// The transaction has no share of blocks. It takes turns with other such transactions, in the space that
     /// those from [`Self::take_in_with`] leave.
@@ -138,18 +140,49 @@ impl Mempool {
             let used = self.change(account, |queue| queue.advance(next));
             self.forget(used.unwrap_or_default());
         }
-        let (gapped, victims) = self.find_place(&transaction, claim.as_ref(), next)?;
-        let displaced = self.make_room(account, transaction.bytes().len(), gapped, victims);
+        let held = self.with_nonce(account, nonce).map_or(0, |rival| rival.bytes().len());
+        let growth = transaction.bytes().len().saturating_sub(held);
+        let displaced = match self.find_place(&transaction, claim.as_ref(), next)? {
+            (gapped, Some(victims)) => self.make_room(account, growth, gapped, victims),
+            (_, None) => Vec::new(),
+        };
         self.bytes += transaction.bytes().len();
         self.ids.insert(id, (account, nonce));
+        #[cfg(feature = "v0_5")]
+        self.ethereum_ids.extend(crate::ethereum::hash(&transaction).map(|hash| (hash, id)));
         let arrival = self.arrivals.push(now, transaction.clone());
         if valid_until != Height::ZERO {
             self.expiries.insert((valid_until, arrival));
         }
         self.accounts.entry(account).or_insert_with(|| Queue::new(next));
         let waiting = Waiting { transaction, arrival, claim: claim.map(Box::new) };
-        self.change(account, |queue| queue.insert(nonce, waiting));
+        if self.with_nonce(account, nonce).is_some() {
+            self.replace(account, nonce, waiting);
+        } else {
+            self.change(account, |queue| queue.insert(nonce, waiting));
+        }
         Ok(displaced)
+    }
+
+    /// Puts a transaction in the place of the one with its nonce. Removing that one first would open a nonce gap, and
+    /// visit all later transactions of the account.
+    fn replace(&mut self, account: AccountId, nonce: Nonce, waiting: Waiting) {
+        let Some(queue) = self.accounts.get_mut(&account) else { return };
+        let share = queue.share();
+        self.arrivals.set_ready(waiting.arrival, nonce < queue.end());
+        let Some(replaced) = queue.replace(nonce, waiting) else { return };
+        match queue.place.filter(|_| queue.ready() == Some(nonce)) {
+            Some(Place::Line(_)) => queue.line_up(account, false, &mut self.turns, &mut self.fair),
+            // The account's transactions must not count as includable before the new one has been checked.
+            Some(place @ Place::Aside(_)) => {
+                self.turns.leave(place);
+                queue.place = Some(self.turns.step_aside_first(account));
+            }
+            None => {}
+        }
+        self.shares.change(account, &share, &queue.share());
+        self.dropped.remember(&replaced.transaction);
+        self.forget([replaced]);
     }
 
     /// Returns whether [`Self::take_in`] would accept the transaction, without changing the mempool.
@@ -170,23 +203,34 @@ impl Mempool {
         self.find_place(transaction, Some(&claim), next).map(drop)
     }
 
-    /// Checks that the nonce is free and that there is room. Returns whether an earlier nonce is missing, and
-    /// which transactions may be evicted.
+    /// Checks that the nonce is free or outbid, and that there is room. Returns whether an earlier nonce is missing,
+    /// and which transactions may be evicted. A replacement that fits in its rival's place evicts none.
     fn find_place(
         &self,
         transaction: &Transaction,
         claim: Option<&Claim>,
         next: Nonce,
-    ) -> Result<(bool, Victims), Refused> {
+    ) -> Result<(bool, Option<Victims>), Refused> {
         let (account, nonce) = (transaction.body().account, transaction.body().nonce);
-        if let Some(waiting) = self.with_nonce(account, nonce) {
-            let is_there = waiting.is_another_form_of(transaction);
+        let missing = self.missing_nonce(account).unwrap_or(next);
+        let (gapped, bytes) = (nonce > missing, transaction.bytes().len());
+        let rival = self.with_nonce(account, nonce);
+        #[cfg(feature = "v0_5")]
+        let rival = match rival.filter(|rival| crate::ethereum::outbids(transaction, rival)) {
+            Some(outbid)
+                if self.has_bytes_for(account, bytes.saturating_sub(outbid.bytes().len()), gapped) =>
+            {
+                return Ok((gapped, None));
+            }
+            Some(_) => None,
+            None => rival,
+        };
+        if let Some(rival) = rival {
+            let is_there = rival.is_another_form_of(transaction);
             return Err(if is_there { Refused::Duplicate } else { Refused::NonceTaken(nonce) });
         }
-        let missing = self.accounts.get(&account).map_or(next, Queue::end);
-        let gapped = nonce > missing;
-        match self.find_room(account, transaction.bytes().len(), gapped, claim) {
-            Some(victims) => Ok((gapped, victims)),
+        match self.find_room(account, bytes, gapped, nonce == next, claim) {
+            Some(victims) => Ok((gapped, Some(victims))),
             None if gapped => Err(Refused::Gapped { missing, found: nonce }),
             None => Err(Refused::Full),
         }

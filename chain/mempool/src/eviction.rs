@@ -21,17 +21,19 @@ pub(super) struct Victims {
 
 impl Mempool {
     /// Checks whether a transaction of this account and length fits, and returns which others may be evicted
-    /// for it. `gapped` states whether it would wait behind a missing nonce.
+    /// for it. `gapped` states whether it would wait behind a missing nonce, and `is_next` whether it has the
+    /// account's next nonce.
     pub(super) fn find_room(
         &self,
         account: AccountId,
         bytes: usize,
         gapped: bool,
+        is_next: bool,
         claim: Option<&Claim>,
     ) -> Option<Victims> {
         let queue = self.accounts.get(&account);
         let (own, share) = queue.map_or((0, Share::default()), |queue| (queue.bytes(), queue.share()));
-        let rank = match queue.and_then(|queue| queue.place) {
+        let rank = match queue.and_then(|queue| queue.place).filter(|_| !is_next) {
             _ if gapped => Some(Rank::Gapped),
             Some(Place::Aside(_)) => Some(Rank::Aside),
             Some(Place::Line(_)) => Some(Rank::Behind),
@@ -62,6 +64,15 @@ impl Mempool {
             None => self.can_free(own_group, excess) || self.may_displace_long(bytes),
         };
         fits.then_some(own_group)
+    }
+
+    /// Checks whether one of an account's transactions can grow by this many bytes without an eviction.
+    #[cfg(feature = "v0_5")]
+    pub(super) fn has_bytes_for(&self, account: AccountId, growth: usize, gapped: bool) -> bool {
+        let fits = |used: usize, limit: usize| growth <= limit.saturating_sub(used);
+        fits(self.bytes, self.limits.bytes_max)
+            && fits(self.accounts.get(&account).map_or(0, Queue::bytes), self.limits.account_bytes_max())
+            && (!gapped || fits(self.shares.total().gapped.bytes, self.limits.gapped_bytes_max()))
     }
 
     /// Evicts transactions until one that has passed [`Self::find_room`] fits, and returns them.

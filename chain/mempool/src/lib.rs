@@ -7,8 +7,8 @@
 //! The caller has already checked each transaction's form, authorisation and signatures. The number and the
 //! size of transactions are limited in total, per account, and for those that wait behind a missing nonce.
 //! Committed transactions are removed at once, expired ones when their last valid height passes, and all
-//! others after [`Limits::age_max_ms`]. The mempool never replaces a pending transaction, because there are
-//! no fees by which to choose and another validator may hold the first one. The task that owns the mempool
+//! others after [`Limits::age_max_ms`]. Only an Ethereum transaction can be replaced, by one that offers a higher
+//! fee. A native one has no fee by which all nodes could choose the same one. The task that owns the mempool
 //! can remove a transaction that has become invalid.
 //!
 //! A full mempool evicts the transactions that are furthest from inclusion. First come those behind a nonce
@@ -34,6 +34,7 @@
 //! | --- | --- |
 //! | `admission.rs` `limits.rs` | which transactions are accepted, and how many |
 //! | `account_queue.rs` | the transactions of one account |
+//! | `ethereum.rs` | the hashes and fees of Ethereum transactions |
 //! | `claim.rs` | the cost of a transaction, and whose share pays for it |
 //! | `fair_order.rs` `usage.rs` | the order of the accounts by shares, and the block space that each has received |
 //! | `round_robin.rs` | the order of the accounts by the time for which they have waited |
@@ -51,6 +52,8 @@ mod backlog;
 mod block_selection;
 mod claim;
 mod dropped;
+#[cfg(feature = "v0_5")]
+mod ethereum;
 mod eviction;
 mod eviction_order;
 mod fair_order;
@@ -84,6 +87,9 @@ pub struct Mempool {
     limits: Limits,
     accounts: HashMap<AccountId, Queue>,
     ids: HashMap<TransactionId, (AccountId, Nonce)>,
+    /// The ids of the Ethereum transactions, by their Keccak-256 hashes.
+    #[cfg(feature = "v0_5")]
+    ethereum_ids: HashMap<quorate_types::Word, TransactionId>,
     turns: Turns,
     fair: FairOrder,
     shares: Shares,
@@ -116,6 +122,8 @@ impl Mempool {
             limits,
             accounts: HashMap::new(),
             ids: HashMap::new(),
+            #[cfg(feature = "v0_5")]
+            ethereum_ids: HashMap::new(),
             turns: Turns::default(),
             fair: FairOrder::default(),
             shares: Shares::default(),
@@ -191,6 +199,13 @@ impl Mempool {
         self.accounts.get(&account).into_iter().flat_map(Queue::transactions)
     }
 
+    /// Returns the first nonce of an account that is neither committed nor pending, if it has pending transactions. Those
+    /// with higher nonces wait behind this gap.
+    #[must_use]
+    pub fn missing_nonce(&self, account: AccountId) -> Option<Nonce> {
+        self.accounts.get(&account).map(Queue::end)
+    }
+
     /// Returns a transaction that recently left the mempool without being committed. It may have been submitted again.
     #[must_use]
     pub fn dropped(&self, id: TransactionId) -> Option<&Transaction> {
@@ -221,6 +236,10 @@ impl Mempool {
     fn forget(&mut self, left: impl IntoIterator<Item = Waiting>) {
         for Waiting { transaction, arrival, .. } in left {
             self.ids.remove(&transaction.id());
+            #[cfg(feature = "v0_5")]
+            if let Some(hash) = ethereum::hash(&transaction) {
+                self.ethereum_ids.remove(&hash);
+            }
             if !self.excused.is_empty() {
                 self.excused.remove(&transaction.id());
             }
@@ -324,10 +343,23 @@ impl Mempool {
     /// Removes the transactions of the block committed at `height`, other transactions with the same nonces,
     /// and transactions that have expired.
     pub fn committed(&mut self, height: Height, transactions: &[Transaction]) {
+        self.committed_with(height, transactions, |_| None);
+    }
+
+    /// Processes a block like [`Self::committed`]. If a transaction has used the nonce of another pending one, `claim_of`
+    /// gives the claim that is charged. Otherwise a sender could replace a costly transaction with a cheap one once it
+    /// is proposed.
+    pub fn committed_with(
+        &mut self,
+        height: Height,
+        transactions: &[Transaction],
+        claim_of: impl Fn(&Transaction) -> Option<Claim>,
+    ) {
         for transaction in transactions {
             let body = transaction.body();
-            if let Some(claim) = self.accounts.get(&body.account).and_then(|queue| queue.claim(body.nonce)) {
-                self.fair.charge(claim);
+            if let Some(&held) = self.accounts.get(&body.account).and_then(|queue| queue.claim(body.nonce)) {
+                let own = if self.contains(transaction.id()) { None } else { claim_of(transaction) };
+                self.fair.charge(&own.unwrap_or(held));
             }
             let used = self.change(body.account, |queue| queue.advance(body.nonce.next()));
             let used = used.unwrap_or_default();

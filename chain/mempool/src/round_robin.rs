@@ -11,7 +11,7 @@ pub(super) enum Place {
     /// The account is in the round robin. As far as the mempool knows, its next transaction can be included.
     Line(u64),
     /// The account is deferred, because its next transaction cannot be included in a block at present.
-    Aside(u64),
+    Aside(i64),
 }
 
 /// The order in which accounts contribute transactions to blocks. A new account, or one that has just
@@ -20,8 +20,8 @@ pub(super) enum Place {
 pub(super) struct Turns {
     line: BTreeMap<u64, AccountId>,
     /// The accounts whose next transaction cannot be included in a block at present, starting with the one
-    /// that was checked longest ago.
-    aside: BTreeMap<u64, AccountId>,
+    /// that was checked longest ago. Those whose transaction has been replaced since then have negative keys.
+    aside: BTreeMap<i64, AccountId>,
     /// The accounts in the round robin whose next transaction exceeds `SHORT_BYTES_MAX`, with its size in
     /// bytes.
     long: BTreeMap<u64, (AccountId, usize)>,
@@ -48,7 +48,14 @@ impl Turns {
     }
 
     pub(super) fn step_aside(&mut self, account: AccountId) -> Place {
-        let place = self.next();
+        let place = self.next() as i64;
+        self.aside.insert(place, account);
+        Place::Aside(place)
+    }
+
+    /// Defers an account whose next transaction has been replaced. It is checked again before most others.
+    pub(super) fn step_aside_first(&mut self, account: AccountId) -> Place {
+        let place = i64::MIN + self.next() as i64;
         self.aside.insert(place, account);
         Place::Aside(place)
     }
@@ -69,8 +76,14 @@ impl Turns {
         self.line.values().copied()
     }
 
+    /// Returns the deferred accounts in the order in which they are checked again. Those with an unchecked replacement
+    /// alternate with the others, so that neither kind can keep the other waiting.
     pub(super) fn aside(&self) -> impl Iterator<Item = AccountId> {
-        self.aside.values().copied()
+        let (mut due, mut other) = (self.aside.range(0..), self.aside.range(..0));
+        std::iter::from_fn(move || {
+            std::mem::swap(&mut due, &mut other);
+            due.next().or_else(|| other.next()).map(|(_, account)| *account)
+        })
     }
 
     /// Returns the total size of the accounts' next transactions in the round robin that exceed
@@ -82,5 +95,20 @@ impl Turns {
     /// Returns the account that most recently joined the round robin with a long transaction.
     pub(super) fn last_long(&self) -> Option<AccountId> {
         self.long.last_key_value().map(|(_, (account, _))| *account)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replacements_take_only_every_second_check_of_a_deferred_account() {
+        let mut turns = Turns::default();
+        for byte in 0..5 {
+            let step = if byte < 2 { Turns::step_aside } else { Turns::step_aside_first };
+            step(&mut turns, AccountId([byte; 32]));
+        }
+        assert_eq!(turns.aside().map(|account| account.0[0]).collect::<Vec<_>>(), [2, 0, 3, 1, 4]);
     }
 }

@@ -97,7 +97,7 @@ fn a_genesis_document_enables_contracts_and_an_ethereum_transaction_waits_for_it
     let spent = chain.commit(0, &wallet.sign(None, 1_600_000, &[0xfe]));
     let (waiting, other) = (wallet.draft(None, 180_000, &[]), wallet.draft(None, 60_000, &[]));
     assert_eq!(submit(waiting.clone()), Ok(()));
-    assert!(submit(other).is_err(), "a waiting transaction is never replaced");
+    assert!(submit(other).is_err(), "only a higher fee replaces a waiting transaction");
     assert_eq!(chain.commit(0, &waiting).height, Height(spent.height.0 + 1));
 }
 

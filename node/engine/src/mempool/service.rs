@@ -9,6 +9,7 @@ mod links;
 mod overdue;
 mod probes;
 mod queries;
+mod replacement_rate;
 mod submission_gate;
 mod write_throttle;
 
@@ -28,6 +29,7 @@ use quorate_mempool::{Limits, Mempool};
 use quorate_types::execution::{Admission, InvalidTransaction};
 use quorate_types::state::StateReader;
 use quorate_types::{AccountId, Height, Nonce, TimestampMs, Transaction, TransactionId};
+use replacement_rate::ReplacementRate;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
@@ -61,6 +63,7 @@ pub(crate) struct MempoolService {
     early_since: Option<Instant>,
     pace: WriteThrottle,
     gate: SubmissionGate,
+    replacements: ReplacementRate,
     overdue: OverdueSearch,
     probes: Probes,
     links: Links,
@@ -96,6 +99,7 @@ impl MempoolService {
             early_since: None,
             pace: WriteThrottle::new(),
             gate: SubmissionGate::new(),
+            replacements: ReplacementRate::default(),
             overdue: OverdueSearch::default(),
             probes: Probes::default(),
             pending: false,

@@ -1,6 +1,7 @@
 //! Keeps the mempool in step with the commits of the executor's thread (R62).
 
 use super::MempoolService;
+use super::block_space::claim;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::messages::Committed;
@@ -25,7 +26,8 @@ impl MempoolService {
         self.tip = state;
         let (block, height) = (&committed.block, self.height());
         self.committed_transactions += block.transactions.len() as u64;
-        self.pool.committed(height, &block.transactions);
+        self.pool
+            .committed_with(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
         self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
         self.pace.committed(block, written);
         self.review_probes(block);

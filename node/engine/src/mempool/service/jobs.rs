@@ -2,6 +2,7 @@
 
 use super::block_space::{BlockSpace, claim};
 use super::governance_queue::{COPIES_MAX, Subject};
+use super::replacement_rate::Sender;
 use super::{MempoolService, next_nonce, quota_time};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
@@ -181,9 +182,29 @@ impl MempoolService {
         self.gate.above_budget()
     }
 
+    /// Checks whether this is an Ethereum transaction whose nonce another pending transaction has.
+    fn has_rival(&self, transaction: &Transaction) -> bool {
+        let pending = || self.pool.with_nonce(transaction.body().account, transaction.body().nonce);
+        transaction.ethereum_raw().is_some() && pending().is_some_and(|pending| pending != transaction)
+    }
+
+    /// Inserts a client's transaction, unless it is a replacement beyond its sender's rate.
+    fn insert_submitted(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+        if !self.has_rival(&transaction) {
+            return self.insert_within_budget(transaction);
+        }
+        let (bytes, now) = (transaction.bytes().len(), Instant::now());
+        let sender =
+            Sender::new(claim(&self.tip, &transaction)?.organisation(), transaction.body().account, bytes);
+        self.replacements.check(sender, now)?;
+        self.insert_within_budget(transaction)?;
+        self.replacements.charge(sender, bytes, now);
+        Ok(())
+    }
+
     /// Inserts a client's transaction, unless the node is short of memory and its organisation's allowance is
     /// used up. An admin's freeze and a governance proposal need no allowance.
-    fn insert_submitted(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+    fn insert_within_budget(&mut self, transaction: Transaction) -> Result<(), Rejection> {
         if !self.gate.is_limiting() || transaction.is_decision() || self.pool.contains(transaction.id()) {
             return self.insert_one(transaction);
         }
@@ -214,7 +235,11 @@ impl MempoolService {
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
             self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
+        let (account, is_replacement) = (transaction.body().account, self.has_rival(&transaction));
         let displaced = self.pool.take_in_with(transaction, claim, next, pool_time())?;
+        if is_replacement {
+            self.withdraw_probes_of(account);
+        }
         if let Some(subject) = subject {
             self.decisions.push(id, subject, &self.pool);
         }

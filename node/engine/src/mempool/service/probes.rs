@@ -12,7 +12,7 @@ use crate::network::transaction_broadcast::is_common;
 use crate::network::wire_format::BATCH_BYTES_MAX;
 use quorate_mempool::Chance;
 use quorate_types::execution::Admission;
-use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
+use quorate_types::{AccountId, Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
 /// The maximum number of an account's uncommitted transactions that may precede a probe, which is a
@@ -48,8 +48,17 @@ impl MempoolService {
         if is_crowded {
             self.probes.paused_until = Some(Instant::now() + CROWDED_FOR);
         }
+        self.keep_probes(|this, id| !is_crowded && this.path_to_probe(id).is_some());
+    }
+
+    /// Withdraws the probes of an account that has replaced a transaction. The primary may hold either of the two.
+    pub(super) fn withdraw_probes_of(&mut self, account: AccountId) {
+        self.keep_probes(|this, id| this.pool.get(id).is_some_and(|probe| probe.body().account != account));
+    }
+
+    fn keep_probes(&mut self, is_kept: impl Fn(&Self, TransactionId) -> bool) {
         for id in std::mem::take(&mut self.probes.offered) {
-            if !is_crowded && self.path_to_probe(id).is_some() {
+            if is_kept(self, id) {
                 self.probes.offered.push(id);
             } else {
                 let _ = self.links.probes.try_send(Probe::Blocked(id));
@@ -120,6 +129,17 @@ mod tests {
             [Some(vec![]), Some(ids[..last].to_vec()), None]
         );
         assert_eq!(holding(&all[1..3]).mempool.path_to_probe(ids[2]), None);
+    }
+
+    #[test]
+    fn a_replacement_withdraws_only_the_probes_of_its_account() {
+        let one = transaction(0, 1);
+        let mut node = holding(std::slice::from_ref(&one));
+        node.mempool.offer_probe(one.id());
+        node.mempool.withdraw_probes_of(AccountId([9; 32]));
+        assert_eq!((node.probes.try_recv().is_ok(), node.probes.len()), (true, 0));
+        node.mempool.withdraw_probes_of(one.body().account);
+        assert_eq!(node.probes.try_recv(), Ok(Probe::Blocked(one.id())));
     }
 
     #[test]

@@ -1,0 +1,112 @@
+//! Tests of the replacement of Ethereum transactions, and of their lookup by hash.
+
+use super::*;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, Roles};
+use quorate_types::{Address, Word};
+use std::collections::BTreeMap;
+
+const SENDER: Address = Address([1; 20]);
+
+/// Returns a legacy contract creation with `input` bytes of code. The mempool does not verify its signature.
+fn offer(nonce: u8, fee: u8, input: u8) -> Transaction {
+    let number = |value| if value == 0 { 0x80 } else { value };
+    let start = [0xc9 + input, number(nonce), number(fee), 1, 0x80, 0x80, 0x80 + input];
+    let raw = [&start[..], &vec![0xff; input.into()], &[37, 1, 1]].concat();
+    Transaction::wrap_ethereum(ChainId([1; 32]), SENDER, &raw).unwrap()
+}
+
+fn hash(transaction: &Transaction) -> Word {
+    Word::keccak(transaction.ethereum_raw().unwrap())
+}
+
+#[test]
+fn c32_only_a_higher_fee_replaces_an_ethereum_transaction() {
+    let (mut pool, first, higher) = (small(), offer(1, 5, 0), offer(1, 6, 0));
+    pool.insert(first.clone(), Nonce(0), NOW).unwrap();
+    let body = TransactionBody { account: SENDER.account(), ..transaction(1, 1, 0).body().clone() };
+    let native = Transaction::sign(body, ChainId([1; 32]), &[&SecretKey::from_seed(&[1; 32])]).unwrap();
+    for other in [offer(1, 4, 0), offer(1, 5, 2), native.clone()] {
+        assert_eq!(pool.insert(other, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+    }
+    assert_eq!(pool.check(&higher, Nonce(0)), Ok(()));
+    assert_eq!(pool.take_in(higher.clone(), Nonce(0), NOW), Ok(Vec::new()));
+    assert_eq!((pool.dropped(first.id()), pool.ethereum_transaction(hash(&first))), (Some(&first), None));
+    assert_eq!(pool.insert(first, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+
+    pool.remove(higher.id());
+    pool.insert(native, Nonce(0), NOW).unwrap();
+    assert_eq!(pool.insert(higher, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+}
+
+#[test]
+fn a_replacement_in_a_full_mempool_must_fit_into_its_rival_s_place() {
+    let bytes_max = 3 * offer(1, 0, 0).bytes().len() + 10;
+    let mut pool = Mempool::new(Limits { transactions_max: 3, bytes_max, ..Limits::default() });
+    (1..4).for_each(|nonce| pool.insert(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
+    assert!(pool.insert(offer(1, 1, 11), Nonce(0), NOW).is_err());
+    assert_eq!(pool.with_nonce(SENDER.account(), Nonce(1)), Some(&offer(1, 0, 0)));
+    assert_eq!(pool.take_in(offer(1, 1, 10), Nonce(0), NOW), Ok(Vec::new()));
+}
+
+#[test]
+fn a_deferred_account_stays_so_after_a_replacement_but_is_checked_first() {
+    let (mut pool, next) = (Mempool::new(Limits::default()), |_| Some(Nonce(0)));
+    (0..=u8::MAX).for_each(|from| pool.insert(transaction(from, 0, 0), Nonce(0), NOW).unwrap());
+    (0..3).for_each(|nonce| pool.insert(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
+    assert!(!pool.upcoming(Height(1), next, |_| Chance::None).any);
+    let replacement = offer(0, 1, 0);
+    pool.insert(replacement.clone(), Nonce(0), NOW).unwrap();
+    assert!(!pool.fills(1, usize::MAX));
+    let chance = |one: &Transaction| if *one == replacement { Chance::Due } else { Chance::None };
+    assert!(pool.upcoming(Height(1), next, chance).any);
+}
+
+#[test]
+fn a_replacement_of_the_next_transaction_evicts_deferred_ones() {
+    let (other, first) = (transaction(1, 0, 0), offer(0, 0, 0));
+    let mut pool =
+        Mempool::new(Limits { bytes_max: other.bytes().len() + first.bytes().len(), ..Limits::default() });
+    [other, first].into_iter().for_each(|one| pool.insert(one, Nonce(0), NOW).unwrap());
+    assert!(!pool.upcoming(Height(1), |_| Some(Nonce(0)), |_| Chance::None).any);
+    pool.insert(offer(0, 1, 10), Nonce(0), NOW).unwrap();
+    assert_eq!(pool.of_account(SENDER.account()).collect::<Vec<_>>(), [&offer(0, 1, 10)]);
+}
+
+#[test]
+fn the_committed_transaction_is_charged_and_not_its_replacement() {
+    let (mut pool, parameters) = (small(), Parameters::default());
+    let (payer, costly, cheap) = (Account::new(None, Roles::MEMBER), offer(0, 0, 0), offer(0, 1, 0));
+    let whole_block = Claim::new(&costly, &payer, parameters.block_work_max, &parameters);
+    pool.take_in_with(costly.clone(), whole_block, Nonce(0), NOW).unwrap();
+    pool.take_in_with(cheap.clone(), Claim::new(&cheap, &payer, 1, &parameters), Nonce(0), NOW).unwrap();
+    pool.committed_with(Height(1), &[costly], |_| Some(whole_block));
+    assert!(pool.is_empty() && !pool.fair.had_room);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(32), ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_highest_offer_for_each_nonce_is_kept_and_counted(
+        offers in prop::collection::vec((0u8..6, 0u8..20, 0u8..40), 1..40),
+    ) {
+        let (mut pool, mut best) = (Mempool::new(Limits::default()), BTreeMap::new());
+        for (nonce, fee, input) in offers {
+            let (new, is_best) = (offer(nonce, fee, input), best.get(&nonce).is_none_or(|(old, _)| fee > *old));
+            prop_assert_eq!(pool.insert(new.clone(), Nonce(0), NOW).is_ok(), is_best);
+            if is_best {
+                best.insert(nonce, (fee, new));
+            }
+            let all: Vec<_> = best.values().map(|(_, transaction)| transaction.clone()).collect();
+            let (ready, gapped) = all.split_at((0u8..).take_while(|nonce| best.contains_key(nonce)).count());
+            let bytes = |some: &[Transaction]| some.iter().map(|one| one.bytes().len()).sum::<usize>();
+            prop_assert_eq!((pool.len(), pool.ethereum_ids.len(), pool.bytes()), (all.len(), all.len(), bytes(&all)));
+            prop_assert_eq!((pool.oldest().count(), pool.shares.total().gapped.bytes), (ready.len(), bytes(gapped)));
+            prop_assert!(all.iter().all(|one| pool.ethereum_transaction(hash(one)) == Some(one)));
+            prop_assert_eq!(pool.batch(Height(1), 100, 1 << 20, |_| Some(Nonce(0)), |_| true), ready);
+        }
+    }
+}
