@@ -17,6 +17,7 @@
 //! | `old_index.rs` | the previous index, from which a pruned node takes its oldest state for a rebuild |
 //! | `indexer.rs`, `past_tree.rs`, `terms.rs` | the entries that a block causes |
 //! | `logs.rs` | the logs of a transaction, including those derived from native transfers |
+//! | `legacy_form.rs` | a native transaction as a legacy Ethereum transaction, whose hash is a search term |
 //! | `keys.rs` | the tables and their keys |
 //! | `memory.rs` | the shares of the memory limit |
 //! | `store/` | the ordered key-value store |
@@ -26,6 +27,8 @@ mod error;
 mod follower;
 mod indexer;
 mod keys;
+#[cfg(feature = "v0_5")]
+mod legacy_form;
 #[cfg(feature = "v0_5")]
 pub mod logs;
 mod memory;
@@ -38,6 +41,8 @@ mod terms;
 
 pub use error::HistoryError;
 pub use follower::Follower;
+#[cfg(feature = "v0_5")]
+pub use legacy_form::LegacyForm;
 pub use old_index::set_aside;
 #[cfg(feature = "v0_5")]
 pub use query::LogBlocks;

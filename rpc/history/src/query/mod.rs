@@ -3,6 +3,8 @@
 #[cfg(feature = "v0_5")]
 mod actions;
 mod blocks;
+#[cfg(feature = "v0_5")]
+mod legacy_hash;
 mod lists;
 #[cfg(feature = "v0_5")]
 mod log_blocks;

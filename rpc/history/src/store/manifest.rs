@@ -12,9 +12,9 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 /// The version of the files, of `keys.rs` and of the transactions' entries. An index with another version is rebuilt.
-const FORMAT: u32 = 4;
-/// The version of release 0.5.0, which differs only in the transactions' entries. Its lists and states are still read, because
-/// a pruned node needs its oldest state for the rebuild.
+const FORMAT: u32 = 5;
+/// The version of release 0.5.0. The versions since then differ only in the transactions' entries. Their lists and states are
+/// still read, because a pruned node needs its oldest state for the rebuild.
 const EARLIER_FORMAT: u32 = 3;
 pub(crate) const NAME: &str = "manifest";
 
@@ -65,7 +65,7 @@ fn read_with_format(disk: &dyn Disk, directory: &Path) -> Result<(u32, Coverage,
     let mut bytes = vec![0; file.len()? as usize];
     read_exact_at(file.as_ref(), 0, &mut bytes).map_err(|error| unopened("its manifest", error))?;
     match unseal(&bytes).and_then(|bytes| <(u32, Coverage, Vec<RunId>)>::try_from_slice(bytes).ok()) {
-        Some(manifest @ (FORMAT | EARLIER_FORMAT, ..)) => Ok(manifest),
+        Some(manifest @ (EARLIER_FORMAT..=FORMAT, ..)) => Ok(manifest),
         _ => Err(HistoryError::Unusable("its manifest is damaged or from another release".to_owned())),
     }
 }

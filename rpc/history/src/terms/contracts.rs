@@ -2,7 +2,7 @@
 
 use super::Term;
 use crate::keys::short_hash;
-use crate::logs;
+use crate::{LegacyForm, logs};
 use quorate_types::contracts::TRANSFER_TOPIC;
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{Address, Transaction, Word};
@@ -35,6 +35,11 @@ impl Term {
         Self(short_hash(36, &[&address.0]))
     }
 
+    /// Returns the search term for the native transaction whose [`LegacyForm`] has this hash.
+    pub(crate) fn legacy_hash(hash: Word) -> Self {
+        Self(short_hash(37, &[&hash.0]))
+    }
+
     /// Returns the search term for transactions in which a call moved the asset at `token` from or to `holder`, whatever the net
     /// effect.
     pub(crate) fn call_transfer(token: Address, holder: Address) -> Self {
@@ -54,7 +59,8 @@ impl Term {
             transfers.filter(|log| !log.address.is_asset() && log.topics.first() == Some(&TRANSFER_TOPIC));
         let holders = transfers.flat_map(|log| log.topics.iter().skip(1).take(2));
         let holders = holders.map(|topic| Self::token_holder(Address::from_word(*topic)));
-        addresses.into_iter().map(Self::contract).chain(logs).chain(holders).collect()
+        let hash = LegacyForm::new(transaction, receipt).map(|form| Self::legacy_hash(form.hash()));
+        addresses.into_iter().map(Self::contract).chain(logs).chain(holders).chain(hash).collect()
     }
 
     /// Returns the search terms for logs that are stored once per block, because log queries read whole

@@ -1,0 +1,79 @@
+//! The legacy Ethereum transaction as which a native one is shown (C34).
+//!
+//! go-ethereum ignores a transaction's `hash` and computes it from the other fields. The signature's `s` therefore
+//! carries the transaction's id, which makes that hash unique, and the index finds the transaction by it.
+
+use crate::logs;
+use alloy_rlp::Encodable;
+use quorate_types::receipt::Receipt;
+use quorate_types::{Address, Instruction, Transaction, Word};
+
+/// The gas limit that is shown without a contract call. Tools such as Foundry cannot replay a block that has a
+/// transaction with a lower limit.
+const INTRINSIC_GAS: u64 = 21_000;
+
+/// The fields of the legacy transaction. Its gas price is 0.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct LegacyForm<'a> {
+    /// The sender's nonce.
+    pub nonce: u64,
+    /// The sum of the calls' gas limits, or 21,000 without a call.
+    pub gas: u64,
+    /// The target of the first call, or else the address of the first log.
+    pub to: Address,
+    /// The value of the first call.
+    pub value: u128,
+    /// The input of the first call.
+    pub input: &'a [u8],
+    /// The signature's `s`: the transaction's id without its two highest bits, so that it is in the range of EIP-2.
+    pub s: Word,
+}
+
+impl<'a> LegacyForm<'a> {
+    /// The signature's `v`.
+    pub const V: u64 = 27;
+    /// The signature's `r`. No point of the curve has this x coordinate, so no tool can recover a false sender.
+    pub const R: u128 = 5;
+
+    /// Returns `None` for an Ethereum transaction, and for one that has neither a contract call nor a log.
+    #[must_use]
+    pub fn new(transaction: &'a Transaction, receipt: &Receipt) -> Option<Self> {
+        if transaction.ethereum_raw().is_some() {
+            return None;
+        }
+        let (nonce, mut s) = (transaction.body().nonce.0, Word(transaction.id().0));
+        s.0[0] &= 0x3f;
+        for step in transaction.body().instructions.iter() {
+            if let Instruction::CallContract { address, value, input, .. } = &step.instruction {
+                return Some(Self {
+                    nonce,
+                    gas: transaction.gas_limit(),
+                    to: *address,
+                    value: value.0,
+                    input,
+                    s,
+                });
+            }
+        }
+        let to = logs::of_receipt(receipt).next()?.address;
+        Some(Self { nonce, gas: INTRINSIC_GAS, to, value: 0, input: &[], s })
+    }
+
+    /// Returns the RLP encoding.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
+        let s = &self.s.0[self.s.0.iter().take_while(|byte| **byte == 0).count()..];
+        let fields: [&dyn Encodable; 9] =
+            [&self.nonce, &0u8, &self.gas, &self.to.0, &self.value, &self.input, &Self::V, &Self::R, &s];
+        let mut bytes = Vec::new();
+        alloy_rlp::encode_list::<_, dyn Encodable>(&fields, &mut bytes);
+        bytes
+    }
+
+    /// Returns the hash that go-ethereum computes.
+    #[must_use]
+    pub fn hash(&self) -> Word {
+        Word::keccak(&self.encode())
+    }
+}
