@@ -1,4 +1,4 @@
-//! The checks that every request except the probes `/livez` and `/readyz` passes first: host name, origin,
+//! The checks that every request except a probe (`probes.rs`) passes first: host name, origin,
 //! rate, token, body size, concurrency and timeout.
 
 use crate::body::{BodyShare, LargeBodies};
@@ -296,7 +296,7 @@ pub(crate) fn cors(guard: &Guard) -> CorsLayer {
 
 pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, next: Next) -> Response {
     // An orchestrator kills a node that fails its probes, so they bypass all limits.
-    if !guard.is_service && probes::is_probe(request.uri().path()) {
+    if probes::is_probe(request.uri().path(), guard.is_service) {
         return next.run(request).await;
     }
     // A JSON-RPC request must be rejected with a JSON-RPC response.

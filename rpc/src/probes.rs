@@ -1,18 +1,22 @@
 //! The liveness and readiness probes. `/livez` shows that the process responds, and `/readyz` that clients
 //! may be sent to this node. Both need no token and bypass the load limits. They can also have their own
 //! listener, because an orchestrator has no client certificate.
+//!
+//! The Ethereum port serves them with Besu's names and formats, as `/liveness` and `/readiness`.
 
-use crate::handlers::Api;
-use axum::Router;
+use crate::ApiError;
+use crate::handlers::{Api, Ready};
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use axum::{Json, Router};
+use serde_json::json;
 
-/// Whether this is the path of a probe.
-pub(crate) fn is_probe(path: &str) -> bool {
-    matches!(path, "/livez" | "/readyz")
+/// Whether this is the path of a probe, on a service's port or on another one.
+pub(crate) fn is_probe(path: &str, is_service: bool) -> bool {
+    if is_service { matches!(path, "/liveness" | "/readiness") } else { matches!(path, "/livez" | "/readyz") }
 }
 
 pub(crate) fn routes() -> Router<Api> {
@@ -21,13 +25,30 @@ pub(crate) fn routes() -> Router<Api> {
 
 async fn ready(
     State(api): State<Api>,
-    query: Result<Query<crate::handlers::Ready>, QueryRejection>,
-) -> Result<Response, crate::ApiError> {
-    let Query(wanted) = query.map_err(|error| crate::ApiError::BadParameters(error.body_text()))?;
+    query: Result<Query<Ready>, QueryRejection>,
+) -> Result<Response, ApiError> {
+    let Query(wanted) = query.map_err(|error| ApiError::BadParameters(error.body_text()))?;
     Ok(match api.not_ready(wanted) {
         None => "ok\n".into_response(),
         Some(why) => {
             (StatusCode::SERVICE_UNAVAILABLE, [(header::RETRY_AFTER, "1")], why + "\n").into_response()
         }
+    })
+}
+
+pub(crate) fn service_routes() -> Router<Api> {
+    let live = get(async || Json(json!({ "status": "UP" })));
+    Router::new().route("/liveness", live).route("/readiness", get(service_ready))
+}
+
+async fn service_ready(
+    State(api): State<Api>,
+    query: Result<Query<Ready>, QueryRejection>,
+) -> Result<Response, ApiError> {
+    let Query(wanted) = query.map_err(|error| ApiError::BadParameters(error.body_text()))?;
+    Ok(match api.not_ready(wanted) {
+        None => Json(json!({ "status": "UP" })).into_response(),
+        Some(why) => (StatusCode::SERVICE_UNAVAILABLE, Json(json!({ "status": "DOWN", "reason": why })))
+            .into_response(),
     })
 }

@@ -272,10 +272,10 @@ fn routes(
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(format!("API path {}", uri.path())) }))
 }
 
-/// Serves JSON-RPC on every path, because the path may be an API token.
+/// Serves JSON-RPC on every path except those of the probes, because the path may be an API token.
 fn service_routes(config: &ServerConfig, api: &Api, service: Arc<dyn JsonRpcService>) -> Router<Api> {
     let json_rpc = JsonRpc::with_methods(config, api.clone(), Methods::Service(service));
     let http = axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone());
     let both = http.merge(get(websocket::upgrade).with_state(Door::new(config, json_rpc)));
-    Router::new().route("/", both.clone()).route("/{*token}", both)
+    probes::service_routes().route("/", both.clone()).route("/{*token}", both)
 }

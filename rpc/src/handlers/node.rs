@@ -18,15 +18,15 @@ use quorate_types::{Digest, Epoch, Height};
 use serde_json::value::RawValue;
 use tokio::sync::oneshot;
 
-/// The readiness conditions that a request to `/readyz` sets in its query string.
+/// The readiness conditions that a request to `/readyz` sets in its query string. The aliases are Besu's names.
 #[derive(Clone, Copy, Debug, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Ready {
     /// The maximum number of blocks by which the node may lag behind the highest height that it knows of.
-    #[serde(default = "max_behind")]
+    #[serde(default = "max_behind", alias = "maxBlocksBehind")]
     pub(crate) max_behind: u64,
     /// The minimum number of connected peers.
-    #[serde(default)]
+    #[serde(default, alias = "minPeers")]
     pub(crate) min_peers: usize,
     /// Whether a quorum of validators must be reachable and voting. Without one, no transaction is committed.
     #[serde(default)]
