@@ -98,6 +98,8 @@ pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 pub use listener::Listener;
 pub use listener::ServeError;
 pub use live_tokens::LiveTokens;
+#[cfg(feature = "v0_5")]
+pub use mempool_access::MempoolContent;
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 pub use openapi::{call_table, openapi_document};
 pub use previous_chain::Before;

@@ -18,6 +18,34 @@ pub trait MempoolAccess: Debug + Send + Sync {
 
     /// Returns the verdict that a submission of a correctly signed transaction would get, without submitting it.
     fn check(&self, transaction: Transaction) -> MempoolAnswer<Result<(), Rejection>>;
+
+    /// Returns the pending Ethereum transaction with this Keccak-256 hash. By default, none is found.
+    #[cfg(feature = "v0_5")]
+    fn find_ethereum(&self, _hash: quorate_types::Word) -> MempoolAnswer<Option<Transaction>> {
+        Box::pin(async { Some(None) })
+    }
+
+    /// Counts all pending transactions, and lists up to `limit` Ethereum transactions of one account or of all. By default,
+    /// the mempool appears empty.
+    #[cfg(feature = "v0_5")]
+    fn content(&self, _account: Option<AccountId>, _limit: usize) -> MempoolAnswer<MempoolContent> {
+        Box::pin(async { Some(MempoolContent::default()) })
+    }
+}
+
+/// The size of the mempool, and some of its Ethereum transactions.
+#[cfg(feature = "v0_5")]
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct MempoolContent {
+    /// The number of all transactions that have no missing nonce before them.
+    pub ready_count: usize,
+    /// The number of all transactions that wait behind a missing nonce.
+    pub gapped_count: usize,
+    /// The listed transactions that have no missing nonce before them.
+    pub ready: Vec<Transaction>,
+    /// The listed transactions that wait behind a missing nonce.
+    pub gapped: Vec<Transaction>,
 }
 
 /// The pending transactions of one account.

@@ -49,6 +49,8 @@ class Checker:
 
     def validate(self, method: str, result: Any) -> None:
         validator = jsonschema.Draft201909Validator({**self.results[method], "components": self.components})
+        # The specification allows no further fields in a receipt, but Besu's clients expect this one.
+        result = json.loads(json.dumps(result), object_hook=lambda fields: {key: fields[key] for key in fields.keys() - {"revertReason"}})
         if error := jsonschema.exceptions.best_match(validator.iter_errors(result)):
             self.failures.append(f"{method}: {error.json_path}: {error.message[:300]}")
         else:

@@ -48,8 +48,8 @@ class Requests(NodeTest):
         """Calls every method in the manual with random combinations of valid and invalid values."""
         manual = (Path(__file__).parents[2] / "docs/reference/ethereum-api.md").read_text()
         rows = "\n".join(line for line in manual.splitlines() if line.startswith("|"))
-        methods = sorted(set(re.findall(r"`((?:eth|net|web3)_\w+)`", rows)) - {"eth_subscribe", "eth_unsubscribe"})
-        self.assertEqual(len(methods), 46)
+        methods = sorted(set(re.findall(r"`((?:eth|net|txpool|web3)_\w+)`", rows)) - {"eth_subscribe", "eth_unsubscribe"})
+        self.assertEqual(len(methods), 54)
         wallet, generator = self.node.wallets[0], random.Random(47)
         done = transact(wallet, wallet.address)
         numbers: list[Any] = ["0x0", "0x1", hex(2**64 - 1), hex(2**256 - 1), "latest", "pending", "earliest", 1]
@@ -83,6 +83,7 @@ class Protected(NodeTest):
         for path in ("/", "/wrong", "/livez", f"/{reader}x"):
             response, reply = post(CHAIN_ID, path)
             self.assertEqual((response.status, reader in json.dumps(reply)), (401, False))
+        self.check_probes()
         self.assertEqual(post(CHAIN_ID, f"/{reader}")[1]["result"], "0x539")
         self.assertEqual(post(CHAIN_ID, Authorization=f"Bearer {reader}")[1]["result"], "0x539")
         for body, token in ((send, reader), (CHAIN_ID, sender)):
@@ -96,6 +97,21 @@ class Protected(NodeTest):
         self.check_tls_and_rate(self.add_token("another", "--read"))
         self.node.stop()
         self.assertFalse(any(token in self.node.log.read_text() for token in (reader, sender)))
+
+    def check_probes(self) -> None:
+        """The probes need no token, and their paths give no access to the methods."""
+        for path, expected in [
+            ("/liveness", (200, "UP")),
+            ("/readiness", (200, "UP")),
+            ("/readiness?minPeers=0&maxBlocksBehind=2", (200, "UP")),
+            ("/readiness?minPeers=1", (503, "DOWN")),
+        ]:
+            connection = http.client.HTTPConnection("127.0.0.1", ETHEREUM_PORT, timeout=PATIENCE_SECONDS)
+            self.addCleanup(connection.close)
+            connection.request("GET", path)
+            response = connection.getresponse()
+            self.assertEqual((response.status, json.load(response)["status"]), expected)
+            self.assertEqual(post(CHAIN_ID, path)[0].status, 405)
 
     def check_tls_and_rate(self, token: str) -> None:
         certificate, key = str(self.node.home / "tls.pem"), str(self.node.home / "tls.key")

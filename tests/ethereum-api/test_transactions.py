@@ -41,33 +41,29 @@ class Transactions(NodeTest):
             self.assertEqual((block["transactions"], block["logsBloom"]), ([found], done["logsBloom"]))
             self.assertEqual(call("eth_getTransactionByBlockNumberAndIndex", block["number"], "0x0"), found)
             self.assertIsNone(call("eth_getTransactionByBlockHashAndIndex", block["hash"], "0x1"))
+            for method, *params in [
+                ("eth_getRawTransactionByHash", sent),
+                ("debug_getRawTransaction", sent),
+                ("eth_getRawTransactionByBlockHashAndIndex", block["hash"], "0x0"),
+                ("eth_getRawTransactionByBlockNumberAndIndex", block["number"], "0x0"),
+            ]:
+                self.assertEqual(call(method, *params), raw)
+            self.assertNotIn("revertReason", done)
         balance = {"to": token, "data": data(encode_call("balanceOf(address)", bob.address))}
         self.assertEqual(call("eth_call", balance), word(15))
         self.assertEqual(call("eth_call", balance, hex(int(block["number"], 16) - 1)), word(10))
         self.assertEqual(call("eth_call", balance, {"blockHash": block["parentHash"]}), word(10))
         failed = transact(bob, token, encode_call("transfer(address,uint256)", alice.address, 16))
         self.assertEqual((failed["status"], failed["logs"]), ("0x0", []))
+        error = encode_call("ERC20InsufficientBalance(address,uint256,uint256)", bob.address, 15, 16)
+        self.assertEqual(failed["revertReason"], data(error))
         metrics = urllib.request.urlopen(f"http://127.0.0.1:{NATIVE_PORT}/metrics").read().decode()
         self.assertIn('quorate_ethereum_requests_total{method="eth_call",outcome="ok"} 3', metrics)
         self.assertIn('quorate_ethereum_pool_jobs{pool="calls"} 0', metrics)
 
-    def test_a_pending_transaction_is_found_and_never_replaced(self) -> None:
-        wallet = self.node.wallets[2]
-        second = wallet.sign(1, wallet.address)
-        sent = call("eth_sendRawTransaction", second)
-        pending = call("eth_getTransactionByHash", sent)
-        self.assertEqual((pending["nonce"], pending["blockHash"]), ("0x1", None))
-        self.assertEqual((call("eth_getTransactionReceipt", sent), nonce(wallet)), (None, 0))
-        self.rejects("already known", second)
-        self.rejects("replacement transaction underpriced", wallet.sign(1, wallet.address, value=1))
-        call("eth_sendRawTransaction", wallet.sign(0, wallet.address))
-        self.assertEqual(nonce(wallet), 2)
-        receipt(sent)
-        self.rejects("nonce too low: next nonce 2, tx nonce 1", second)
-
     def test_rejections_have_geths_wording(self) -> None:
         wallet = self.node.wallets[3]
-        to, raw = wallet.address, wallet.sign(0, wallet.address)
+        to, raw, stranger = wallet.address, wallet.sign(0, wallet.address), Wallet()
         for message, bad in [
             ("nonce too high", wallet.sign(10**9, to)),
             ("insufficient funds for gas * price + value", wallet.sign(0, to, value=2**200)),
@@ -82,7 +78,8 @@ class Transactions(NodeTest):
             ("transaction type not supported", wallet.sign(0, to, kind=4)),
             ("invalid sender", raw[:-64] + "ff" * 32),
             ("rlp", raw[:-2]),
-            ("has no account on this chain", Wallet().sign(0, to)),
+            ("has no account on this chain", stranger.sign(0, to)),
+            (") at 0x51756", stranger.sign(0, to)),
         ]:
             with self.subTest(message):
                 self.rejects(message, bad)
@@ -123,9 +120,26 @@ class Transactions(NodeTest):
         (log,) = receipt(paid)["logs"]
         self.assertEqual(log["topics"], [TRANSFER, minted["topics"][2], word(wallet.address)])
         found = call("eth_getTransactionByHash", paid)
-        self.assertEqual((found["type"], found["r"], found["to"]), ("0x0", "0x0", log["address"]))
+        self.assertEqual((found["type"], found["to"]), ("0x0", log["address"]))
         self.assertEqual((found["gas"], receipt(paid)["gasUsed"]), (hex(21_000), "0x0"))
         self.assertTrue(found["from"].startswith("0xfffffffe") and log["address"].startswith("0xffffffff"))
+        self.check_computed_hash(found)
+        called = self.node.native("call", "--to", wallet.address, "--input", "0x00ff", "--value", "300", "--gas", "50000")
+        self.check_computed_hash(call("eth_getTransactionByHash", "0x" + called["id"]))
+
+    def check_computed_hash(self, found: dict[str, str]) -> None:
+        """Checks that the hash of a native transaction's fields is unique and finds it, and that they name no signer."""
+        names = ("nonce", "gasPrice", "gas", "to", "value", "input", "v", "r", "s")
+        raw = rlp([bytes.fromhex(found[name][2:]) if name in ("to", "input") else int(found[name], 16) for name in names])
+        computed = data(keccak(raw))
+        self.assertEqual(int(found["s"], 16), int(found["hash"], 16) % 2**254)
+        self.assertEqual(call("eth_getTransactionReceipt", computed), receipt(found["hash"]))
+        self.assertEqual(call("eth_getTransactionByHash", computed), found)
+        self.assertEqual(call("eth_getRawTransactionByHash", found["hash"]), data(raw))
+        trace = [call("debug_traceTransaction", one, {"tracer": "callTracer"}) for one in (computed, found["hash"])]
+        self.assertEqual(*trace)
+        prime = 2**256 - 2**32 - 977
+        self.assertEqual(pow(int(found["r"], 16) ** 3 + 7, prime // 2, prime), prime - 1, "r is not on the curve")
 
     def test_blocks_form_a_chain_from_genesis(self) -> None:
         wallet = self.node.wallets[6]
@@ -133,6 +147,10 @@ class Transactions(NodeTest):
         genesis, first = (call("eth_getBlockByNumber", number, False) for number in ("earliest", "0x1"))
         self.assertEqual(first["parentHash"], genesis["hash"])
         self.assertEqual(call("eth_getBlockByHash", genesis["hash"], False), genesis)
+        for block in (genesis, first):
+            header = {name: value for name, value in block.items() if name != "transactions"}
+            self.assertEqual(call("eth_getHeaderByHash", block["hash"]), header)
+            self.assertEqual(call("eth_getHeaderByNumber", block["number"]), header)
         head = call("eth_blockNumber")
         for tag in ("latest", "safe", "finalized", "pending"):
             self.assertEqual(call("eth_getBlockByNumber", tag, False)["number"], head)

@@ -75,9 +75,10 @@ class Wallet:
         gas: int = 1_000_000,
         kind: int = 2,
         chain_id: int = CHAIN_ID,
+        fee: int = 7,
     ) -> str:
-        """Returns a raw transaction that offers 7 wei per gas. A legacy one with chain id 0 has no replay protection."""
-        fields: list[Any] = [nonce, *([1, 7] if kind >= 2 else [7]), gas, bytes.fromhex((to or "")[2:]), value, call]
+        """Returns a raw transaction that offers `fee` wei per gas. A legacy one with chain id 0 has no replay protection."""
+        fields: list[Any] = [nonce, *([1, fee] if kind >= 2 else [fee]), gas, bytes.fromhex((to or "")[2:]), value, call]
         prefix = bytes([kind]) if kind else b""
         if kind:
             fields = [chain_id, *fields, [[b"\x11" * 20, [b"\x22" * 32]]] if kind == 1 else []]

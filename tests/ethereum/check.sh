@@ -3,6 +3,7 @@
 #
 #   tests/ethereum/check.sh examples PROGRAM              the guide's commands, the example contracts, ethers and viem
 #   tests/ethereum/check.sh clients PROGRAM               five client libraries, Ignition and forge script, under load
+#   tests/ethereum/check.sh lookups PROGRAM               go-ethereum's hashes, and pending transactions on all nodes
 #   tests/ethereum/check.sh third-party PROGRAM           Uniswap, Safe, ERC-4337, MetaMask and Blockscout with native assets
 #   tests/ethereum/check.sh explorer PROGRAM              published sources, their verification, and the explorer's pages
 #   tests/ethereum/check.sh suite PROGRAM NAME CHECKOUT   another project's tests (see docs/internals/testing.md)
@@ -16,8 +17,8 @@ work=$target/ethereum
 task=${1:-}
 case $task:$# in
     lint:1) ;;
-    examples:2 | clients:2 | explorer:2 | third-party:2 | suite:[4-9] | suite:??) QUORATE_PROGRAM=$(realpath "$2") ;;
-    *) sed -n '2,11s/^# \?//p' "$0" >&2; exit 2 ;;
+    examples:2 | clients:2 | lookups:2 | explorer:2 | third-party:2 | suite:[4-9] | suite:??) QUORATE_PROGRAM=$(realpath "$2") ;;
+    *) sed -n '2,12s/^# \?//p' "$0" >&2; exit 2 ;;
 esac
 
 has_node() {

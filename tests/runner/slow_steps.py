@@ -146,6 +146,12 @@ SLOW_STEPS = {
         "tests/ethereum/check.sh clients {optimised}",
         lanes=("scripts", "ethereum"),
     ),
+    "ethereum-lookups": Step(
+        "all",
+        "go-ethereum finds every receipt by the hash that it computes, and all nodes show and replace a pending transaction",
+        "tests/ethereum/check.sh lookups {optimised}",
+        lanes=("scripts", "ethereum"),
+    ),
     "explorer-contracts": Step(
         "all",
         "publishing and verifying the output of Hardhat, Foundry and solc, and the explorer's pages about it",

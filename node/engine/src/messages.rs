@@ -90,6 +90,8 @@ pub(crate) enum MempoolQuery {
     Find(TransactionId, oneshot::Sender<Option<Transaction>>),
     Account(quorate_types::AccountId, oneshot::Sender<quorate_rpc::AccountQueue>),
     Check(Transaction, oneshot::Sender<Result<(), Rejection>>),
+    FindEthereum(quorate_types::Word, oneshot::Sender<Option<Transaction>>),
+    Content(Option<quorate_types::AccountId>, usize, oneshot::Sender<quorate_rpc::MempoolContent>),
 }
 
 /// The block for which a primary requests transactions.

@@ -6,8 +6,8 @@ use crate::metrics::Metrics;
 use crate::recent_submissions::RecentSubmissions;
 use crate::workers::{Workers, thread_count};
 use quorate_evm::EvmExecutor;
-use quorate_rpc::{MempoolAccess, NodeView};
-use quorate_types::{Address, Transaction};
+use quorate_rpc::{MempoolAccess, MempoolAnswer, NodeView};
+use quorate_types::{AccountId, Address, Transaction};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -71,14 +71,25 @@ impl Context {
             .map_err(|error| if error.is_panic() { Error::internal(error) } else { Error::stopping() })?
     }
 
+    /// Sends a query to the mempool, and waits for its response.
+    pub(crate) async fn ask_mempool<T>(
+        &self,
+        query: impl FnOnce(&dyn MempoolAccess) -> MempoolAnswer<T>,
+    ) -> Result<T> {
+        let answer = tokio::time::timeout(MEMPOOL_TIME, query(&*self.mempool)).await;
+        let answer =
+            answer.map_err(|_| Error::limit("the node is too busy to read its mempool. Retry shortly"))?;
+        answer.ok_or_else(Error::stopping)
+    }
+
+    /// Returns the account that an address belongs to.
+    pub(crate) fn owner_of(&self, address: Address) -> Result<Option<AccountId>> {
+        self.chain.with_latest(|state| Ok(quorate_types::execution::evm_account(state, address)?.owner))
+    }
+
     /// Returns the transactions of an address in the mempool, in ascending order of nonce.
     pub(crate) async fn pending_of(&self, address: Address) -> Result<Vec<Transaction>> {
-        let owner =
-            self.chain.with_latest(|state| Ok(quorate_types::execution::evm_account(state, address)?))?.owner;
-        let Some(account) = owner else { return Ok(Vec::new()) };
-        let queue = tokio::time::timeout(MEMPOOL_TIME, self.mempool.account(account)).await;
-        let queue =
-            queue.map_err(|_| Error::limit("the node is too busy to read its mempool. Retry shortly"))?;
-        Ok(queue.ok_or_else(Error::stopping)?.transactions)
+        let Some(account) = self.owner_of(address)? else { return Ok(Vec::new()) };
+        Ok(self.ask_mempool(|mempool| mempool.account(account)).await?.transactions)
     }
 }

@@ -17,7 +17,8 @@
 //! | `context.rs` | the state that all methods share |
 //! | `encoding.rs`, `params.rs`, `error.rs` | Ethereum's JSON conventions |
 //! | `chain/` | Quorate's blocks, transactions, receipts and states as Ethereum tools expect them |
-//! | `submission.rs`, `recent_submissions.rs` | `eth_sendRawTransaction`, and the hashes of pending transactions |
+//! | `submission.rs`, `recent_submissions.rs` | `eth_sendRawTransaction`, and the hashes that it has accepted |
+//! | `txpool.rs` | the `txpool_*` methods |
 //! | `lookups.rs`, `accounts.rs`, `node_info.rs` | the methods that read blocks, the state and the node's status |
 //! | `calls/` | `eth_call`, gas estimates and overrides |
 //! | `traces/` | the `debug_trace*` methods, and [`Tracer`], which also serves the native `trace_tx` |
@@ -42,6 +43,7 @@ mod recent_submissions;
 mod submission;
 mod subscriptions;
 mod traces;
+mod txpool;
 mod workers;
 
 pub use metrics::Metrics;

@@ -2,18 +2,46 @@
 
 use crate::chain::blocks::Detail;
 use crate::chain::objects::{InBlock, ReceiptObject, TransactionObject};
-use crate::chain::transactions::{Shown, hash_of, shown};
+use crate::chain::transactions::{Shown, shown};
 use crate::chain::{Chain, Head};
 use crate::context::Context;
-use crate::encoding::{Json, Quantity, json};
+use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::Result;
 use crate::params::BlockId;
-use quorate_ledger::CommittedBlock;
-use quorate_types::Word;
+use quorate_history::LegacyForm;
+use quorate_ledger::{CommittedBlock, TransactionRecord};
+use quorate_types::{Transaction, Word};
 use std::sync::Arc;
 
-pub(crate) fn block(chain: &Chain, id: BlockId, is_full: bool) -> Result<Option<Json>> {
-    let (head, detail) = (chain.head()?, if is_full { Detail::Full } else { Detail::Hashes });
+/// The form in which a lookup returns a transaction.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Form {
+    Object,
+    /// The encoded bytes.
+    Raw,
+}
+
+impl Form {
+    fn committed(self, block: InBlock, shown: &Shown<'_>) -> Result<Json> {
+        match self {
+            Self::Object => json(&TransactionObject::committed(block, shown)?),
+            Self::Raw => match LegacyForm::new(shown.transaction, shown.receipt) {
+                Some(native) => json(&Data(native.encode())),
+                None => self.pending(shown.transaction),
+            },
+        }
+    }
+
+    fn pending(self, transaction: &Transaction) -> Result<Json> {
+        match self {
+            Self::Object => json(&TransactionObject::pending(transaction)?),
+            Self::Raw => json(&transaction.ethereum_raw().map(Data)),
+        }
+    }
+}
+
+pub(crate) fn block(chain: &Chain, id: BlockId, detail: Detail) -> Result<Option<Json>> {
+    let head = chain.head()?;
     chain.resolve(head, id)?.map(|height| chain.block_object(head, height, detail)).transpose()
 }
 
@@ -43,46 +71,60 @@ pub(crate) fn block_receipts(chain: &Chain, id: BlockId) -> Result<Option<Vec<Re
     })
 }
 
-pub(crate) fn transaction_by_index(chain: &Chain, id: BlockId, index: Quantity) -> Result<Option<Json>> {
+pub(crate) fn transaction_by_index(
+    chain: &Chain,
+    id: BlockId,
+    index: Quantity,
+    form: Form,
+) -> Result<Option<Json>> {
     let found = with_block(chain, id, |head, block| {
         let Some(block) = block else { return Ok(None) };
         let one = shown(block).find(|one| Quantity::from(one.index) == index);
-        one.map(|one| transaction_json(InBlock::new(head, &block.block.header), &one)).transpose()
+        one.map(|one| form.committed(InBlock::new(head, &block.block.header), &one)).transpose()
     });
     Ok(found?.flatten())
 }
 
-fn transaction_json(block: InBlock, shown: &Shown<'_>) -> Result<Json> {
-    json(&TransactionObject::committed(block, shown)?)
-}
-
-/// Applies `read` to the committed transaction with this hash or id, if the API shows it.
-fn with_committed<T>(
+/// Applies `read` to a committed transaction, if the API shows it.
+fn with_shown<T>(
     chain: &Chain,
-    hash: Word,
+    found: Option<(Head, TransactionRecord)>,
     read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T>,
 ) -> Result<Option<T>> {
-    let Some((head, record)) = chain.find(hash)? else { return Ok(None) };
+    let Some((head, record)) = found else { return Ok(None) };
     let Some(one) = chain.show(head, &record)? else { return Ok(None) };
     read(InBlock::new(head, &chain.header(head, record.height)?), &one).map(Some)
 }
 
-pub(crate) fn receipt(chain: &Chain, hash: Word) -> Result<Option<ReceiptObject>> {
-    with_committed(chain, hash, ReceiptObject::new)
+/// Applies `read` to the committed transaction that the ledger or the history index knows by this hash.
+async fn with_committed<T: Send + 'static>(
+    context: &Arc<Context>,
+    hash: Word,
+    read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T> + Copy + Send + 'static,
+) -> Result<Option<T>> {
+    let found = context.read(move |chain| with_shown(chain, chain.find(hash)?, read)).await?;
+    // Clients poll for the transactions that they have sent, and those are not native.
+    if found.is_some() || !context.chain.has_history() || context.submissions.contains(hash) {
+        return Ok(found);
+    }
+    context.chain.wait_for_index().await;
+    context.read(move |chain| with_shown(chain, chain.find_by_any_hash(hash)?, read)).await
 }
 
-/// Returns a committed transaction, or a pending one that was sent through this API.
-pub(crate) async fn transaction(context: &Arc<Context>, hash: Word) -> Result<Option<Json>> {
-    let committed = || context.read(move |chain| with_committed(chain, hash, transaction_json));
-    if let Some(found) = committed().await? {
+pub(crate) async fn receipt(context: &Arc<Context>, hash: Word) -> Result<Option<Json>> {
+    with_committed(context, hash, |block, shown| json(&ReceiptObject::new(block, shown)?)).await
+}
+
+/// Returns a committed transaction, or an Ethereum transaction in the mempool.
+pub(crate) async fn transaction(context: &Arc<Context>, hash: Word, form: Form) -> Result<Option<Json>> {
+    let read = move |block: InBlock, shown: &Shown<'_>| form.committed(block, shown);
+    if let Some(found) = context.read(move |chain| with_shown(chain, chain.find(hash)?, read)).await? {
         return Ok(Some(found));
     }
-    let Some((sender, nonce)) = context.submissions.get(hash) else { return Ok(None) };
-    let pending = context.pending_of(sender).await?;
-    match pending.iter().find(|one| one.body().nonce.0 == nonce && hash_of(one) == hash) {
-        Some(pending) => Ok(Some(json(&TransactionObject::pending(pending)?)?)),
-        // The transaction may have moved from the mempool to the ledger between the two lookups.
-        None => committed().await,
+    match context.ask_mempool(|mempool| mempool.find_ethereum(hash)).await? {
+        Some(pending) => form.pending(&pending).map(Some),
+        // The transaction may be native, or have moved from the mempool to the ledger between the two lookups.
+        None => with_committed(context, hash, read).await,
     }
 }
 
@@ -98,8 +140,7 @@ mod tests {
     use quorate_types::state::{Account, AssetRules, Roles, StateKey, StateValue};
     use quorate_types::validator::fixture::validator_set;
     use quorate_types::{
-        AccountId, Amount, AssetId, ChainId, Height, Instruction, Nonce, TimestampMs, Transaction,
-        TransactionBody,
+        AccountId, Amount, AssetId, ChainId, Height, Instruction, Nonce, TimestampMs, TransactionBody,
     };
     use std::path::Path;
 
@@ -150,7 +191,9 @@ mod tests {
         }
 
         let chain = Chain::new(opened.reader.clone(), None, TimestampMs(1));
-        let find = |nonce| receipt(&chain, hash_of(&transfer(nonce))).unwrap();
+        let find = |nonce| {
+            with_shown(&chain, chain.find(Word(transfer(nonce).id().0)).unwrap(), ReceiptObject::new).unwrap()
+        };
         let in_block = block_receipts(&chain, BlockId::Number(3)).unwrap().unwrap();
         // The first lookup in a block reads all of it.
         assert!(find(1).is_some() && find(3).is_none());

@@ -2,13 +2,15 @@
 
 use crate::calls::{self, CallRequest};
 use crate::chain::Chain;
+use crate::chain::blocks::Detail;
 use crate::context::Context;
 use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::{Error, Result};
 use crate::logs::filters::{Filter, Filters};
+use crate::lookups::Form;
 use crate::params::{BlockId, Params};
 use crate::traces::{Tracer, debug_methods};
-use crate::{accounts, logs, lookups, node_info, submission};
+use crate::{accounts, logs, lookups, node_info, submission, txpool};
 use quorate_types::{Address, Word};
 use serde::Serialize;
 use std::net::IpAddr;
@@ -44,12 +46,18 @@ const METHODS: &[(&str, Group, usize)] = &[
     ("eth_getTransactionCount", Group::State, 2),
     ("eth_getBlockByHash", Group::Block, 2),
     ("eth_getBlockByNumber", Group::Block, 2),
+    ("eth_getHeaderByHash", Group::Block, 1),
+    ("eth_getHeaderByNumber", Group::Block, 1),
     ("eth_getBlockReceipts", Group::Block, 1),
     ("eth_getBlockTransactionCountByHash", Group::Block, 1),
     ("eth_getBlockTransactionCountByNumber", Group::Block, 1),
     ("eth_getTransactionByHash", Group::Block, 1),
     ("eth_getTransactionByBlockHashAndIndex", Group::Block, 2),
     ("eth_getTransactionByBlockNumberAndIndex", Group::Block, 2),
+    ("eth_getRawTransactionByHash", Group::Block, 1),
+    ("eth_getRawTransactionByBlockHashAndIndex", Group::Block, 2),
+    ("eth_getRawTransactionByBlockNumberAndIndex", Group::Block, 2),
+    ("debug_getRawTransaction", Group::Block, 1),
     ("eth_getTransactionReceipt", Group::Block, 1),
     ("eth_getUncleCountByBlockHash", Group::Block, 1),
     ("eth_getUncleCountByBlockNumber", Group::Block, 1),
@@ -76,6 +84,9 @@ const METHODS: &[(&str, Group, usize)] = &[
     ("net_listening", Group::Node, 0),
     ("net_peerCount", Group::Node, 0),
     ("net_version", Group::Node, 0),
+    ("txpool_content", Group::Node, 0),
+    ("txpool_contentFrom", Group::Node, 1),
+    ("txpool_status", Group::Node, 0),
     ("web3_clientVersion", Group::Node, 0),
     ("web3_sha3", Group::Node, 1),
 ];
@@ -202,15 +213,20 @@ async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
     let block = || -> Result<BlockId> {
         if method.contains("Hash") { params.required(0).map(BlockId::Hash) } else { params.required(0) }
     };
+    let form = if method.contains("Raw") { Form::Raw } else { Form::Object };
     match method {
-        "eth_getTransactionByHash" => json(&lookups::transaction(context, params.required(0)?).await?),
-        "eth_getTransactionReceipt" => {
-            let hash = params.required(0)?;
-            read(context, move |chain| lookups::receipt(chain, hash)).await
+        "eth_getTransactionByHash" | "eth_getRawTransactionByHash" | "debug_getRawTransaction" => {
+            json(&lookups::transaction(context, params.required(0)?, form).await?)
         }
+        "eth_getTransactionReceipt" => json(&lookups::receipt(context, params.required(0)?).await?),
         "eth_getBlockByHash" | "eth_getBlockByNumber" => {
-            let (block, is_full) = (block()?, params.or_default(1)?);
-            read(context, move |chain| lookups::block(chain, block, is_full)).await
+            let (block, is_full): (_, bool) = (block()?, params.or_default(1)?);
+            let detail = if is_full { Detail::Full } else { Detail::Hashes };
+            read(context, move |chain| lookups::block(chain, block, detail)).await
+        }
+        "eth_getHeaderByHash" | "eth_getHeaderByNumber" => {
+            let block = block()?;
+            read(context, move |chain| lookups::block(chain, block, Detail::Header)).await
         }
         "eth_getBlockReceipts" => {
             let block = block()?;
@@ -220,9 +236,12 @@ async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
             let block = block()?;
             read(context, move |chain| lookups::transaction_count(chain, block)).await
         }
-        "eth_getTransactionByBlockHashAndIndex" | "eth_getTransactionByBlockNumberAndIndex" => {
+        "eth_getTransactionByBlockHashAndIndex"
+        | "eth_getTransactionByBlockNumberAndIndex"
+        | "eth_getRawTransactionByBlockHashAndIndex"
+        | "eth_getRawTransactionByBlockNumberAndIndex" => {
             let (block, index) = (block()?, params.required(1)?);
-            read(context, move |chain| lookups::transaction_by_index(chain, block, index)).await
+            read(context, move |chain| lookups::transaction_by_index(chain, block, index, form)).await
         }
         "eth_getUncleCountByBlockHash" | "eth_getUncleCountByBlockNumber" => {
             let block = block()?;
@@ -283,6 +302,9 @@ async fn node_method(
         "net_listening" => json(&true),
         "net_peerCount" => json(&Quantity::from(context.node.status.borrow().peers.len())),
         "net_version" => json(&context.chain.chain_id()?.to_string()),
+        "txpool_content" => txpool::content(context).await,
+        "txpool_contentFrom" => txpool::content_from(context, params.required(0)?).await,
+        "txpool_status" => txpool::status(context).await,
         "web3_clientVersion" => json(&node_info::client_version(context)),
         "web3_sha3" => json(&Word::keccak(&params.required::<Data>(0)?.0)),
         _ => Err(unsupported(method)),

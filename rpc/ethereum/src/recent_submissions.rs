@@ -1,13 +1,13 @@
 //! The hashes of the Ethereum transactions that this API has recently put into the mempool.
 //!
-//! The mempool is indexed by account and nonce, so this record is needed to find a pending transaction by its hash.
+//! Filters and subscriptions of pending transactions follow this record.
 
-use quorate_types::{Address, Word};
-use std::collections::{HashMap, VecDeque};
+use quorate_types::Word;
+use std::collections::{HashSet, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
 
-/// Maximum number of remembered transactions. They take about 4 MiB.
+/// Maximum number of remembered transactions. They take about 3 MiB.
 const RECENT_SUBMISSIONS_MAX: usize = 25_000;
 
 #[derive(Debug, Default)]
@@ -20,7 +20,7 @@ pub(crate) struct RecentSubmissions {
 #[derive(Debug, Default)]
 struct Entries {
     order: VecDeque<Word>,
-    senders: HashMap<Word, (Address, u64)>,
+    hashes: HashSet<Word>,
     forgotten: u64,
 }
 
@@ -29,24 +29,23 @@ impl RecentSubmissions {
         self.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn record(&self, hash: Word, sender: Address, nonce: u64) {
+    pub(crate) fn record(&self, hash: Word) {
         let mut entries = self.entries();
-        if entries.senders.insert(hash, (sender, nonce)).is_some() {
+        if !entries.hashes.insert(hash) {
             return;
         }
         if entries.order.len() == RECENT_SUBMISSIONS_MAX
             && let Some(oldest) = entries.order.pop_front()
         {
-            entries.senders.remove(&oldest);
+            entries.hashes.remove(&oldest);
             entries.forgotten += 1;
         }
         entries.order.push_back(hash);
         self.count.send_modify(|count| *count += 1);
     }
 
-    /// Returns the sender and the nonce of a recorded transaction.
-    pub(crate) fn get(&self, hash: Word) -> Option<(Address, u64)> {
-        self.entries().senders.get(&hash).copied()
+    pub(crate) fn contains(&self, hash: Word) -> bool {
+        self.entries().hashes.contains(&hash)
     }
 
     pub(crate) fn count(&self) -> watch::Receiver<u64> {
@@ -73,8 +72,8 @@ mod tests {
     #[test]
     fn the_oldest_submission_is_forgotten_and_a_cursor_notices() {
         let (recent, hash) = (RecentSubmissions::default(), |n: usize| Word::from(n as u128));
-        (0..=RECENT_SUBMISSIONS_MAX).for_each(|n| recent.record(hash(n), Address::default(), 9));
-        assert_eq!((recent.get(hash(0)), recent.get(hash(1))), (None, Some((Address::default(), 9))));
+        (0..=RECENT_SUBMISSIONS_MAX).for_each(|n| recent.record(hash(n)));
+        assert_eq!((recent.contains(hash(0)), recent.contains(hash(1))), (false, true));
         let mut cursor = 0;
         assert_eq!(recent.since(&mut cursor, 2), (vec![hash(1), hash(2)], true));
         assert_eq!(recent.since(&mut cursor, 1), (vec![hash(3)], false));

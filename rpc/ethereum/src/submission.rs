@@ -4,7 +4,7 @@ use crate::context::{Context, MEMPOOL_TIME};
 use crate::error::{Error, Result};
 use quorate_rpc::Submission;
 use quorate_types::contracts::{
-    ContractMode, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
+    ContractMode, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY,
     TRANSACTION_GAS_MAX,
 };
 use quorate_types::execution::{evm_account, intrinsic_gas};
@@ -37,7 +37,7 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     }
     let (verdict, hash) = (submit(&context.node.submit, transaction).await?, Word::keccak(raw));
     if matches!(verdict, Ok(()) | Err(Rejection::Duplicate)) {
-        context.submissions.record(hash, sender, inner.nonce);
+        context.submissions.record(hash);
     }
     verdict.map(|()| hash).map_err(|rejection| explain(&rejection, sender))
 }
@@ -178,8 +178,10 @@ fn explain(rejection: &Rejection, sender: Address) -> Error {
         Rejection::PoolFull => return Error::limit("txpool is full"),
         Rejection::DiskLow => return Error::limit(rejection.to_string()),
         Rejection::UnknownAccount(_) => format!(
-            "the address {sender} has no account on this chain. Ask an admin to register it. On an open chain, \
-             a first transfer to the address also creates its account"
+            "the address {sender} has no account on this chain. Ask an admin to register it, from protocol \
+             version 4 on by calling admit({sender}) at {}. On an open chain, a native transfer or a payment of \
+             the native unit also creates the account, but a transfer of a Solidity token does not",
+            REGISTRY.checksummed()
         ),
         Rejection::NoRole(_) => format!(
             "the account {sender} cannot send transactions, because it lacks the role member. Ask an admin to grant it"

@@ -108,7 +108,9 @@ async fn pending(context: &Arc<Context>, next: &mut u64, is_full: bool) -> Resul
     match context.submissions.since(next, if is_full { 1 } else { BATCH_ITEMS }) {
         (_, true) => Err(Error::limit("the subscriber has missed pending transactions")),
         (hashes, false) if is_full => match hashes.first() {
-            Some(hash) => Ok(lookups::transaction(context, *hash).await?.into_iter().collect()),
+            Some(hash) => {
+                Ok(lookups::transaction(context, *hash, lookups::Form::Object).await?.into_iter().collect())
+            }
             None => Ok(Vec::new()),
         },
         (hashes, false) => hashes.iter().map(json).collect(),

@@ -2,8 +2,8 @@
 
 use crate::messages::{DiskLow, MempoolJob, MempoolQuery};
 use crate::runtime::mailbox::Mailbox;
-use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, Rejection};
-use quorate_types::{AccountId, Transaction, TransactionId};
+use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, MempoolContent, Rejection};
+use quorate_types::{AccountId, Transaction, TransactionId, Word};
 use std::sync::Arc;
 use tokio::sync::{Semaphore, oneshot, watch};
 
@@ -51,6 +51,14 @@ impl MempoolAccess for MempoolQueries {
             return Box::pin(async { Some(Err(Rejection::DiskLow)) });
         }
         self.ask(|answer| MempoolQuery::Check(transaction, answer))
+    }
+
+    fn find_ethereum(&self, hash: Word) -> MempoolAnswer<Option<Transaction>> {
+        self.ask(|answer| MempoolQuery::FindEthereum(hash, answer))
+    }
+
+    fn content(&self, account: Option<AccountId>, limit: usize) -> MempoolAnswer<MempoolContent> {
+        self.ask(|answer| MempoolQuery::Content(account, limit, answer))
     }
 }
 

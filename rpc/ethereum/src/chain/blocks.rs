@@ -117,7 +117,7 @@ impl Chain {
                 hash: Word(self.reader.chain().genesis_block().0),
                 timestamp: Quantity(self.genesis_time.0 / 1_000),
                 logs_bloom: Data(vec![0; size_of::<Bloom>()]),
-                transactions: Some(json(&[0; 0])?),
+                transactions: (detail != Detail::Header).then(|| json(&[0; 0])).transpose()?,
                 ..empty
             },
         })

@@ -11,23 +11,30 @@ pub(crate) mod transactions;
 use crate::error::{Error, Result};
 use crate::params::BlockId;
 use blocks::Summaries;
-use quorate_history::{History, Query};
+use quorate_history::{History, LegacyForm, Query};
 use quorate_ledger::{BlockCache, CommittedBlock, Reader, StateAt, TransactionRecord};
 use quorate_rpc::ApiError;
 use quorate_types::state::{ContractReader, StateReader};
 use quorate_types::{BlockHash, Header, Height, ResultHash, TimestampMs, TransactionId, Word};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 use transactions::{Preceding, Shown, shown};
 
 /// The number of attempts to read the latest state. An attempt fails if newer states replace that state
 /// during the read.
 const LATEST_ATTEMPTS: usize = 4;
 
+/// The time for which a lookup waits for the history index to reach the latest block.
+const INDEX_WAIT: Duration = Duration::from_millis(100);
+
 /// The committed chain.
 #[derive(Debug)]
 pub(crate) struct Chain {
     pub(crate) reader: Reader,
     history: Option<History>,
+    /// The height of the history index at which a lookup last waited for it in vain.
+    index_stalled_at: AtomicU64,
     genesis_time: TimestampMs,
     summaries: Summaries,
     /// For each shown transaction of a block, its position and the sums from which its indexes follow.
@@ -77,6 +84,7 @@ impl Chain {
         Self {
             reader,
             history,
+            index_stalled_at: AtomicU64::new(u64::MAX),
             genesis_time,
             summaries: Summaries::default(),
             numberings: BlockCache::default(),
@@ -182,6 +190,35 @@ impl Chain {
         let Some(record) = record else { return Ok(None) };
         let head = self.head()?;
         Ok((record.height <= head.height).then_some((head, record)))
+    }
+
+    /// Finds a transaction like [`Self::find`], or else in the history index, by the hash that go-ethereum computes for
+    /// a native one.
+    pub(crate) fn find_by_any_hash(&self, hash: Word) -> Result<Option<(Head, TransactionRecord)>> {
+        if let Some(found) = self.find(hash)? {
+            return Ok(Some(found));
+        }
+        // Most hashes that get here are unknown, and a damaged index must not fail their lookups.
+        let id = self.index(self.reader.tip().height).by_legacy_hash(hash).unwrap_or_else(|error| {
+            tracing::warn!(%error, "cannot search the history index for a transaction's hash");
+            None
+        });
+        let Some(id) = id else { return Ok(None) };
+        Ok(self.find(Word(id.0))?.filter(|(_, record)| {
+            LegacyForm::new(&record.transaction, &record.receipt).is_some_and(|form| form.hash() == hash)
+        }))
+    }
+
+    /// Waits briefly for the history index to reach the latest block, unless it is not open or has stalled.
+    pub(crate) async fn wait_for_index(&self) {
+        let Some(history) = &self.history else { return };
+        let (Some(indexed), tip) = (history.height(), self.reader.tip().height) else { return };
+        if indexed < tip && indexed.0 != self.index_stalled_at.load(Ordering::Relaxed) {
+            history.wait_for(tip, INDEX_WAIT).await;
+            if history.height() == Some(indexed) {
+                self.index_stalled_at.store(indexed.0, Ordering::Relaxed);
+            }
+        }
     }
 
     /// Returns a committed transaction with its indexes, or `None` if the API does not show it. Only the first call

@@ -4,14 +4,11 @@ use super::transactions::{Shown, hash_of};
 use super::{Head, bloom};
 use crate::encoding::{BigQuantity, Data, Json, Quantity, json};
 use crate::error::{Error, Result};
+use quorate_history::LegacyForm;
 use quorate_types::contracts::{AccessList, EthereumTransaction, Log, account_address};
 use quorate_types::receipt::{Event, ReceiptStatus};
-use quorate_types::{Address, Header, Instruction, Transaction, Word};
+use quorate_types::{Address, Header, Transaction, Word};
 use serde::{Deserialize, Serialize};
-
-/// The gas limit that is shown for a native (non-Ethereum) transaction without a contract call, although it
-/// uses no gas. Tools such as Foundry cannot replay a block that has a transaction with a lower limit.
-const INTRINSIC_GAS: u64 = 21_000;
 
 /// The JSON fields that identify the block of a transaction or log.
 #[derive(Clone, Copy, Debug)]
@@ -76,8 +73,7 @@ pub(crate) struct TransactionObject<'a> {
 }
 
 impl<'a> TransactionObject<'a> {
-    /// Describes a transaction without its block. A native (non-Ethereum) transaction appears as an unsigned
-    /// legacy transaction with the target, value and input of its first contract call.
+    /// Describes an Ethereum transaction without its block. For a native one, it sets only the common fields.
     pub(crate) fn pending(transaction: &'a Transaction) -> Result<Self> {
         let body = transaction.body();
         let object = Self {
@@ -87,16 +83,22 @@ impl<'a> TransactionObject<'a> {
             gas: Quantity(transaction.gas_limit()),
             ..Self::default()
         };
-        if let Some(raw) = transaction.ethereum_raw() {
-            return Ok(object.signed(EthereumTransaction::decode(raw).map_err(Error::internal)?));
+        let Some(raw) = transaction.ethereum_raw() else { return Ok(object) };
+        Ok(object.signed(EthereumTransaction::decode(raw).map_err(Error::internal)?))
+    }
+
+    /// Adds the fields of a native transaction.
+    fn native(self, form: LegacyForm<'a>) -> Self {
+        Self {
+            to: Some(form.to),
+            gas: Quantity(form.gas),
+            value: BigQuantity(form.value.into()),
+            input: Data(form.input),
+            v: Quantity(LegacyForm::V),
+            r: BigQuantity(LegacyForm::R.into()),
+            s: BigQuantity(form.s),
+            ..self
         }
-        for step in body.instructions.iter() {
-            if let Instruction::CallContract { address, value, input, .. } = &step.instruction {
-                let value = BigQuantity(value.0.into());
-                return Ok(Self { to: Some(*address), value, input: Data(input), ..object });
-            }
-        }
-        Ok(Self { gas: Quantity(INTRINSIC_GAS), ..object })
     }
 
     /// Adds the fields of a signed Ethereum transaction. It keeps the offered fees, which are part of the
@@ -123,9 +125,8 @@ impl<'a> TransactionObject<'a> {
 
     pub(crate) fn committed(block: InBlock, shown: &Shown<'a>) -> Result<Self> {
         let mut object = Self::pending(shown.transaction)?;
-        // Without a recipient, a native transfer of an asset would look like the creation of a contract.
-        if object.to.is_none() && shown.transaction.ethereum_raw().is_none() {
-            object.to = shown.logs().next().map(|log| log.address);
+        if let Some(form) = LegacyForm::new(shown.transaction, shown.receipt) {
+            object = object.native(form);
         }
         Ok(Self {
             block_hash: Some(block.hash),
@@ -185,6 +186,9 @@ pub(crate) struct ReceiptObject {
     effective_gas_price: Quantity,
     logs: Vec<Json>,
     logs_bloom: Data<bloom::Bloom>,
+    /// The revert data, under Besu's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revert_reason: Option<Data>,
 }
 
 impl ReceiptObject {
@@ -193,6 +197,12 @@ impl ReceiptObject {
         let logs = shown.logs().zip(shown.first_log_index..);
         let created =
             |event: &Event| if let Event::ContractRan { created, .. } = event { *created } else { None };
+        let revert_data = |event: &Event| match event {
+            Event::ContractFailed { revert_data, .. } if !revert_data.is_empty() => {
+                Some(Data(revert_data.to_vec()))
+            }
+            _ => None,
+        };
         Ok(Self {
             r#type,
             status: Quantity((shown.receipt.status == ReceiptStatus::Success).into()),
@@ -208,25 +218,7 @@ impl ReceiptObject {
             effective_gas_price: Quantity(0),
             logs: logs.map(|(one, index)| log(block, shown, hash, index, &one)).collect::<Result<_>>()?,
             logs_bloom: Data(bloom::of_logs(shown.logs())),
+            revert_reason: shown.receipt.events.iter().find_map(revert_data),
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use quorate_types::codec::Bytes;
-    use quorate_types::crypto::SecretKey;
-    use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, TransactionBody};
-
-    #[test]
-    fn a_native_transfer_has_a_gas_limit_that_an_evm_accepts() {
-        let (chain, key) = (ChainId([7; 32]), SecretKey::from_seed(&[1; 32]));
-        let to: AccountId = key.public().into();
-        let pay =
-            Instruction::Transfer { to, asset: AssetId([3; 32]), amount: Amount(1), memo: Bytes::default() };
-        let body = TransactionBody::new(chain, to, Nonce(0), vec![pay]).unwrap();
-        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
-        assert_eq!(TransactionObject::pending(&transaction).unwrap().gas.0, 21_000);
     }
 }

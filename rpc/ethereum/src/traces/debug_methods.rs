@@ -28,7 +28,7 @@ pub(crate) async fn transaction(tracer: &Tracer, client: IpAddr, params: &Params
     let (hash, config) = (params.required(0)?, TracerConfig::parse(params, 1)?);
     let job = move |replayer: &Replayer, deadline| {
         let missing = || Error::rejected("transaction not found");
-        let (head, record) = replayer.chain.find(hash)?.ok_or_else(missing)?;
+        let (head, record) = replayer.chain.find_by_any_hash(hash)?.ok_or_else(missing)?;
         let block = replayer.chain.block(head, record.height)?.ok_or_else(missing)?;
         let position = record.index as usize;
         let one = shown(&block).find(|one| one.position == position).ok_or_else(missing)?;

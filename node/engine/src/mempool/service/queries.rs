@@ -4,7 +4,7 @@ use super::block_space::claim;
 use super::{CheckedProposal, MempoolService, quota_time};
 use crate::mempool::limits::{check_contents, check_for_mempool, with_true_retry_time};
 use crate::messages::MempoolQuery;
-use quorate_rpc::{AccountQueue, Rejection};
+use quorate_rpc::{AccountQueue, MempoolContent, Rejection};
 use quorate_types::execution::{InvalidTransaction, check_form};
 use quorate_types::{AccountId, Nonce, Transaction};
 
@@ -52,7 +52,27 @@ impl MempoolService {
             MempoolQuery::Check(transaction, answer) => {
                 let _ = answer.send(self.would_accept(&transaction));
             }
+            MempoolQuery::FindEthereum(hash, answer) => {
+                let _ = answer.send(self.pool.ethereum_transaction(hash).cloned());
+            }
+            MempoolQuery::Content(Some(account), limit, answer) => {
+                let own = self.pool.of_account(account).filter(|one| one.ethereum_raw().is_some());
+                let _ = answer.send(self.content(own.take(limit)));
+            }
+            MempoolQuery::Content(None, limit, answer) => {
+                let _ = answer.send(self.content(self.pool.ethereum_transactions().take(limit)));
+            }
         }
+    }
+
+    fn content<'a>(&self, listed: impl Iterator<Item = &'a Transaction>) -> MempoolContent {
+        let is_ready =
+            |one: &Transaction| Some(one.body().nonce) < self.pool.missing_nonce(one.body().account);
+        let mut content = MempoolContent::default();
+        content.gapped_count = self.pool.gapped();
+        content.ready_count = self.pool.len() - content.gapped_count;
+        (content.ready, content.gapped) = listed.cloned().partition(is_ready);
+        content
     }
 
     /// Returns the reason why a pending transaction cannot be in the next block.
@@ -70,7 +90,7 @@ impl MempoolService {
     }
 
     /// Returns the exhausted usage quota for whose refill an Ethereum transaction waits. Such a transaction
-    /// cannot be replaced, even if the wait exceeds `QUOTA_PATIENCE_MS`, provided that the quota refills
+    /// yields only to a higher fee, even if the wait exceeds `QUOTA_PATIENCE_MS`, provided that the quota refills
     /// within the mempool's maximum age (C32).
     fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
         pending.ethereum_raw()?;
