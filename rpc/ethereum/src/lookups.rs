@@ -96,35 +96,56 @@ fn with_shown<T>(
     read(InBlock::new(head, &chain.header(head, record.height)?), &one).map(Some)
 }
 
-/// Applies `read` to the committed transaction that the ledger or the history index knows by this hash.
+/// The places in which a lookup searches for a committed transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Search {
+    Ledger,
+    /// The ledger, and then the history index, which knows the hashes that go-ethereum computes for native transactions.
+    LedgerAndIndex,
+}
+
+impl Search {
+    /// Returns the widest search that can find a transaction with this hash.
+    fn widest(context: &Context, hash: Word) -> Self {
+        // Clients poll for the transactions that they have sent, and those are not native.
+        let needs_index = context.chain.has_history() && !context.submissions.contains(hash);
+        if needs_index { Self::LedgerAndIndex } else { Self::Ledger }
+    }
+}
+
+/// Applies `read` to the committed transaction with this hash.
 async fn with_committed<T: Send + 'static>(
     context: &Arc<Context>,
     hash: Word,
-    read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T> + Copy + Send + 'static,
+    search: Search,
+    read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T> + Send + 'static,
 ) -> Result<Option<T>> {
-    let found = context.read(move |chain| with_shown(chain, chain.find(hash)?, read)).await?;
-    // Clients poll for the transactions that they have sent, and those are not native.
-    if found.is_some() || !context.chain.has_history() || context.submissions.contains(hash) {
-        return Ok(found);
+    if search == Search::Ledger {
+        return context.read(move |chain| with_shown(chain, chain.find(hash)?, read)).await;
     }
     context.chain.wait_for_index().await;
     context.read(move |chain| with_shown(chain, chain.find_by_any_hash(hash)?, read)).await
 }
 
 pub(crate) async fn receipt(context: &Arc<Context>, hash: Word) -> Result<Option<Json>> {
-    with_committed(context, hash, |block, shown| json(&ReceiptObject::new(block, shown)?)).await
+    let read = |block: InBlock, shown: &Shown<'_>| json(&ReceiptObject::new(block, shown)?);
+    let found = with_committed(context, hash, Search::Ledger, read).await?;
+    if found.is_some() || Search::widest(context, hash) == Search::Ledger {
+        return Ok(found);
+    }
+    with_committed(context, hash, Search::LedgerAndIndex, read).await
 }
 
 /// Returns a committed transaction, or an Ethereum transaction in the mempool.
 pub(crate) async fn transaction(context: &Arc<Context>, hash: Word, form: Form) -> Result<Option<Json>> {
     let read = move |block: InBlock, shown: &Shown<'_>| form.committed(block, shown);
-    if let Some(found) = context.read(move |chain| with_shown(chain, chain.find(hash)?, read)).await? {
+    if let Some(found) = with_committed(context, hash, Search::Ledger, read).await? {
         return Ok(Some(found));
     }
     match context.ask_mempool(|mempool| mempool.find_ethereum(hash)).await? {
         Some(pending) => form.pending(&pending).map(Some),
         // The transaction may be native, or have moved from the mempool to the ledger between the two lookups.
-        None => with_committed(context, hash, read).await,
+        None => with_committed(context, hash, Search::widest(context, hash), read).await,
     }
 }
 

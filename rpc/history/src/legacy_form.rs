@@ -36,10 +36,10 @@ impl<'a> LegacyForm<'a> {
     /// The signature's `r`. No point of the curve has this x coordinate, so no tool can recover a false sender.
     pub const R: u128 = 5;
 
-    /// Returns `None` for an Ethereum transaction, and for one that has neither a contract call nor a log.
+    /// Returns `None` for an Ethereum transaction, and for one that [is not shown](logs::is_shown).
     #[must_use]
     pub fn new(transaction: &'a Transaction, receipt: &Receipt) -> Option<Self> {
-        if transaction.ethereum_raw().is_some() {
+        if transaction.ethereum_raw().is_some() || !logs::is_shown(transaction, receipt) {
             return None;
         }
         let (nonce, mut s) = (transaction.body().nonce.0, Word(transaction.id().0));
@@ -56,7 +56,7 @@ impl<'a> LegacyForm<'a> {
                 });
             }
         }
-        let to = logs::of_receipt(receipt).next()?.address;
+        let to = logs::of_receipt(receipt).next().map(|log| log.address).unwrap_or_default();
         Some(Self { nonce, gas: INTRINSIC_GAS, to, value: 0, input: &[], s })
     }
 
@@ -75,5 +75,42 @@ impl<'a> LegacyForm<'a> {
     #[must_use]
     pub fn hash(&self) -> Word {
         Word::keccak(&self.encode())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::{Bytes, List};
+    use quorate_types::contracts::asset_address;
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::receipt::{Event, ReceiptStatus};
+    use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, TransactionBody};
+
+    fn transfer(asset: AssetId) -> (Transaction, Receipt) {
+        let (chain, key) = (ChainId([7; 32]), SecretKey::from_seed(&[1; 32]));
+        let account: AccountId = key.public().into();
+        let amount = Amount(5);
+        let step = Instruction::Transfer { to: account, asset, amount, memo: Bytes::default() };
+        let body = TransactionBody::new(chain, account, Nonce(3), vec![step]).unwrap();
+        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
+        let events =
+            List::new(vec![Event::Transferred { from: account, to: account, asset, amount }]).unwrap();
+        let receipt = Receipt { transaction: transaction.id(), status: ReceiptStatus::Success, events };
+        (transaction, receipt)
+    }
+
+    #[test]
+    fn a_transfer_of_an_asset_has_the_lowest_gas_limit_of_ethereum() {
+        let asset = AssetId([9; 32]);
+        let (transaction, receipt) = transfer(asset);
+        let form = LegacyForm::new(&transaction, &receipt).unwrap();
+        assert_eq!((form.gas, form.nonce, form.to, form.value), (21_000, 3, asset_address(asset), 0));
+    }
+
+    #[test]
+    fn a_transfer_of_the_native_unit_has_no_legacy_form() {
+        let (transaction, receipt) = transfer(AssetId::NATIVE);
+        assert!(LegacyForm::new(&transaction, &receipt).is_none());
     }
 }

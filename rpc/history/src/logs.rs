@@ -6,7 +6,7 @@
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{Log, TRANSFER_TOPIC, account_address, asset_address};
 use quorate_types::receipt::{Event, Receipt};
-use quorate_types::{AccountId, Address, Amount, AssetId, Word};
+use quorate_types::{AccountId, Address, Amount, AssetId, Transaction, Word};
 use std::borrow::Cow;
 
 /// Returns the logs of a receipt in order.
@@ -23,6 +23,14 @@ pub fn of_event(event: &Event) -> impl Iterator<Item = Cow<'_, Log>> {
 #[must_use]
 pub fn count(event: &Event) -> usize {
     event.logs().len() + usize::from(movement(event).is_some())
+}
+
+/// Returns whether Ethereum tools see a transaction. They see every Ethereum transaction, and the native ones that have a
+/// contract call or a log.
+#[must_use]
+pub fn is_shown(transaction: &Transaction, receipt: &Receipt) -> bool {
+    transaction.body().instructions.iter().any(|step| step.instruction.gas_limit().is_some())
+        || receipt.events.iter().any(|event| count(event) > 0)
 }
 
 /// A native transfer, mint or burn.

@@ -39,11 +39,10 @@ impl<'a> Shown<'a> {
         position: usize,
         preceding: Preceding,
     ) -> Option<Self> {
-        let log_count = receipt.events.iter().map(logs::count).sum();
-        let steps = &transaction.body().instructions;
-        if log_count == 0 && steps.iter().all(|step| step.instruction.gas_limit().is_none()) {
+        if !logs::is_shown(transaction, receipt) {
             return None;
         }
+        let log_count = receipt.events.iter().map(logs::count).sum();
         let gas_used = receipt.events.iter().map(gas_used).sum();
         Some(Self {
             transaction,
