@@ -132,6 +132,36 @@ class Traces(FoundryTest):
             self.assertGreater(seen[kind], 0, kind)
 
 
+def comparable(entry: dict[str, Any]) -> tuple[Any, ...]:
+    """Returns the parts of an opcode's entry that anvil reports like geth. The cost of a creation or an exception is not one."""
+    has_cost = "error" not in entry and entry["op"] not in ("CREATE", "CREATE2")
+    return entry["pc"], entry["gas"], entry["depth"], entry["stack"], "error" in entry, has_cost and (entry["op"], entry["gasCost"])
+
+
+class Opcodes(FoundryTest):
+    def test_random_transactions_have_the_opcode_logs_of_anvil(self) -> None:
+        self.start_anvil("--steps-tracing", "--hardfork", "osaka", "--chain-id", str(CHAIN_ID), "--block-base-fee-per-gas", "0")
+        wallet, seen = self.node.wallets[0], set[str]()
+        generator = Generator(SEED, [one.address for one in self.node.wallets[1:4]])
+        for number in range(TRANSACTIONS // 5):
+            if not generator.contracts or generator.random.random() < 0.35:
+                raw = wallet.sign(number, None, generator.init_code(0), gas=1_000_000)
+            else:
+                raw = wallet.sign(number, f"0x{generator.target():040x}", generator.input(), gas=300_000)
+            sent = call("eth_sendRawTransaction", raw)
+            done = receipt(sent)
+            anvil("eth_sendRawTransactionSync", raw)
+            ours, theirs = (rpc("debug_traceTransaction", sent, {}) for rpc in (call, anvil))
+            place = f"seed {SEED}, transaction {sent}"
+            self.assertEqual((ours["gas"], ours["failed"]), (theirs["gas"], theirs["failed"]), place)
+            for entry, expected in zip(ours["structLogs"], theirs["structLogs"], strict=True):
+                self.assertEqual(comparable(entry), comparable(expected), place)
+                seen.add(entry["op"])
+            if done["contractAddress"]:
+                generator.contracts.append(int(done["contractAddress"], 16))
+        self.assertLessEqual({"CALL", "CREATE", "SSTORE", "REVERT"}, seen)
+
+
 class Fork(FoundryTest):
     def setUp(self) -> None:
         """Links an asset, and then keeps moving it. The node retains two states, so forks read from its history."""

@@ -7,7 +7,7 @@ import sys
 from typing import Any
 
 from harness import NodeTest, call, native_get, transact, when_indexed
-from programs import DELEGATECALL, STATICCALL, call_to, error_string, finish, log
+from programs import DELEGATECALL, STATICCALL, call_to, error_string, finish, log, push
 from wallet import data, init_code, word
 
 TARGET = "0x" + "77" * 20
@@ -101,8 +101,46 @@ class Traces(NodeTest):
         options = {**tracer(), "stateOverrides": {TARGET: {"code": "0x5b5f5f621000005f60775afa505f56"}}}
         self.fails(-32005, "larger than 8 MiB", "debug_traceCall", {"to": TARGET, "gas": hex(2_500_000)}, "latest", options)
 
+    def test_without_a_tracer_the_result_is_a_log_of_opcodes(self) -> None:
+        wallet, contract = self.node.wallets[0], self.deploy(push(1, 7) + b"\x55" + finish(b"no", revert=True))
+        request = {"from": wallet.address, "to": contract, "gas": hex(1_000_000)}
+        done = transact(wallet, contract)
+        sent = done["transactionHash"]
+        trace = call("debug_traceTransaction", sent)
+        logs = trace["structLogs"]
+        self.assertEqual(trace, {"gas": int(done["gasUsed"], 16), "failed": True, "returnValue": data(b"no"), "structLogs": logs})
+        self.assertEqual([one["op"] for one in logs], ["PUSH1", "PUSH1", "SSTORE", "PUSH32", "PUSH0", "MSTORE", "PUSH1", "PUSH0", "REVERT"])
+        stored = {"pc": 4, "op": "SSTORE", "gas": 978_994, "gasCost": 22_100, "depth": 1, "stack": ["0x7", "0x1"], "storage": {word(1): word(7)}}
+        self.assertEqual(logs[2], stored)
+        self.assertEqual(call("debug_traceCall", request, "latest"), trace)
+        self.assertEqual(call("debug_traceBlockByNumber", done["blockNumber"]), [{"txHash": sent, "result": trace}])
+
+        def fields(**options: Any) -> set[str]:
+            entries = call("debug_traceTransaction", sent, options)["structLogs"]
+            return {name for one in entries for name in one} - {"pc", "op", "gas", "gasCost", "depth"}
+
+        self.assertEqual(fields(disableMemory=True), {"stack", "storage"})
+        self.assertEqual(fields(disableStack=True, enableMemory=True), {"storage", "memory"})
+        self.assertEqual(fields(disableStorage=True, disableMemory=False), {"stack", "memory"})
+        self.assertEqual(call("debug_traceTransaction", sent, {"limit": 1}), {**trace, "truncated": True, "structLogs": logs[:1]})
+
+    def test_a_native_transaction_is_one_log_of_opcodes(self) -> None:
+        step = {"type": "call_contract", "address": self.deploy(log(1)), "value": "0", "gas": 50_000, "input": ""}
+        sent = "0x" + self.steps(step, step)
+        trace, gas = call("debug_traceTransaction", sent), int(call("eth_getTransactionReceipt", sent)["gasUsed"], 16)
+        self.assertEqual((trace["gas"], trace["failed"], trace["returnValue"]), (gas, False, "0x"))
+        self.assertEqual([one["op"] for one in trace["structLogs"]], ["PUSH1", "PUSH0", "PUSH0", "LOG1", "STOP"] * 2)
+
+    def test_a_huge_log_of_opcodes_is_rejected_with_advice(self) -> None:
+        # This code uses a megabyte of memory, which each further entry repeats.
+        options = {"stateOverrides": {TARGET: {"code": data(push(2**20) + b"\x51" + b"\x5b" * 10)}}}
+        error = self.fails(-32005, "larger than 16 MiB", "debug_traceCall", {"to": TARGET}, "latest", {**options, "enableMemory": True})
+        self.assertIn("callTracer", error.message)
+        self.assertEqual(len(call("debug_traceCall", {"to": TARGET}, "latest", options)["structLogs"]), 13)
+
     def test_bad_requests_name_their_cause(self) -> None:
-        self.fails(-32602, 'opcode logger is not supported. Pass {"tracer":"callTracer"}', "debug_traceTransaction", word(1))
+        self.fails(-32602, "invalid argument 1", "debug_traceTransaction", word(1), {"limit": -1})
+        self.fails(-32000, "transaction not found", "debug_traceTransaction", word(1))
         self.fails(-32602, '"prestateTracer" is not supported', "debug_traceBlockByNumber", "latest", {"tracer": "prestateTracer"})
         self.fails(-32602, "txIndex", "debug_traceCall", {}, "latest", {**tracer(), "txIndex": "0x0"})
         self.fails(-32000, "transaction not found", "debug_traceTransaction", word(1), tracer())

@@ -1,5 +1,6 @@
-//! Executes a call or a committed block again, and returns the EVM call frames that ran (C33).
+//! Executes a call or a committed block again, and returns the EVM call frames and opcodes that ran (C33).
 
+use crate::opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeLogger, OpcodeOptions};
 use crate::trace::{Frame, Recorder, TRACE_BYTES_MAX};
 use crate::transact::Request;
 use crate::{EvmExecutor, effects};
@@ -25,6 +26,9 @@ pub enum TraceError {
     /// The recorded EVM call frames exceed [`TRACE_BYTES_MAX`].
     #[error("the trace is larger than {} MiB", TRACE_BYTES_MAX >> 20)]
     TooLarge,
+    /// The recorded opcodes exceed [`OPCODE_LOG_BYTES_MAX`].
+    #[error("the opcode log is larger than {} MiB", OPCODE_LOG_BYTES_MAX >> 20)]
+    TooManyOpcodes,
 }
 
 /// A transaction that was executed again to record its EVM call frames.
@@ -36,13 +40,71 @@ pub struct Trace {
     /// The call frames of each of the transaction's contract instructions that reached the EVM. A transaction
     /// can fail although all of them succeeded.
     pub steps: Vec<Vec<Frame>>,
+    /// The opcodes of all those instructions. The log is empty unless [`EvmExecutor::trace_block_with`] asked for it.
+    pub opcodes: OpcodeLog,
 }
 
-/// A contract engine that records the EVM call frames of selected transactions.
+/// Records the calls of one request, which share the size limits.
+struct Recording {
+    recorder: Recorder,
+    opcodes: Option<OpcodeOptions>,
+    /// The total size of the opcode logs so far, in bytes.
+    logged: usize,
+}
+
+impl Recording {
+    fn new(opcodes: Option<OpcodeOptions>) -> Self {
+        Self { recorder: Recorder::default(), opcodes, logged: 0 }
+    }
+
+    /// Runs a call and returns its frames. If the request asks for opcodes, it appends them to `log`.
+    fn run(
+        &mut self,
+        evm: &EvmExecutor,
+        state: &dyn StateReader,
+        environment: &Environment,
+        call: &Call<'_>,
+        log: &mut OpcodeLog,
+    ) -> Result<(Run, Vec<Frame>), StateError> {
+        let Some(options) = self.opcodes else {
+            return evm.record(state, environment, call, &mut self.recorder);
+        };
+        let before = log.entries.len();
+        let room = OPCODE_LOG_BYTES_MAX.saturating_sub(self.logged);
+        self.recorder.opcodes = Some(Box::new(OpcodeLogger::new(std::mem::take(log), options, room)));
+        let traced = evm.record(state, environment, call, &mut self.recorder)?;
+        match self.recorder.opcodes.take() {
+            Some(logger) => *log = logger.log,
+            // A crash of the EVM has dropped the logger.
+            None => log.is_truncated = true,
+        }
+        self.logged += log.entries.len().saturating_sub(before);
+        Ok(traced)
+    }
+
+    fn check_size(&self) -> Result<(), TraceError> {
+        if self.recorder.is_full() {
+            Err(TraceError::TooLarge)
+        } else if self.logged >= OPCODE_LOG_BYTES_MAX {
+            Err(TraceError::TooManyOpcodes)
+        } else {
+            Ok(())
+        }
+    }
+}
+
+/// The frames and opcodes that one transaction has produced so far.
+#[derive(Default)]
+struct Recorded {
+    steps: Vec<Vec<Frame>>,
+    opcodes: OpcodeLog,
+}
+
+/// A contract engine that records the execution of selected transactions.
 struct Tracing<'a> {
     evm: &'a EvmExecutor,
-    recorder: RefCell<Recorder>,
-    steps: RefCell<HashMap<TransactionId, Vec<Vec<Frame>>>>,
+    recording: RefCell<Recording>,
+    wanted: RefCell<HashMap<TransactionId, Recorded>>,
 }
 
 impl ContractEngine for Tracing<'_> {
@@ -52,12 +114,13 @@ impl ContractEngine for Tracing<'_> {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<Run, StateError> {
-        let mut wanted = self.steps.borrow_mut();
-        let Some(steps) = call.transaction.and_then(|id| wanted.get_mut(&id)) else {
+        let mut wanted = self.wanted.borrow_mut();
+        let Some(recorded) = call.transaction.and_then(|id| wanted.get_mut(&id)) else {
             return self.evm.run(state, environment, call);
         };
-        let (run, frames) = self.evm.record(state, environment, call, &mut self.recorder.borrow_mut())?;
-        steps.push(frames);
+        let mut recording = self.recording.borrow_mut();
+        let (run, frames) = recording.run(self.evm, state, environment, call, &mut recorded.opcodes)?;
+        recorded.steps.push(frames);
         Ok(run)
     }
 
@@ -66,9 +129,9 @@ impl ContractEngine for Tracing<'_> {
     }
 
     fn note_native_call(&self, call: &Call<'_>, run: &Run) {
-        let mut wanted = self.steps.borrow_mut();
-        if let Some(steps) = call.transaction.and_then(|id| wanted.get_mut(&id)) {
-            steps.push(self.recorder.borrow_mut().finish(call, run));
+        let mut wanted = self.wanted.borrow_mut();
+        if let Some(recorded) = call.transaction.and_then(|id| wanted.get_mut(&id)) {
+            recorded.steps.push(self.recording.borrow_mut().recorder.finish(call, run));
         }
     }
 }
@@ -84,9 +147,25 @@ impl EvmExecutor {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<(Run, Vec<Frame>), TraceError> {
-        let mut recorder = Recorder::default();
-        let traced = self.record(state, environment, call, &mut recorder)?;
-        if recorder.is_full() { Err(TraceError::TooLarge) } else { Ok(traced) }
+        self.trace_call_with(state, environment, call, None).map(|(run, frames, _)| (run, frames))
+    }
+
+    /// Traces a call like [`Self::trace_call`], and also logs its opcodes if `opcodes` is set.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read, or if the trace is too large.
+    pub fn trace_call_with(
+        &self,
+        state: &dyn StateReader,
+        environment: &Environment,
+        call: &Call<'_>,
+        opcodes: Option<OpcodeOptions>,
+    ) -> Result<(Run, Vec<Frame>, OpcodeLog), TraceError> {
+        let mut recording = Recording::new(opcodes);
+        let mut log = OpcodeLog::default();
+        let (run, frames) = recording.run(self, state, environment, call, &mut log)?;
+        recording.check_size()?;
+        Ok((run, frames, log))
     }
 
     /// Executes a committed block on the state after its parent, as far as the transactions at `positions`, and returns one
@@ -100,21 +179,35 @@ impl EvmExecutor {
         block: &Block,
         positions: Range<usize>,
     ) -> Result<Vec<Trace>, TraceError> {
+        self.trace_block_with(parent_state, block, positions, None)
+    }
+
+    /// Traces transactions like [`Self::trace_block`], and also logs their opcodes if `opcodes` is set.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read, or if the traces are too large.
+    pub fn trace_block_with<R: StateReader>(
+        &self,
+        parent_state: &R,
+        block: &Block,
+        positions: Range<usize>,
+        opcodes: Option<OpcodeOptions>,
+    ) -> Result<Vec<Trace>, TraceError> {
         let transactions: Vec<_> = block.transactions.iter().take(positions.end).cloned().collect();
-        let wanted =
-            transactions.iter().skip(positions.start).map(|transaction| (transaction.id(), Vec::new()));
-        let engine =
-            Tracing { evm: self, recorder: RefCell::default(), steps: RefCell::new(wanted.collect()) };
+        let wanted = transactions.iter().skip(positions.start).map(|one| (one.id(), Recorded::default()));
+        let engine = Tracing {
+            evm: self,
+            recording: RefCell::new(Recording::new(opcodes)),
+            wanted: RefCell::new(wanted.collect()),
+        };
         let transactions = List::new(transactions).map_err(|error| StateError::Store(error.0))?;
         let block = Block { header: block.header.clone(), transactions };
         let executed = execute_block_with(&engine, parent_state, &parent_state.parameters()?, &block)?;
-        if engine.recorder.borrow().is_full() {
-            return Err(TraceError::TooLarge);
-        }
-        let mut steps = engine.steps.into_inner();
-        let trace = |receipt: Receipt| Trace {
-            steps: steps.remove(&receipt.transaction).unwrap_or_default(),
-            receipt,
+        engine.recording.borrow().check_size()?;
+        let mut recorded = engine.wanted.into_inner();
+        let trace = |receipt: Receipt| {
+            let Recorded { steps, opcodes } = recorded.remove(&receipt.transaction).unwrap_or_default();
+            Trace { receipt, steps, opcodes }
         };
         Ok(executed.receipts.into_iter().skip(positions.start).map(trace).collect())
     }

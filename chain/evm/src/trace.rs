@@ -2,14 +2,17 @@
 
 use crate::conversions::{self, ours, word};
 use crate::database::Database;
+use crate::opcodes::OpcodeLogger;
 use quorate_types::contracts::{Log, SERVICE};
 use quorate_types::execution::{Call, Run, RunResult};
 use quorate_types::{Address, Word};
 use revm::Inspector;
 use revm::context::CreateScheme;
 use revm::handler::MainnetContext;
+use revm::interpreter::interpreter_types::LoopControl;
 use revm::interpreter::{
-    CallInputs, CallOutcome, CallScheme, CreateInputs, CreateOutcome, InstructionResult, InterpreterResult,
+    CallInputs, CallOutcome, CallScheme, CreateInputs, CreateOutcome, InstructionResult, Interpreter,
+    InterpreterResult,
 };
 use revm::primitives::{self as evm, U256};
 
@@ -95,6 +98,8 @@ pub(crate) struct Recorder {
     /// The positions of the running frames, each with the number of frames that it has started.
     running: Vec<(usize, usize)>,
     bytes: usize,
+    /// The logger of the running step, if the request asks for opcodes. It is boxed, because untraced calls have a recorder too.
+    pub(crate) opcodes: Option<Box<OpcodeLogger>>,
 }
 
 impl Recorder {
@@ -191,6 +196,20 @@ fn error(result: InstructionResult) -> Option<String> {
 }
 
 impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
+    fn step(&mut self, interpreter: &mut Interpreter, _: &mut MainnetContext<Database<'a>>) {
+        if let Some(logger) = &mut self.opcodes {
+            logger.start(interpreter);
+        }
+    }
+
+    fn step_end(&mut self, interpreter: &mut Interpreter, _: &mut MainnetContext<Database<'a>>) {
+        if let Some(logger) = &mut self.opcodes {
+            let result = interpreter.bytecode.instruction_result();
+            let halt = result.filter(|result| *result != InstructionResult::Revert).and_then(error);
+            logger.end(interpreter, halt.as_deref());
+        }
+    }
+
     fn call(
         &mut self,
         context: &mut MainnetContext<Database<'a>>,

@@ -182,9 +182,11 @@ async fn trace_method(
     match method {
         "debug_traceTransaction" => debug_methods::transaction(tracer, client, params).await,
         "debug_traceBlockByHash" => {
-            debug_methods::block(tracer, client, BlockId::Hash(params.required(0)?), params).await
+            debug_methods::block(context, tracer, client, BlockId::Hash(params.required(0)?), params).await
         }
-        "debug_traceBlockByNumber" => debug_methods::block(tracer, client, params.required(0)?, params).await,
+        "debug_traceBlockByNumber" => {
+            debug_methods::block(context, tracer, client, params.required(0)?, params).await
+        }
         "debug_traceCall" => debug_methods::call(context, client, params).await,
         _ => Err(unsupported(method)),
     }

@@ -1,7 +1,7 @@
 //! Traces of transactions and calls, for the `debug_trace*` methods and the native `trace_tx` (C33).
 //!
 //! ```text
-//!  debug_trace* ─► debug_methods ─► replay ─► frames ─► call_tracer ─► geth's JSON
+//!  debug_trace* ─► debug_methods ─► replay ─► frames ─► call_tracer or opcode_logger ─► geth's JSON
 //!  trace_tx ─────► Tracer ────────► replay ─► frames ─► flat JSON
 //! ```
 //!
@@ -11,6 +11,7 @@ mod call_tracer;
 pub(crate) mod debug_methods;
 pub(crate) mod frames;
 mod native_read;
+mod opcode_logger;
 mod options;
 mod replay;
 
@@ -87,7 +88,7 @@ impl TraceSource for Tracer {
             let head = replayer.chain.head()?;
             let block = replayer.chain.block(head, height)?;
             let block = block.ok_or_else(|| Error::internal("height 0 has no transactions"))?;
-            replayer.transaction(head, &block, index as usize, deadline)
+            replayer.transaction(head, &block, index as usize, None, deadline).map(|replayed| replayed.view)
         };
         self.run(client, job).map(|result| result.map_err(Error::into_native)).boxed()
     }

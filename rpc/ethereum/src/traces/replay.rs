@@ -7,7 +7,7 @@ use crate::error::{Error, Result};
 use crate::metrics::TraceMetrics;
 use crate::params::BlockId;
 use crate::workers::Deadline;
-use quorate_evm::{EvmExecutor, Trace};
+use quorate_evm::{EvmExecutor, OpcodeLog, OpcodeOptions, Trace};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::traces::{StepTrace, TraceView};
 use quorate_types::Transaction;
@@ -20,6 +20,13 @@ pub(super) struct Replayer {
     /// A separate EVM engine, so that traces cannot evict the code that is cached for executing blocks.
     pub(super) evm: EvmExecutor,
     metrics: TraceMetrics,
+}
+
+/// The frames of a transaction, and its opcodes if the request has asked for them.
+#[derive(Debug, Default)]
+pub(super) struct Replayed {
+    pub(super) view: TraceView,
+    pub(super) opcodes: OpcodeLog,
 }
 
 /// Returns the positions of the instructions that run in the EVM.
@@ -38,10 +45,11 @@ impl Replayer {
         head: Head,
         block: &CommittedBlock,
         position: usize,
+        opcodes: Option<OpcodeOptions>,
         deadline: Deadline,
-    ) -> Result<TraceView> {
-        let view = self.transactions(head, block, position..position + 1, deadline)?.pop();
-        view.ok_or_else(|| Error::internal("the transaction to trace is not in its block"))
+    ) -> Result<Replayed> {
+        let replayed = self.transactions(head, block, position..position + 1, opcodes, deadline)?.pop();
+        replayed.ok_or_else(|| Error::internal("the transaction to trace is not in its block"))
     }
 
     /// Returns one trace for each transaction at `positions`. If none of them has an instruction that runs in
@@ -51,15 +59,16 @@ impl Replayer {
         head: Head,
         block: &CommittedBlock,
         positions: Range<usize>,
+        opcodes: Option<OpcodeOptions>,
         deadline: Deadline,
-    ) -> Result<Vec<TraceView>> {
+    ) -> Result<Vec<Replayed>> {
         let all = block.block.transactions.iter().zip(&block.receipts).enumerate();
         let wanted = all.take(positions.end).skip(positions.start);
         let last_call =
             wanted.clone().rfind(|(_, (transaction, _))| contract_steps(transaction).next().is_some());
-        let replay = |(last, _)| self.replay(head, block, positions.start..last + 1, deadline);
+        let replay = |(last, _)| self.replay(head, block, positions.start..last + 1, opcodes, deadline);
         let mut traces = last_call.map_or_else(|| Ok(Vec::new()), replay)?.into_iter();
-        let mut views = Vec::new();
+        let mut replayed = Vec::new();
         for (position, (transaction, receipt)) in wanted {
             let mut view = TraceView::default();
             (view.id, view.height, view.index) =
@@ -68,17 +77,17 @@ impl Replayer {
                 view.error = Some(format!("instruction {instruction} failed: {error}"));
             }
             // A failure ends the transaction, so the steps that ran are the first ones.
-            let steps = traces.next().map(|trace| trace.steps).unwrap_or_default();
+            let (steps, log) = traces.next().map(|trace| (trace.steps, trace.opcodes)).unwrap_or_default();
             for (recorded, position) in steps.into_iter().zip(contract_steps(transaction)) {
                 self.metrics.frames.inc_by(recorded.len() as u64);
                 let mut step = StepTrace::default();
                 (step.step, step.frames) = (position, frames::convert(recorded, view.error.is_some())?);
                 view.steps.push(step);
             }
-            views.push(view);
+            replayed.push(Replayed { view, opcodes: log });
         }
-        self.metrics.transactions.inc_by(views.len() as u64);
-        Ok(views)
+        self.metrics.transactions.inc_by(replayed.len() as u64);
+        Ok(replayed)
     }
 
     fn replay(
@@ -86,12 +95,13 @@ impl Replayer {
         head: Head,
         block: &CommittedBlock,
         positions: Range<usize>,
+        opcodes: Option<OpcodeOptions>,
         deadline: Deadline,
     ) -> Result<Vec<Trace>> {
         let height = block.block.header.height;
         let traces = self.chain.with_state(BlockId::Number(head.number_of(height.previous())), |parent| {
-            let traces =
-                self.evm.trace_block(&Overlay::new(parent.state, deadline), &block.block, positions.clone());
+            let state = Overlay::new(parent.state, deadline);
+            let traces = self.evm.trace_block_with(&state, &block.block, positions.clone(), opcodes);
             traces.or_else(|error| deadline.check().and_then(|()| Err(error.into())))
         })?;
         if !traces.iter().map(|trace| &trace.receipt).eq(&block.receipts[positions]) {
