@@ -141,6 +141,21 @@ class Transactions(NodeTest):
         prime = 2**256 - 2**32 - 977
         self.assertEqual(pow(int(found["r"], 16) ** 3 + 7, prime // 2, prime), prime - 1, "r is not on the curve")
 
+    def test_a_block_is_found_by_the_hash_of_its_fields(self) -> None:
+        wallet = self.node.wallets[6]
+        done = transact(wallet, transact(wallet, None, init_code(LOGGER))["contractAddress"], bytes.fromhex(word(2)[2:]))
+        block = call("eth_getBlockByNumber", done["blockNumber"], False)
+        roots = ("parentHash", "sha3Uncles", "miner", "stateRoot", "transactionsRoot", "receiptsRoot", "logsBloom")
+        numbers = ("difficulty", "number", "gasLimit", "gasUsed", "timestamp")
+        rest = ("extraData", "mixHash", "nonce", "baseFeePerGas", "withdrawalsRoot", "blobGasUsed", "excessBlobGas", "parentBeaconBlockRoot")
+        quantities = {*numbers, "baseFeePerGas", "blobGasUsed", "excessBlobGas"}
+        fields = [int(block[name], 16) if name in quantities else bytes.fromhex(block[name][2:]) for name in roots + numbers + rest]
+        computed = data(keccak(rlp(fields)))
+        self.assertEqual(call("eth_getBlockByHash", computed, False), block)
+        self.assertEqual(call("eth_getBlockReceipts", computed), [done])
+        self.assertEqual(call("eth_getLogs", {"blockHash": computed}), done["logs"])
+        self.assertEqual(call("debug_traceBlockByHash", computed), call("debug_traceBlockByHash", block["hash"]))
+
     def test_blocks_form_a_chain_from_genesis(self) -> None:
         wallet = self.node.wallets[6]
         transact(wallet, wallet.address)

@@ -6,6 +6,7 @@ use super::transactions::{hash_of, shown};
 use super::{Chain, Head};
 use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::Result;
+use alloy_rlp::Encodable;
 use quorate_ledger::CommittedBlock;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_WORK};
 use quorate_types::state::StateReader;
@@ -90,6 +91,39 @@ struct BlockObject {
     parent_beacon_block_root: Word,
 }
 
+impl BlockObject {
+    /// Returns the hash that go-ethereum computes: that of these fields as a header of the Cancun fork.
+    fn computed_hash(&self) -> Word {
+        let logs_bloom = self.logs_bloom.0.as_slice();
+        let extra_data = self.extra_data.0.as_slice();
+        let fields: [&dyn Encodable; 20] = [
+            &self.parent_hash.0,
+            &self.sha3_uncles.0,
+            &self.miner.0,
+            &self.state_root.0,
+            &self.transactions_root.0,
+            &self.receipts_root.0,
+            &logs_bloom,
+            &self.difficulty.0,
+            &self.number.0,
+            &self.gas_limit.0,
+            &self.gas_used.0,
+            &self.timestamp.0,
+            &extra_data,
+            &self.mix_hash.0,
+            &self.nonce.0,
+            &self.base_fee_per_gas.0,
+            &self.withdrawals_root.0,
+            &self.blob_gas_used.0,
+            &self.excess_blob_gas.0,
+            &self.parent_beacon_block_root.0,
+        ];
+        let mut bytes = Vec::new();
+        alloy_rlp::encode_list::<_, dyn Encodable>(&fields, &mut bytes);
+        Word::keccak(&bytes)
+    }
+}
+
 pub(crate) fn gas_used(block: &CommittedBlock) -> u64 {
     shown(block).last().map_or(0, |last| last.cumulative_gas_used)
 }
@@ -111,7 +145,7 @@ impl Chain {
             withdrawals_root: *EMPTY_TRIE_ROOT,
             ..BlockObject::default()
         };
-        json(&match self.block(head, height)? {
+        let object = match self.block(head, height)? {
             Some(block) => self.fill(empty, head, &block, detail)?,
             None => BlockObject {
                 hash: Word(self.reader.chain().genesis_block().0),
@@ -120,7 +154,9 @@ impl Chain {
                 transactions: (detail != Detail::Header).then(|| json(&[0; 0])).transpose()?,
                 ..empty
             },
-        })
+        };
+        self.computed_hashes.remember(object.computed_hash(), height);
+        json(&object)
     }
 
     fn fill(

@@ -1,16 +1,19 @@
 //! Presents Quorate's chain as Ethereum tools expect it (C34, C35). Everything here may block on the disk.
 //!
 //! This file resolves block numbers and opens states. `transactions.rs` selects the transactions and logs that are
-//! shown, and `objects.rs` and `blocks.rs` turn them into JSON.
+//! shown, and `objects.rs` and `blocks.rs` turn them into JSON. `computed_hashes.rs` remembers the hashes that
+//! go-ethereum computes for the returned headers.
 
 pub(crate) mod blocks;
 mod bloom;
+mod computed_hashes;
 pub(crate) mod objects;
 pub(crate) mod transactions;
 
 use crate::error::{Error, Result};
 use crate::params::BlockId;
 use blocks::Summaries;
+use computed_hashes::ComputedHashes;
 use quorate_history::{History, LegacyForm, Query};
 use quorate_ledger::{BlockCache, CommittedBlock, Reader, StateAt, TransactionRecord};
 use quorate_rpc::ApiError;
@@ -37,12 +40,13 @@ pub(crate) struct Chain {
     index_stalled_at: AtomicU64,
     genesis_time: TimestampMs,
     summaries: Summaries,
+    computed_hashes: ComputedHashes,
     /// For each shown transaction of a block, its position and the sums from which its indexes follow.
     numberings: BlockCache<Box<[(usize, Preceding)]>>,
 }
 
-/// The latest height, and the offset between Quorate's heights and EVM block numbers, which is 0 until a
-/// disaster recovery (C17).
+/// The latest height, and the offset between Quorate's heights and EVM block numbers, which is 0 unless the
+/// chain continues another one after an import or a disaster recovery (C17).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Head {
     pub(crate) height: Height,
@@ -62,8 +66,10 @@ impl Head {
     pub(crate) fn height_of(self, number: u64) -> Result<Height> {
         number.checked_sub(self.offset).map(Height).ok_or_else(|| {
             Error::pruned(format_args!(
-                "the blocks before {} belong to the chain before a disaster recovery",
-                self.offset
+                "the blocks up to {last} belong to the previous chain, so request them from its nodes. This chain \
+                 continues from the state of block {last}, and its first new block is {first}",
+                last = self.offset,
+                first = self.number_of(Height(1)),
             ))
         })
     }
@@ -87,6 +93,7 @@ impl Chain {
             index_stalled_at: AtomicU64::new(u64::MAX),
             genesis_time,
             summaries: Summaries::default(),
+            computed_hashes: ComputedHashes::default(),
             numberings: BlockCache::default(),
         }
     }
@@ -130,9 +137,10 @@ impl Chain {
             BlockId::Earliest => Some(Height::ZERO),
             BlockId::Number(number) => Some(head.height_of(number)?),
             BlockId::Hash(hash) if hash.0 == self.reader.chain().genesis_block().0 => Some(Height::ZERO),
-            BlockId::Hash(hash) => {
-                self.reader.block_by_hash(BlockHash(hash.0))?.map(|found| found.block.header.height)
-            }
+            BlockId::Hash(hash) => match self.computed_hashes.height_of(hash) {
+                None => self.reader.block_by_hash(BlockHash(hash.0))?.map(|found| found.block.header.height),
+                found => found,
+            },
         };
         Ok(height.filter(|height| *height <= head.height))
     }

@@ -199,6 +199,15 @@ mod tests {
         assert_eq!(check_range(head, Height(0), head.height, true), Ok(()));
         let error = check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX + 1), false).unwrap_err();
         assert!(error.message.ends_with("[0x10, 0xf424f]"), "{}", error.message);
-        assert!(head.height_of(14).unwrap_err().is_pruned());
+    }
+
+    #[test]
+    fn a_number_of_the_previous_chain_is_an_error_that_names_the_first_new_block() {
+        let head = Head { height: Height(9), offset: 5_000_000 };
+        assert_eq!(head.height_of(5_000_000), Ok(Height::ZERO));
+        for number in [0, 4_999_999] {
+            let error = head.height_of(number).unwrap_err();
+            assert!(error.is_pruned() && error.message.ends_with("first new block is 5000001"), "{error:?}");
+        }
     }
 }
