@@ -4,7 +4,6 @@
 //! result in version 4.
 
 use crate::database::{Database, ReadFailed};
-use quorate_types::contracts::CODE_BYTES_MAX;
 use revm::Database as _;
 use revm::bytecode::opcode::{CALL, CALLCODE, DELEGATECALL, EXTCODECOPY, EXTCODESIZE, STATICCALL};
 use revm::handler::MainnetContext;
@@ -46,7 +45,7 @@ fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 
     let database = &mut running.host.journaled_state.database;
     let fatal = |ReadFailed| InstructionResult::FatalExternalError;
     let Some(hash) = database.unloaded_code(address).map_err(fatal)? else { return Ok(running) };
-    if gas.remaining() < CODE_BYTES_MAX as u64 {
+    if gas.remaining() < database.largest_code_bytes {
         return Err(InstructionResult::OutOfGas);
     }
     let bytes = database.code_by_hash(hash).map_err(fatal)?.original_byte_slice().len();

@@ -3,8 +3,7 @@
 use crate::code_cache::CodeCache;
 use crate::conversions::{ours, word};
 use quorate_types::Word;
-use quorate_types::contracts::CODE_BYTES_MAX;
-use quorate_types::execution::{EvmAccount, evm_account};
+use quorate_types::execution::{Environment, EvmAccount, evm_account};
 use quorate_types::state::{ContractReader, StateError, StateReader};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
@@ -72,17 +71,20 @@ pub(crate) struct Database<'a> {
     code_allowance: Option<u64>,
     /// Whether the call goes on beyond that allowance, because its frames pay for further code (V17).
     charges_for_code: bool,
+    /// The chain's limit on the size of code, which no stored code exceeds (V15).
+    pub(crate) largest_code_bytes: u64,
 }
 
 impl<'a> Database<'a> {
-    pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64, charges_for_code: bool) -> Self {
-        let code_allowance = Some(gas_limit.saturating_add(CODE_BYTES_MAX as u64));
+    pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64, environment: &Environment) -> Self {
+        let largest_code_bytes = environment.code_bytes_limit as u64;
         Self {
             reads,
             accounts: AddressMap::default(),
             loaded_code: B256Map::default(),
-            code_allowance,
-            charges_for_code,
+            code_allowance: Some(gas_limit.saturating_add(largest_code_bytes)),
+            charges_for_code: environment.charges_for_code,
+            largest_code_bytes,
         }
     }
 

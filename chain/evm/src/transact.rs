@@ -91,7 +91,7 @@ pub(crate) enum Aborted {
 /// Runs a transaction.
 pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, Aborted> {
     let Request { environment, block, transaction, nonce, recorder } = request;
-    let mut database = Database::new(reads, transaction.gas_limit, environment.charges_for_code);
+    let mut database = Database::new(reads, transaction.gas_limit, environment);
     let sender = database.account(transaction.caller).map_err(|ReadFailed| Aborted::Fault)?;
     sender.nonce = nonce.unwrap_or(sender.nonce);
     let may_deploy = environment.mode == ContractMode::Open || sender.roles.has(Roles::DEPLOYER);
@@ -104,6 +104,9 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
     let mut context = MainnetContext::new(database, FORK);
     (context.block, context.tx) = (block, transaction);
     context.cfg.chain_id = environment.chain_id;
+    // revm derives the limit on init code from this one.
+    context.cfg.limit_contract_code_size = Some(environment.code_bytes_limit);
+    context.cfg.tx_gas_limit_cap = Some(environment.call_gas_limit);
     // Block validation has checked the nonce and the block's gas, and no key acts for a contract.
     context.cfg.disable_nonce_check = true;
     context.cfg.disable_block_gas_limit = true;

@@ -2,10 +2,13 @@
 //!
 //! A call to the registry's address succeeds without any effect in version 3, so check the chain's version first.
 
-// Protocol rules V5 to V10. `contracts/Registry.sol` has the same interface for Ethereum tools.
+// Protocol rules V5 to V10 and V15. `contracts/Registry.sol` has the same interface for Ethereum tools.
 
 use crate::codec::{Bytes, decode, encode};
-use crate::contracts::{Arguments, BASE_GAS, REGISTRY, encode_call, selector};
+use crate::contracts::{
+    Arguments, BASE_GAS, BLOCK_INTERVAL_MS_MAX, CODE_BYTES_MAX, CODE_SETTING_BYTES_MAX, REGISTRY,
+    encode_call, selector,
+};
 use crate::crypto::{SecretKey, strict};
 use crate::governance::{Approval, Approvals};
 use crate::ids::{AccountId, Address, Amount, ChainId, OrganisationId, TimestampMs, ValidatorIndex, Word};
@@ -13,7 +16,9 @@ use crate::instruction::Instruction;
 use crate::service::ServiceId;
 use crate::state::Powers;
 use crate::state::membership::EXPLICIT_CONSENT;
+use crate::state::settings::{BLOCK_INTERVAL_SLOT, CODE_BYTES_SLOT};
 use crate::validator::ValidatorSet;
+use serde::Serialize;
 
 /// The gas that every call uses beyond its intrinsic gas.
 pub(crate) const CALL_GAS: u64 = 30_000;
@@ -31,29 +36,67 @@ const MOVE: &str = "move(bytes32,bytes32)";
 const DISMISS: &str = "dismiss(bytes32)";
 const CONTROL_ASSET: &str = "controlAsset(address,uint8)";
 
-/// A setting of the chain with its value. A quorum of the validators changes it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A setting of the chain with its value. A quorum of the validators changes it. Its JSON form is only the value.
+///
+/// The registry rejects a call with a value that is out of range.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
 #[non_exhaustive]
 pub enum Setting {
     /// Whether an account consents to its organisation only explicitly, and not by its first transaction.
     ExplicitConsent(bool),
     /// The service that executes the chain's operations.
     Service(ServiceId),
+    /// The maximum size of a contract's code, from 24,576 to 131,072 bytes. It cannot be lowered.
+    CodeBytesMax(u32),
+    /// The minimum time between two blocks that are not full, from 0 to 10,000 milliseconds.
+    BlockIntervalMs(u32),
 }
 
 impl Setting {
+    /// Returns the setting's name, such as `explicit_consent`.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::ExplicitConsent(_) => "explicit_consent",
+            Self::Service(_) => "service",
+            Self::CodeBytesMax(_) => "code_bytes_max",
+            Self::BlockIntervalMs(_) => "block_interval_ms",
+        }
+    }
+
+    /// Returns the setting's value as the command line writes it, such as `true`, `kv:1` or `1000`.
+    #[must_use]
+    pub fn value(self) -> String {
+        match self {
+            Self::ExplicitConsent(is_on) => is_on.to_string(),
+            Self::Service(id) => id.to_string(),
+            Self::CodeBytesMax(number) | Self::BlockIntervalMs(number) => number.to_string(),
+        }
+    }
+
     /// Returns the setting's name, which is also its slot, and its value.
     pub(crate) fn words(self) -> [Word; 2] {
         match self {
             Self::ExplicitConsent(is_on) => [Word(EXPLICIT_CONSENT), u128::from(is_on).into()],
             Self::Service(id) => [ServiceId::SETTING, id.word()],
+            Self::CodeBytesMax(bytes) => [Word(CODE_BYTES_SLOT), u128::from(bytes).into()],
+            Self::BlockIntervalMs(ms) => [Word(BLOCK_INTERVAL_SLOT), u128::from(ms).into()],
         }
     }
 
-    fn from_words(words: [Word; 2]) -> Option<Self> {
-        let service = ServiceId::from_word(words[1]).map(Self::Service);
-        let mut candidates = [false, true].map(Self::ExplicitConsent).into_iter().chain(service);
-        candidates.find(|setting| setting.words() == words)
+    fn from_words([name, value]: [Word; 2]) -> Option<Self> {
+        if name == ServiceId::SETTING {
+            return ServiceId::from_word(value).map(Self::Service);
+        }
+        let number = u32::try_from(value.to_u128()?).ok()?;
+        let is_code_size = (CODE_BYTES_MAX..=CODE_SETTING_BYTES_MAX).contains(&(number as usize));
+        match name.0 {
+            EXPLICIT_CONSENT if number <= 1 => Some(Self::ExplicitConsent(number == 1)),
+            CODE_BYTES_SLOT if is_code_size => Some(Self::CodeBytesMax(number)),
+            BLOCK_INTERVAL_SLOT if number <= BLOCK_INTERVAL_MS_MAX => Some(Self::BlockIntervalMs(number)),
+            _ => None,
+        }
     }
 
     fn signed_bytes(self, chain: ChainId, time_ms: TimestampMs) -> Vec<u8> {

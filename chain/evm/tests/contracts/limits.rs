@@ -70,6 +70,19 @@ fn gas_is_limited_per_transaction_and_per_block() {
 }
 
 #[test]
+fn a_call_outside_a_block_can_get_more_gas_than_a_transaction() {
+    let mut world = World::new();
+    let returns_gas = world.deploy(&[GAS, PUSH0, MSTORE, PUSH1, 32, PUSH0, RETURN]);
+    let call = Call::new(wallet(1), Some(returns_gas), Word::ZERO, 50_000_000, &[]);
+    let run = |environment: &Environment| world.executor.run(&world, environment, &call).unwrap().result;
+    let mut environment = world.environment();
+    assert!(matches!(run(&environment), RunResult::Halted(_)));
+    environment.call_gas_limit = call.gas;
+    let RunResult::Success(effects) = run(&environment) else { panic!("the call failed") };
+    assert_eq!(effects.output, Word::from(u128::from(call.gas - BASE_GAS - 2)).0);
+}
+
+#[test]
 fn the_largest_contract_is_deployed_and_no_larger_one() {
     let mut world = World::new();
     let mut deploy = |code: usize, init: usize| {

@@ -132,7 +132,8 @@ impl World {
     pub(crate) fn environment(&self) -> Environment {
         let (contracts, parameters) = (self.contracts_entry().unwrap(), self.parameters().unwrap());
         Environment::new(&contracts, &parameters, self.parent.height, self.next_time(), self.parent.result)
-            .under(self.rules_entry().unwrap().version)
+            .under(self.rules_entry().unwrap().version, self)
+            .unwrap()
     }
 
     pub(crate) fn block(&self, transactions: Vec<Transaction>) -> Block {

@@ -32,10 +32,15 @@ pub const GAS_PER_WORK: u64 = 80;
 pub const TRANSACTION_GAS_MAX: u64 = 1 << 24;
 /// Maximum sum of the gas limits in one block, whatever the chain parameters allow.
 pub const BLOCK_GAS_MAX: u64 = 1 << 26;
-/// Maximum size of a contract's code, in bytes (EIP-170).
+/// Maximum size of a contract's code, in bytes (EIP-170), unless the chain's setting `code_bytes_max` raises it.
 pub const CODE_BYTES_MAX: usize = 24_576;
-/// Maximum size of the init code that creates a contract, in bytes (EIP-3860).
+/// Maximum size of the init code that creates a contract, in bytes (EIP-3860), unless the setting `code_bytes_max`
+/// raises it.
 pub const INIT_CODE_BYTES_MAX: usize = 2 * CODE_BYTES_MAX;
+/// The highest value of the setting `code_bytes_max`, and so the size of the largest contract on any chain, in bytes.
+pub const CODE_SETTING_BYTES_MAX: usize = 131_072;
+/// The highest value of the setting `block_interval_ms`, in milliseconds.
+pub const BLOCK_INTERVAL_MS_MAX: u32 = 10_000;
 /// Maximum size of a call's input or of a raw Ethereum transaction, in bytes. The whole transaction has this limit too.
 pub const INPUT_BYTES_MAX: usize = 60_000;
 /// Maximum size of the revert data in a receipt, in bytes. Longer data is truncated.

@@ -3,8 +3,8 @@
 use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
 
 /// The reason why a transaction that calls or creates a contract is rejected before it runs. Only mempools
-/// and honest primaries check `IntrinsicGas` and `InitCode`, and only mempools check `NoService` and `Operation`.
-/// The other reasons also make a block invalid.
+/// and honest primaries check `IntrinsicGas`, `InitCode` and `InitCodeAboveSetting`, and only mempools check `NoService` and
+/// `Operation`. The other reasons also make a block invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ContractRejection {
@@ -55,4 +55,12 @@ pub enum ContractRejection {
     /// The chain's service has rejected an operation with this message.
     #[error("the service rejects the operation: {0}")]
     Operation(&'static str),
+    /// The init code is too large, although the setting `code_bytes_max` has raised the limit.
+    #[error("the init code has {bytes} bytes, but the limit is {max}")]
+    InitCodeAboveSetting {
+        /// The size of the init code, in bytes.
+        bytes: usize,
+        /// The chain's limit on init code, in bytes.
+        max: usize,
+    },
 }

@@ -13,10 +13,12 @@ pub const ESCROW: Address = Address(literal(b"51756f7261746500000000000000000000
 pub const SERVICE: Address = Address(literal(b"51756f7261746500000000000000000000000003"));
 
 /// The code of the registry and of the service, which only reverts, because contracts cannot use them.
-pub(crate) const REVERTING_CODE: &[u8] = &[0x5f, 0x5f, 0xfd];
+const REVERTING_CODE: &[u8] = &[0x5f, 0x5f, 0xfd];
 /// The code that the first block of protocol version 4 installs.
 pub(crate) static SYSTEM_CODE: [(Address, &[u8]); 2] =
     [(REGISTRY, REVERTING_CODE), (ESCROW, include_bytes!("escrow.bin"))];
+/// The code that the vote for a service installs.
+pub(crate) const SERVICE_CODE: [(Address, &[u8]); 1] = [(SERVICE, REVERTING_CODE)];
 
 /// The bytecode of every controlled asset. Its source is `ControlledToken.sol`.
 pub(crate) static CONTROLLED_CODE: &[u8] = include_bytes!("controlled_token.bin");

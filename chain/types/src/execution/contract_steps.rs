@@ -41,9 +41,8 @@ pub(super) fn begin_block<R: StateReader>(
         return Ok(());
     }
     let Header { height, timestamp_ms, parent, parent_result, .. } = *header;
-    draft.contracts.environment = Some(
-        Environment::new(&entry, draft.parameters, height, timestamp_ms, parent_result).under(header.version),
-    );
+    let environment = Environment::new(&entry, draft.parameters, height, timestamp_ms, parent_result);
+    draft.contracts.environment = Some(environment.under(header.version, &*draft)?);
     let number = entry.number(height.previous());
     draft.put(StateKey::RecentBlock(number.to_le_bytes()[0]), Some(StateValue::RecentBlock(number, parent)))
 }

@@ -5,7 +5,8 @@
 
 use super::switches::Switches;
 use crate::contracts::{
-    AccessList, BLOCK_GAS_MAX, ContractMode, ContractsEntry, EthereumTransaction, GAS_PER_WORK, Log,
+    AccessList, BLOCK_GAS_MAX, CODE_BYTES_MAX, ContractMode, ContractsEntry, EthereumTransaction,
+    GAS_PER_WORK, Log, TRANSACTION_GAS_MAX,
 };
 use crate::ids::{Address, Amount, AssetId, Height, ResultHash, TimestampMs, TransactionId, Word};
 use crate::instruction::Instruction;
@@ -13,7 +14,7 @@ use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
 use crate::registry::Setting;
 use crate::service::{Service, Services};
-use crate::state::{StateError, StateReader};
+use crate::state::{StateError, StateReader, code_bytes_max};
 
 /// An Ethereum Virtual Machine. The crate `quorate-evm` implements it.
 pub trait ContractEngine {
@@ -58,6 +59,10 @@ pub struct Environment {
     pub open: bool,
     /// Whether code beyond a call's allowance costs gas, instead of failing the call (V17).
     pub charges_for_code: bool,
+    /// The maximum size of a contract's code, in bytes. Init code may have twice that size (V15).
+    pub code_bytes_limit: usize,
+    /// The highest gas limit with which a call starts. Only a call outside a block may raise it.
+    pub call_gas_limit: u64,
 }
 
 impl Environment {
@@ -80,14 +85,21 @@ impl Environment {
             prevrandao: Word(parent_result.0),
             open: parameters.open,
             charges_for_code: false,
+            code_bytes_limit: CODE_BYTES_MAX,
+            call_gas_limit: TRANSACTION_GAS_MAX,
         }
     }
 
-    /// Returns this environment under another protocol version.
-    #[must_use]
-    pub const fn under(mut self, version: u16) -> Self {
-        self.charges_for_code = Switches::of(version).charge_for_code;
-        self
+    /// Returns this environment under another protocol version, and with the settings that `state` has for that version.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn under<R: StateReader + ?Sized>(mut self, version: u16, state: &R) -> Result<Self, StateError> {
+        let switches = Switches::of(version);
+        self.charges_for_code = switches.charge_for_code;
+        self.code_bytes_limit =
+            if switches.system_contracts { code_bytes_max(state)? } else { CODE_BYTES_MAX };
+        Ok(self)
     }
 }
 

@@ -1,15 +1,17 @@
 //! The conversion between gas and work units (the measure of cost for quotas), and the limits on gas (C26,
 //! C27, C31).
 
+use super::invalid_transaction::InvalidTransaction;
 use crate::contracts::{
     BASE_GAS, ContractRejection, EthereumTransaction, GAS_PER_WORK, INIT_CODE_BYTES_MAX, SERVICE,
 };
 use crate::ids::{Address, Word};
 use crate::instruction::Instruction;
+use crate::state::{StateReader, code_bytes_max};
 use crate::transaction::Transaction;
 
 /// The cost in work units of a contract call that uses only the base gas. It covers loading a cold contract
-/// of the largest size.
+/// of 24,576 bytes.
 const STEP_WORK: u64 = 80;
 /// The divisor for a contract call's minimum quota charge, as a fraction of the cost of its whole gas limit.
 const RESERVATION_DIVISOR: u64 = 16;
@@ -45,7 +47,10 @@ pub fn intrinsic_gas(input: &[u8], creates: bool, access_list: &[(Address, Vec<W
 
 /// Rejects a contract instruction that the EVM would refuse to start, for example because its gas limit is
 /// below the intrinsic gas.
-pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), ContractRejection> {
+pub(super) fn check_intrinsic_gas<R: StateReader>(
+    state: &R,
+    instruction: &Instruction,
+) -> Result<(), InvalidTransaction> {
     let (gas, needed) = match instruction {
         // The service charges no gas for its input (S5).
         Instruction::CallContract { address: SERVICE, gas, .. } => (*gas, BASE_GAS),
@@ -53,12 +58,24 @@ pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), Contr
         Instruction::Ethereum { gas, raw } => {
             // Verifying the witness rejects bytes that do not decode.
             let Ok(inner) = EthereumTransaction::decode(raw) else { return Ok(()) };
-            if inner.to.is_none() && inner.input.len() > INIT_CODE_BYTES_MAX {
-                return Err(ContractRejection::InitCode { bytes: inner.input.len() });
+            if inner.to.is_none() {
+                check_init_code(state, inner.input.len())?;
             }
             (*gas, intrinsic_gas(inner.input, inner.to.is_none(), &inner.access_list))
         }
         _ => return Ok(()),
     };
-    if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }) } else { Ok(()) }
+    if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }.into()) } else { Ok(()) }
+}
+
+/// Rejects init code of this size if it exceeds the chain's limit. It reads the state only for code that Ethereum would reject.
+fn check_init_code<R: StateReader>(state: &R, bytes: usize) -> Result<(), InvalidTransaction> {
+    if bytes <= INIT_CODE_BYTES_MAX {
+        return Ok(());
+    }
+    match 2 * code_bytes_max(state)? {
+        INIT_CODE_BYTES_MAX => Err(ContractRejection::InitCode { bytes }.into()),
+        max if bytes > max => Err(ContractRejection::InitCodeAboveSetting { bytes, max }.into()),
+        _ => Ok(()),
+    }
 }

@@ -63,6 +63,8 @@ mod write_accounting;
 #[cfg(feature = "v0_5")]
 mod write_back;
 
+#[cfg(feature = "v0_5")]
+pub use crate::state::code::code_entries;
 #[cfg(feature = "random")]
 pub use block_validation::{BlockError, Parent, validate_block};
 #[cfg(feature = "v0_5")]
@@ -79,7 +81,7 @@ pub(crate) use invalid_transaction::retry_advice;
 pub use native_calls::simulate_native_call;
 pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
-pub use policy::{check_policy, earliest_block_time};
+pub use policy::{check_policy, check_policy_in, earliest_block_time};
 pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
 #[cfg(feature = "v0_5")]
@@ -87,7 +89,7 @@ pub use service_calls::check_operations;
 pub use transaction_validation::{Admission, check_form};
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 #[cfg(feature = "v0_5")]
-pub use write_back::preinstalled_entries;
+pub use write_back::{preinstalled_entries, system_entries};
 
 use crate::block::Block;
 use crate::codec::List;

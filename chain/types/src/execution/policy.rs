@@ -7,7 +7,17 @@ use super::invalid_transaction::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::TimestampMs;
 use crate::parameters::Parameters;
+use crate::state::{StateError, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
+
+/// A state without entries, in which every setting has its default.
+struct WithoutSettings;
+
+impl StateReader for WithoutSettings {
+    fn get(&self, _: &StateKey) -> Result<Option<StateValue>, StateError> {
+        Ok(None)
+    }
+}
 
 /// Rejects a transaction that proposes chain parameters so extreme that the chain might be unable to change
 /// them back. `current` are the chain's present parameters. Also rejects a contract call that the EVM would
@@ -15,15 +25,31 @@ use crate::transaction::Transaction;
 ///
 /// Mempools and honest primaries apply this check. A block that violates it can still be valid.
 ///
+/// It assumes Ethereum's limit on init code. [`check_policy_in`] follows the chain's setting `code_bytes_max`.
+///
 /// # Errors
 /// Names the unsafe parameter. See [`Parameters::check_change`].
 pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(), InvalidTransaction> {
+    check_policy_in(&WithoutSettings, transaction, current)
+}
+
+/// Applies [`check_policy`] with the settings of `state`. A transaction that passes its limit on init code also does so in every
+/// later state.
+///
+/// # Errors
+/// Fails as [`check_policy`] does, or if the state cannot be read.
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+pub fn check_policy_in<R: StateReader>(
+    state: &R,
+    transaction: &Transaction,
+    current: &Parameters,
+) -> Result<(), InvalidTransaction> {
     for step in transaction.body().instructions.iter() {
         if let Some((Decision::Parameters(wanted, _), _)) = step.instruction.decision() {
             wanted.check_change(current).map_err(DecisionError::from)?;
         }
         #[cfg(feature = "v0_5")]
-        super::gas::check_intrinsic_gas(&step.instruction).map_err(InvalidTransaction::Contract)?;
+        super::gas::check_intrinsic_gas(state, &step.instruction)?;
     }
     Ok(())
 }

@@ -23,7 +23,7 @@ use crate::state::controls::{APPROVED_SLOT, CAP_SLOT, CONTROLS_SLOT};
 use crate::state::membership::is_marked;
 use crate::state::{
     AccountStatus, ContractReader, Controls, Power, Powers, Roles, StateError, StateKey, StateReader,
-    has_consented,
+    code_bytes_max, has_consented,
 };
 
 /// The reason why a call of the registry fails.
@@ -90,6 +90,10 @@ pub(super) fn run<R: StateReader>(
 }
 
 fn set_setting<R: StateReader>(draft: &mut Draft<'_, R>, setting: Setting, approvals: &Approvals) -> Logged {
+    if let Setting::CodeBytesMax(bytes) = setting {
+        // V17 relies on all stored code being within the limit.
+        require(bytes as usize >= code_bytes_max(&*draft)?, "InvalidCall()")?;
+    }
     let chain = draft.required_chain_id()?;
     let (_, set) = draft.validators_entry()?;
     let last = draft.rules_entry()?.decided;

@@ -10,12 +10,15 @@ use super::evm_accounts::{EvmAccount, evm_account};
 use super::pending_state::{Draft, Outcome, entry_bytes};
 use super::quota::Limits;
 use super::slots::write_slot;
-use crate::codec::Bytes;
-use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, REVERTING_CODE, SYSTEM_CODE};
-use crate::contracts::{AssetSlot, BalanceChange, PREINSTALLED, SERVICE};
+use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, SERVICE_CODE, SYSTEM_CODE};
+use crate::contracts::{AssetSlot, BalanceChange, CODE_BYTES_MAX, PREINSTALLED, REGISTRY};
 use crate::ids::{AccountId, Address, Amount, AssetId, Nonce, Word};
 use crate::receipt::ExecutionError;
-use crate::state::{Account, Holding, Roles, StateError, StateKey, StateReader, StateValue};
+use crate::registry::Setting;
+use crate::state::code::code_entries;
+use crate::state::{Account, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max};
+use std::collections::BTreeMap;
+use std::convert::Infallible;
 
 /// Writes an EVM transaction's changes to the ledger's state, and returns the balances that changed in
 /// ascending order of account and asset.
@@ -120,10 +123,13 @@ fn write_account<R: StateReader>(
     let mut account = existing.unwrap_or_else(|| new_account(draft));
     let mut new_bytes = 0;
     if let Some((hash, code)) = &change.code {
+        if code.len() > CODE_BYTES_MAX && code.len() > code_bytes_max(&*draft)? {
+            return Err(ExecutionError::EngineFault.into());
+        }
         draft.authority_changed |= !is_new && account.roles != Roles::NONE;
         account =
             Account { holdings: account.holdings, quota: account.quota, ..Account::new(None, Roles::NONE) };
-        for (key, value) in code_entries(change.address, *hash, code).ok_or(ExecutionError::EngineFault)? {
+        for (key, value) in contract_entries(change.address, *hash, code) {
             if draft.get(&key)?.is_none() {
                 new_bytes += entry_bytes(&key, &value);
                 draft.put(key, Some(value))?;
@@ -142,10 +148,11 @@ fn write_account<R: StateReader>(
     Ok(new_bytes)
 }
 
-/// Returns the entries that make an address a contract, or `None` if the code is too large.
-fn code_entries(address: Address, hash: Word, code: &[u8]) -> Option<[(StateKey, StateValue); 2]> {
-    let code = StateValue::Code(Bytes::new(code.to_vec()).ok()?);
-    Some([(StateKey::Contract(address), StateValue::Contract(hash)), (StateKey::Code(hash), code)])
+/// Returns the entries that make an address a contract.
+fn contract_entries(address: Address, hash: Word, code: &[u8]) -> Vec<(StateKey, StateValue)> {
+    let mut entries = vec![(StateKey::Contract(address), StateValue::Contract(hash))];
+    entries.extend(code_entries(hash, code));
+    entries
 }
 
 /// Returns the state entries that install the CREATE2 factory and Multicall3 (C3). `existing` returns the account
@@ -159,18 +166,46 @@ pub fn preinstalled_entries<E>(
     installed_entries(PREINSTALLED, existing)
 }
 
+/// Returns the state entries that the first block of protocol version 4 installs on unused addresses, and those that store
+/// `settings`, in ascending order of key. With them, a chain can start at that version.
+///
+/// Pass each setting at most once, and with a value in its range.
+#[must_use]
+pub fn system_entries(settings: &[Setting]) -> Vec<(StateKey, StateValue)> {
+    let unused = |_: AccountId| Ok::<_, Infallible>(None);
+    let Ok(installed) = system_contract_entries(unused);
+    let mut entries = BTreeMap::from_iter(installed);
+    for setting in settings {
+        if matches!(setting, Setting::Service(_)) {
+            let Ok(installed) = installed_entries(SERVICE_CODE, unused);
+            entries.extend(installed);
+        }
+        let [name, value] = setting.words();
+        if value != Word::ZERO {
+            entries.insert(StateKey::Slot(REGISTRY, name), StateValue::Slot(value, REGISTRY.account()));
+        }
+    }
+    entries.into_iter().collect()
+}
+
+/// Returns the entries of the registry, of the escrow and of the code of controlled assets.
+fn system_contract_entries<E>(
+    existing: impl Fn(AccountId) -> Result<Option<Account>, E>,
+) -> Result<Vec<(StateKey, StateValue)>, E> {
+    let mut entries = installed_entries(SYSTEM_CODE, existing)?;
+    entries.extend(code_entries(CONTROLLED_CODE_HASH, CONTROLLED_CODE));
+    Ok(entries)
+}
+
 /// Installs the registry and the escrow, and stores the code of controlled assets (V5).
 pub(super) fn install_system_contracts<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
-    for (key, value) in installed_entries(SYSTEM_CODE, |id| draft.account_entry(id))? {
-        draft.put(key, Some(value))?;
-    }
-    let code = Bytes::new(CONTROLLED_CODE.to_vec()).map_err(|error| StateError::Store(error.0))?;
-    draft.put(StateKey::Code(CONTROLLED_CODE_HASH), Some(StateValue::Code(code)))
+    let entries = system_contract_entries(|id| draft.account_entry(id))?;
+    entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
 }
 
 /// Takes over the service's address, so that a contract's call of it fails (S1).
 pub(super) fn install_service<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
-    let entries = installed_entries([(SERVICE, REVERTING_CODE)], |id| draft.account_entry(id))?;
+    let entries = installed_entries(SERVICE_CODE, |id| draft.account_entry(id))?;
     entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
 }
 
@@ -183,7 +218,7 @@ fn installed_entries<E, const N: usize>(
         let Account { balance, holdings, .. } = existing(address.account())?.unwrap_or_default();
         let account = Account { nonce: Nonce(1), balance, holdings, ..Account::new(None, Roles::NONE) };
         entries.push((StateKey::Account(address.account()), StateValue::Account(account)));
-        entries.extend(code_entries(address, Word::keccak(code), code).into_iter().flatten());
+        entries.extend(contract_entries(address, Word::keccak(code), code));
     }
     Ok(entries)
 }

@@ -1,8 +1,8 @@
 //! Typed reads of the state entries that protocol version 3 adds.
 
-use super::asset_storage;
 use super::entry::{StateKey, StateValue};
 use super::version::{StateError, StateReader};
+use super::{asset_storage, code};
 use crate::contracts::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot, ContractsEntry};
 use crate::ids::{AccountId, Address, AssetId, BlockHash, Digest, Word};
 
@@ -32,15 +32,13 @@ pub trait ContractReader: StateReader {
         }
     }
 
-    /// Returns the code with a hash that [`Self::code_hash`] returned. Missing code is an error.
+    /// Returns the code with a hash that [`Self::code_hash`] returned. It joins code that is stored in parts. Missing
+    /// code is an error.
     fn code(&self, hash: Word) -> Result<Vec<u8>, StateError> {
         if hash == ASSET_CODE_HASH {
             return Ok(ASSET_CODE.to_vec());
         }
-        match self.get(&StateKey::Code(hash))? {
-            Some(StateValue::Code(code)) => Ok(code.to_vec()),
-            _ => Err(StateError::Missing(format!("the contract code with the hash {hash} is missing"))),
-        }
+        code::read(self, hash)
     }
 
     /// Returns the value of a contract's storage slot. The [`AssetSlot`]s of an asset's ERC-20 contract show

@@ -71,7 +71,8 @@ pub enum StateKey {
     /// The key of a contract's code hash. An address is a contract if it has this entry.
     #[cfg(feature = "v0_5")]
     Contract(Address) = 64,
-    /// The key of contract code, by its Keccak-256 hash.
+    /// The key of contract code, by its Keccak-256 hash. Code that exceeds one entry has a derived key for each part instead,
+    /// so read it with [`ContractReader::code`](super::ContractReader::code).
     #[cfg(feature = "v0_5")]
     Code(Word) = 65,
     /// The key of a contract's storage slot. The entry is absent if the slot is zero.
@@ -156,7 +157,7 @@ pub enum StateValue {
     /// The Keccak-256 hash of a contract's code, stored under [`StateKey::Contract`].
     #[cfg(feature = "v0_5")]
     Contract(Word) = 64,
-    /// Contract code, stored under [`StateKey::Code`].
+    /// Contract code or one part of it, stored under [`StateKey::Code`].
     #[cfg(feature = "v0_5")]
     Code(Bytes<CODE_BYTES_MAX>) = 65,
     /// A contract storage slot's non-zero value and the account whose quota pays for it, stored under

@@ -12,6 +12,8 @@ mod asset;
 mod asset_storage;
 mod changes;
 #[cfg(feature = "v0_5")]
+pub(crate) mod code;
+#[cfg(feature = "v0_5")]
 mod contract_reads;
 #[cfg(feature = "v0_5")]
 pub(crate) mod controls;
@@ -22,6 +24,8 @@ mod holds;
 pub(crate) mod membership;
 #[cfg(feature = "v0_5")]
 mod private_reads;
+#[cfg(feature = "v0_5")]
+pub(crate) mod settings;
 pub mod tree;
 mod version;
 
@@ -30,6 +34,8 @@ pub use account::{
 };
 pub use asset::{Asset, AssetRules, Holding, asset_id};
 pub use changes::{Changes, Entry};
+#[cfg(feature = "v0_5")]
+pub use code::code_keys;
 #[cfg(feature = "v0_5")]
 pub use contract_reads::ContractReader;
 #[cfg(feature = "v0_5")]
@@ -45,4 +51,6 @@ pub use holds::{Hold, HoldState};
 pub use membership::{explicit_consent, has_consented, is_independent};
 #[cfg(feature = "v0_5")]
 pub use private_reads::PrivateReader;
+#[cfg(feature = "v0_5")]
+pub use settings::{block_interval_ms, code_bytes_max};
 pub use version::{StateError, StateReader, Version};

@@ -1,5 +1,6 @@
 //! Tests of the gas for code that a step loads beyond its allowance (V17).
 
+use super::limit_settings::LIMIT;
 use super::prelude::*;
 use crate::bytecode::*;
 
@@ -106,4 +107,24 @@ fn a_callee_that_exhausts_the_allowance_only_raises_its_callers_costs() {
     let hash = execution::evm_account(&world, bond.address).unwrap().code_hash.unwrap();
     let bytes = world.code(hash).unwrap().len();
     assert_eq!(surcharge(&mut world, &[&call(CALL, callee, 0), &call(CALL, bond.address, 0)]), bytes);
+}
+
+#[test]
+fn the_allowance_and_the_margin_follow_the_setting() {
+    let mut world = World::with_large_code();
+    // The allowance covers three of these, and the fourth exceeds it.
+    let largest = [1, 2, 3, 4].map(|byte| world.deploy_large(&vec![byte; LIMIT]));
+    let exhaust = largest.map(size_of_code).concat();
+    let load_further = size_of_code(world.deploy_large(&vec![STOP; 30_000]));
+    assert_eq!(surcharge(&mut world, &[&exhaust]), 0);
+    assert_eq!(surcharge(&mut world, &[&exhaust, &load_further]), 30_000);
+
+    let callee = world.deploy(&load_further);
+    let needed = 3 + 100 + LIMIT as u128;
+    for gas in [needed - 1, needed] {
+        let log_success = vec![CALL, PUSH0, PUSH0, LOG1];
+        let caller =
+            world.deploy(&[exhaust.clone(), vec![PUSH0; 5], push(callee), push(gas), log_success].concat());
+        assert_eq!(logs(&world.ok(BOB, tight_call(caller)))[0].topics[0], word(gas == needed), "{gas} gas");
+    }
 }

@@ -6,6 +6,7 @@ mod activation;
 mod code_loading;
 mod consent;
 mod holds;
+mod limit_settings;
 mod moves;
 mod office;
 mod organisations;

@@ -1,0 +1,30 @@
+//! Reads the limits that the validators can set from protocol version 4 (V6, V15).
+
+use super::membership::registry_value;
+use super::version::{StateError, StateReader};
+use crate::contracts::{BLOCK_INTERVAL_MS_MAX, CODE_BYTES_MAX, CODE_SETTING_BYTES_MAX};
+
+/// The registry's slot for the setting `code_bytes_max`.
+pub(crate) const CODE_BYTES_SLOT: [u8; 32] = *b"code_bytes_max\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
+/// The registry's slot for the setting `block_interval_ms`.
+pub(crate) const BLOCK_INTERVAL_SLOT: [u8; 32] = *b"block_interval_ms\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
+
+/// Returns the maximum size of a contract's code in the next block, in bytes. Init code may have twice that size.
+///
+/// It is [`CODE_BYTES_MAX`] on a chain without the setting `code_bytes_max`, and never falls.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn code_bytes_max<R: StateReader + ?Sized>(state: &R) -> Result<usize, StateError> {
+    let stored = registry_value(state, CODE_BYTES_SLOT)?;
+    Ok(stored.clamp(CODE_BYTES_MAX as u128, CODE_SETTING_BYTES_MAX as u128) as usize)
+}
+
+/// Returns the minimum time between two blocks that are not full, in milliseconds. It is 0 on a chain without the setting
+/// `block_interval_ms`.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn block_interval_ms<R: StateReader + ?Sized>(state: &R) -> Result<u64, StateError> {
+    Ok(registry_value(state, BLOCK_INTERVAL_SLOT)?.min(BLOCK_INTERVAL_MS_MAX.into()) as u64)
+}
