@@ -50,6 +50,11 @@ pub struct ConfigFile {
     ///
     /// Default: disabled.
     pub ethereum_listen: Option<SocketAddr>,
+    /// The default and maximum gas of `eth_call` and `debug_traceCall`, from 21000 to 134217728. The time and memory that one
+    /// call can take grow with it. Gas estimates stay within the gas of a transaction.
+    ///
+    /// Default: the gas that one transaction may have, which is at most 16777216.
+    pub ethereum_call_gas: Option<u64>,
     /// Host names that clients may use for the node, in addition to `localhost` and its IP addresses.
     ///
     /// Default: none.
@@ -263,6 +268,7 @@ impl ConfigFile {
             admin_listen: over.admin_listen.or(self.admin_listen),
             probe_listen: over.probe_listen.or(self.probe_listen),
             ethereum_listen: over.ethereum_listen.or(self.ethereum_listen),
+            ethereum_call_gas: over.ethereum_call_gas.or(self.ethereum_call_gas),
             rpc_hosts: over.rpc_hosts.or(self.rpc_hosts),
             rpc_origins: over.rpc_origins.or(self.rpc_origins),
             rpc_requests_per_second: over.rpc_requests_per_second.or(self.rpc_requests_per_second),

@@ -21,6 +21,7 @@
 //! tokens, webhooks and the files that settings name are read from the supervisor's clean copies.
 
 pub mod api_tokens;
+mod call_gas;
 mod config_file;
 mod error;
 mod file_sizes;

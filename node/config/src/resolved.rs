@@ -1,6 +1,7 @@
 //! The validated configuration of a node, assembled from its settings, genesis document and keys.
 
 use crate::api_tokens;
+use crate::call_gas::call_gas;
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::home::load_genesis;
@@ -53,6 +54,8 @@ pub struct NodeConfig {
     pub rpc: ServerConfig,
     /// The configuration of the Ethereum API, if it is enabled. It shares the tokens of the client API.
     pub ethereum: Option<ServerConfig>,
+    /// The gas of `eth_call`, or `None` if it has that of a transaction.
+    pub ethereum_call_gas: Option<u64>,
     /// The address of the admin API, if it is enabled.
     admin_listen: Option<SocketAddr>,
     /// An additional address that serves only the health probes.
@@ -166,6 +169,7 @@ impl NodeConfig {
             signer,
             trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
             ethereum: settings.ethereum(&rpc),
+            ethereum_call_gas: call_gas(settings.ethereum_call_gas)?,
             rpc,
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,

@@ -27,6 +27,8 @@ pub(crate) struct Context {
     pub(crate) chain: Chain,
     /// A separate EVM engine, so that calls cannot evict the code that is cached for executing blocks.
     pub(crate) evm: EvmExecutor,
+    /// The gas of a call that is no estimate, or `None` if it has that of a transaction.
+    pub(crate) call_gas: Option<u64>,
     pub(crate) calls: Workers,
     pub(crate) log_queries: Workers,
     pub(crate) submissions: RecentSubmissions,
@@ -47,6 +49,7 @@ impl Context {
             node,
             chain,
             evm: EvmExecutor::default(),
+            call_gas: None,
             calls: Workers::start("eth-call", threads, CALL_TIME, metrics.pool("calls"))?,
             log_queries: Workers::start("eth-logs", threads, LOG_QUERY_TIME, metrics.pool("logs"))?,
             submissions: RecentSubmissions::default(),

@@ -87,6 +87,18 @@ impl EthereumApi {
         let context = Context::start(node, chain, Box::new(mempool), metrics)?;
         Ok(Self { context: Arc::new(context), filters: Filters::default(), tracer })
     }
+
+    /// Sets the default and maximum gas of `eth_call` and `debug_traceCall`. With `None`, they have the gas of a transaction.
+    /// It has no effect while a request or a subscription is running.
+    ///
+    /// The gas is the only bound on a call's memory, and on the time of a call that does not read the state.
+    #[must_use]
+    pub fn with_call_gas(mut self, gas: Option<u64>) -> Self {
+        if let Some(context) = Arc::get_mut(&mut self.context) {
+            context.call_gas = gas;
+        }
+        self
+    }
 }
 
 impl JsonRpcService for EthereumApi {

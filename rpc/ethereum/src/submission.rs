@@ -8,7 +8,7 @@ use quorate_types::contracts::{
     TRANSACTION_GAS_MAX,
 };
 use quorate_types::execution::{evm_account, intrinsic_gas};
-use quorate_types::state::{ContractReader, Roles, StateReader};
+use quorate_types::state::{ContractReader, Roles, StateReader, code_bytes_max};
 use quorate_types::{Address, Amount, Rejection, Transaction, Word};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
@@ -92,22 +92,25 @@ fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Resu
             inner.gas
         )));
     }
-    check_input(inner.gas, inner.to, inner.input, &inner.access_list)?;
+    check_input(state, inner.gas, inner.to, inner.input, &inner.access_list)?;
     Ok(settings.mode)
 }
 
 /// Rejects init code that is too large, and a gas limit with which the EVM would not start.
 pub(crate) fn check_input(
+    state: &dyn StateReader,
     gas: u64,
     to: Option<Address>,
     input: &[u8],
     access_list: &[(Address, Vec<Word>)],
 ) -> Result<()> {
     if to.is_none() && input.len() > INIT_CODE_BYTES_MAX {
-        return Err(Error::rejected(format!(
-            "max initcode size exceeded: code size {}, limit {INIT_CODE_BYTES_MAX}",
-            input.len()
-        )));
+        let (bytes, limit) = (input.len(), 2 * code_bytes_max(state)?);
+        if bytes > limit {
+            return Err(Error::rejected(format!(
+                "max initcode size exceeded: code size {bytes}, limit {limit}"
+            )));
+        }
     }
     let needed = intrinsic_gas(input, to.is_none(), access_list);
     if gas < needed {

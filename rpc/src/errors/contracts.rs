@@ -9,7 +9,9 @@ pub(super) const fn kind(reason: &ContractRejection) -> ErrorKind {
         ContractRejection::Disabled | ContractRejection::NoService => ErrorKind::ContractsDisabled,
         ContractRejection::Operation(_) => ErrorKind::Undecodable,
         ContractRejection::ChainId { .. } => ErrorKind::WrongEvmChain,
-        ContractRejection::InitCode { .. } => ErrorKind::TransactionTooLarge,
+        ContractRejection::InitCode { .. } | ContractRejection::InitCodeAboveSetting { .. } => {
+            ErrorKind::TransactionTooLarge
+        }
         _ => ErrorKind::BadGasLimit,
     }
 }
@@ -18,6 +20,7 @@ pub(super) fn data(reason: &ContractRejection) -> Value {
     match reason {
         ContractRejection::ChainId { expected, found } => json!({ "expected": expected, "found": found }),
         ContractRejection::InitCode { bytes } => json!({ "bytes": bytes, "max_bytes": INIT_CODE_BYTES_MAX }),
+        ContractRejection::InitCodeAboveSetting { bytes, max } => json!({ "bytes": bytes, "max_bytes": max }),
         ContractRejection::IntrinsicGas { needed, .. } => json!({ "min_gas": needed }),
         ContractRejection::Work { work, max } => json!({ "work": work, "max_work": max }),
         ContractRejection::Operation(message) => json!({ "service_error": message }),

@@ -6,7 +6,7 @@ use crate::idempotency::{IdempotencyKey, is_repetition};
 use crate::submit::SimulateTx;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{
-    CREATE2_FACTORY, INIT_CODE_BYTES_MAX, LinkKind, TRANSACTION_GAS_MAX, asset_address,
+    CREATE2_FACTORY, INPUT_BYTES_MAX, LinkKind, TRANSACTION_GAS_MAX, asset_address,
 };
 use quorate_types::execution::intrinsic_gas;
 use quorate_types::receipt::Event;
@@ -54,13 +54,11 @@ pub fn tokens_needing_a_link(steps: &[Step], is_checked: impl Fn(u64) -> bool) -
 /// Returns the call to the CREATE2 factory that deploys `init_code` at [`contract_address`].
 ///
 /// # Errors
-/// Fails if the init code is empty or too large.
+/// Fails if the init code is empty or does not fit into a call. The chain's own limit may be lower.
 pub fn deployment(init_code: &[u8], salt: Word, value: Amount, gas: u64) -> Result<Instruction, String> {
-    if !(1..=INIT_CODE_BYTES_MAX).contains(&init_code.len()) {
-        return Err(format!(
-            "the init code has {} bytes, but must have 1 to {INIT_CODE_BYTES_MAX}",
-            init_code.len()
-        ));
+    let (bytes, max) = (init_code.len(), INPUT_BYTES_MAX - salt.0.len());
+    if !(1..=max).contains(&bytes) {
+        return Err(format!("the init code has {bytes} bytes, but must have 1 to {max}"));
     }
     let input = Bytes::new([&salt.0, init_code].concat()).map_err(|error| error.0)?;
     Ok(Instruction::CallContract { address: CREATE2_FACTORY, value, gas, input })

@@ -2,7 +2,7 @@
 
 pub use crate::contract_state::{
     ContractCode, ContractCodeView, ContractRead, ContractReadView, ContractStorage, ContractStorageView,
-    STORAGE_SLOTS_MAX, SlotView,
+    FullContractCode, STORAGE_SLOTS_MAX, SlotView,
 };
 
 use crate::state::{After, state_call};

@@ -5,7 +5,7 @@ use crate::Call;
 use crate::account_names::AccountName;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
 #[cfg(feature = "v0_5")]
-use crate::contracts::{ContractCode, ContractSettingsOf, ContractStorage, EthereumAddress};
+use crate::contracts::{ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode};
 use crate::error::{RpcError, Unproven};
 use crate::folder::{FileAt, FileView};
 use crate::json;
@@ -274,7 +274,7 @@ impl SavedProof {
             #[cfg(feature = "v0_5")]
             ContractStorage::METHOD => (Self::state::<ContractStorage>, true),
             #[cfg(feature = "v0_5")]
-            ContractCode::METHOD => (Self::state::<ContractCode>, true),
+            FullContractCode::METHOD => (Self::state::<FullContractCode>, true),
             #[cfg(feature = "v0_5")]
             VaultsOf::METHOD => (Self::state::<VaultsOf>, true),
             #[cfg(feature = "v0_5")]

@@ -3,10 +3,11 @@
 use crate::address::visible;
 use crate::state::{After, state_call};
 use quorate_types::contracts::{REGISTRY, account_address, asset_address};
+use quorate_types::registry::Setting;
 use quorate_types::service::ServiceId;
 use quorate_types::state::{
-    ContractReader, Controls, Hold, HoldState, Powers, StateError, StateReader, explicit_consent,
-    has_consented, is_independent,
+    ContractReader, Controls, Hold, HoldState, Powers, StateError, StateReader, block_interval_ms,
+    code_bytes_max, explicit_consent, has_consented, is_independent,
 };
 use quorate_types::{AccountId, Address, Amount, AssetId, OrganisationId, TimestampMs, Word};
 use serde::{Deserialize, Serialize};
@@ -83,6 +84,24 @@ pub struct RegistrySettingsView {
     pub explicit_consent: bool,
     /// The name and version of the service that the chain runs, or `null`.
     pub service: Option<ServiceId>,
+    /// The maximum size of a contract's code, in bytes. Init code may have twice that size.
+    pub code_bytes_max: u32,
+    /// The minimum time between two blocks that are not full, in milliseconds.
+    pub block_interval_ms: u32,
+}
+
+impl RegistrySettingsView {
+    /// Returns whether the chain already has this value of a setting.
+    #[must_use]
+    pub fn has(&self, setting: Setting) -> bool {
+        match setting {
+            Setting::ExplicitConsent(is_on) => is_on == self.explicit_consent,
+            Setting::Service(id) => Some(id) == self.service,
+            Setting::CodeBytesMax(bytes) => bytes == self.code_bytes_max,
+            Setting::BlockIntervalMs(ms) => ms == self.block_interval_ms,
+            _ => false,
+        }
+    }
 }
 
 /// An account's relation to its organisation, as returned by `membership`.
@@ -238,9 +257,13 @@ fn settings<S: StateReader>(
     state: &S,
     _: After,
 ) -> Result<Option<RegistrySettingsView>, StateError> {
-    let installed = state.code_hash(REGISTRY)?.is_some();
-    let service = ServiceId::of_chain(state)?;
-    Ok(Some(RegistrySettingsView { installed, explicit_consent: explicit_consent(state)?, service }))
+    Ok(Some(RegistrySettingsView {
+        installed: state.code_hash(REGISTRY)?.is_some(),
+        explicit_consent: explicit_consent(state)?,
+        service: ServiceId::of_chain(state)?,
+        code_bytes_max: code_bytes_max(state)? as u32,
+        block_interval_ms: block_interval_ms(state)? as u32,
+    }))
 }
 
 fn membership<S: StateReader>(

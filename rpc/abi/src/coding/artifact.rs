@@ -3,7 +3,7 @@
 use super::abi::Abi;
 use crate::compiler_output::{parse_json, select_contract};
 use crate::error::{AbiError, listed};
-use quorate_types::contracts::CODE_BYTES_MAX;
+use quorate_types::contracts::CODE_SETTING_BYTES_MAX;
 use serde_json::Value;
 
 /// A contract's ABI and init code.
@@ -89,11 +89,12 @@ impl Artifact {
     /// Returns the init code followed by the constructor's arguments.
     ///
     /// # Errors
-    /// Fails if the arguments do not fit the constructor, or if the contract is too large to deploy.
+    /// Fails if the arguments do not fit the constructor, or if the contract is too large for any chain.
     pub fn init_code(&self, arguments: &[Value]) -> Result<Vec<u8>, AbiError> {
-        if self.deployed_code_bytes > CODE_BYTES_MAX {
+        if self.deployed_code_bytes > CODE_SETTING_BYTES_MAX {
             return Err(AbiError::new(format!(
-                "the contract has {} bytes of code, but the limit is {CODE_BYTES_MAX}. Enable the optimiser, or split it",
+                "the contract has {} bytes of code, but no chain allows more than {CODE_SETTING_BYTES_MAX}. Enable the optimiser, \
+                 or split it",
                 self.deployed_code_bytes
             )));
         }

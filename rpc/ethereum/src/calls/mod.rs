@@ -60,7 +60,7 @@ pub(crate) async fn estimate_gas(
     client: IpAddr,
     request: CallRequest,
 ) -> Result<Quantity> {
-    simulate(context, client, request.in_next_block(), sufficient_gas).await.map(Quantity)
+    simulate(context, client, request.for_transaction(), sufficient_gas).await.map(Quantity)
 }
 
 /// Returns a gas limit that suffices in this second and in the next. A contract that keys its storage by `block.timestamp`
@@ -114,7 +114,7 @@ pub(crate) async fn create_access_list(
     client: IpAddr,
     request: CallRequest,
 ) -> Result<Value> {
-    simulate(context, client, request.in_next_block(), |simulation| {
+    simulate(context, client, request.for_transaction(), |simulation| {
         let mut list = simulation.call.access_list.clone();
         let (mut run, mut accessed) = simulation.run_with_accesses(list.clone())?;
         for _ in 1..ACCESS_LIST_RUNS {

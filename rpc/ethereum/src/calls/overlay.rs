@@ -4,11 +4,10 @@ use super::request::AccountOverride;
 use crate::error::{Error, Result};
 use crate::workers::Deadline;
 use quorate_ledger::Reader;
-use quorate_types::codec::Bytes;
-use quorate_types::contracts::{AssetSlot, CODE_BYTES_MAX};
-use quorate_types::execution::evm_account;
+use quorate_types::contracts::AssetSlot;
+use quorate_types::execution::{code_entries, evm_account};
 use quorate_types::state::{
-    Account, ContractReader, Holding, Roles, StateError, StateKey, StateReader, StateValue,
+    Account, ContractReader, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max,
 };
 use quorate_types::{AccountId, Address, Amount, AssetId, BlockHash, Nonce, Word};
 use std::collections::{BTreeMap, BTreeSet};
@@ -127,13 +126,15 @@ impl<'a> Overlay<'a> {
         }
         account.nonce = changes.nonce.map_or(account.nonce, |nonce| Nonce(nonce.0));
         if let Some(code) = &changes.code {
-            let bytes = Bytes::new(code.0.clone());
-            let bytes =
-                bytes.map_err(|_| invalid(&format!("its code is longer than {CODE_BYTES_MAX} bytes")))?;
+            let limit = code_bytes_max(self.base)?;
+            if code.0.len() > limit {
+                return Err(invalid(&format!("its code is longer than {limit} bytes")));
+            }
             let hash = (!code.0.is_empty()).then(|| Word::keccak(&code.0));
             self.entries.insert(StateKey::Contract(address), hash.map(StateValue::Contract));
             if let Some(hash) = hash {
-                self.entries.insert(StateKey::Code(hash), Some(StateValue::Code(bytes)));
+                self.entries
+                    .extend(code_entries(hash, &code.0).into_iter().map(|(key, value)| (key, Some(value))));
                 // The engine looks for code only on accounts without roles (C13).
                 account.roles = Roles::NONE;
             }

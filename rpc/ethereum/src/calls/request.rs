@@ -103,6 +103,8 @@ pub(crate) struct CallRequest {
     pub(super) block: BlockId,
     pub(super) state_overrides: BTreeMap<Address, AccountOverride>,
     pub(super) block_overrides: BlockOverrides,
+    /// Whether the result is meant for a transaction, so that the call must not have more gas than one.
+    pub(super) is_for_transaction: bool,
 }
 
 impl CallRequest {
@@ -139,11 +141,14 @@ impl CallRequest {
                 "cannot override feeRecipient or baseFeePerGas, because they are always 0 on this chain",
             ));
         }
-        Ok(Self { transaction, block: params.or_default(1)?, state_overrides, block_overrides })
+        let block = params.or_default(1)?;
+        Ok(Self { transaction, block, state_overrides, block_overrides, is_for_transaction: false })
     }
 
-    /// Moves a request for the latest block to the next block, in which its transaction would run (C36).
-    pub(crate) const fn in_next_block(mut self) -> Self {
+    /// Makes the call run as its transaction would: within a transaction's gas, and in the next block instead of the latest
+    /// one (C36).
+    pub(crate) const fn for_transaction(mut self) -> Self {
+        self.is_for_transaction = true;
         if self.block.is_tip() {
             self.block = BlockId::Pending;
         }

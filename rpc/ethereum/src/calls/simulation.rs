@@ -13,8 +13,8 @@ use quorate_evm::{EvmExecutor, Frame};
 use quorate_ledger::Reader;
 use quorate_rpc_types::operations::explain_system_error;
 use quorate_types::contracts::{
-    AccessList, BASE_GAS, CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, SERVICE,
-    TRANSACTION_GAS_MAX, system_abi,
+    AccessList, BASE_GAS, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, SERVICE, TRANSACTION_GAS_MAX,
+    system_abi,
 };
 use quorate_types::execution::{
     Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects, evm_account,
@@ -50,16 +50,16 @@ impl<'a> Simulation<'a> {
         deadline: Deadline,
     ) -> Result<Self> {
         let (parameters, mut state) = (view.state.parameters()?, Overlay::new(view.state, deadline));
-        let environment = environment(context, view, request, &parameters, &mut state)?;
+        let mut environment = environment(context, view, request, &parameters, &mut state)?;
         for (address, changes) in &request.state_overrides {
             state.apply(*address, changes)?;
         }
-        let work =
-            parameters.block_work_max.min(parameters.account_work_max).min(parameters.organisation_work_max);
-        let cap = (BASE_GAS + work.saturating_sub(FIXED_WORK) * GAS_PER_WORK).min(TRANSACTION_GAS_MAX);
+        let configured = context.call_gas.filter(|_| !request.is_for_transaction);
+        let cap = configured.unwrap_or_else(|| transaction_gas(&parameters));
+        environment.call_gas_limit = cap;
         let gas = request.transaction.gas.filter(|gas| gas.0 > 0).map_or(cap, |gas| gas.0.min(cap));
         let call = request.transaction.call(gas);
-        check_input(gas, call.to, call.input, &call.access_list)?;
+        check_input(view.state, gas, call.to, call.input, &call.access_list)?;
         let has_overrides = !request.state_overrides.is_empty();
         let runs_now = request.block == BlockId::Pending && request.block_overrides.time.is_none();
         let latest_second = runs_now.then_some(view.timestamp_ms.0 / 1_000);
@@ -151,6 +151,10 @@ impl<'a> Simulation<'a> {
             RunResult::Refused(error) => Error::reverted(Some(error.to_string()), &[]),
             RunResult::NotPermitted => not_a_deployer(sender),
             RunResult::Fault if self.call.to == Some(SERVICE) => Error::rejected("the service panicked"),
+            // No transaction has the gas for a log that exceeds the bound of a receipt.
+            RunResult::Fault if self.call.gas > TRANSACTION_GAS_MAX => Error::rejected(
+                "the call emits a log that is too large for a transaction, or the EVM crashed",
+            ),
             _ => Error::internal("the EVM crashed during a call"),
         })
     }
@@ -161,7 +165,8 @@ impl<'a> Simulation<'a> {
             // The outermost call is static only if its contract is frozen (C19).
             Some(to) if reason.contains("static call") => format!("{reason}: {}", frozen(to)),
             None if reason == "create contract size limit" => {
-                format!("max code size exceeded: the constructor returned more than {CODE_BYTES_MAX} bytes")
+                let limit = self.environment.code_bytes_limit;
+                format!("max code size exceeded: the constructor returned more than {limit} bytes")
             }
             _ => reason,
         }
@@ -219,6 +224,13 @@ impl<'a> Simulation<'a> {
     }
 }
 
+/// Returns the highest gas limit that a block and the quotas allow one transaction.
+fn transaction_gas(parameters: &Parameters) -> u64 {
+    let work =
+        parameters.block_work_max.min(parameters.account_work_max).min(parameters.organisation_work_max);
+    (BASE_GAS + work.saturating_sub(FIXED_WORK) * GAS_PER_WORK).min(TRANSACTION_GAS_MAX)
+}
+
 fn frozen(contract: Address) -> String {
     format!("the contract {} is frozen, so it can only be read", contract.checksummed())
 }
@@ -262,5 +274,5 @@ fn environment(
     environment.timestamp = overrides.time.map_or(environment.timestamp, |time| time.0);
     environment.gas_limit = overrides.gas_limit.map_or(environment.gas_limit, |gas| gas.0);
     environment.prevrandao = overrides.prev_randao.map_or(environment.prevrandao, |word| word.0);
-    Ok(environment.under(view.state.rules_entry()?.version))
+    Ok(environment.under(view.state.rules_entry()?.version, view.state)?)
 }

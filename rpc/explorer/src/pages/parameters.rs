@@ -75,6 +75,11 @@ async fn settings(explorer: &Explorer) -> Result<Markup, PageError> {
             p { "The chain runs the service " strong { (service) } "." }
         }
         p {
+            "A contract's code may have " strong { (settings.code_bytes_max) } " bytes (" code { "code_bytes_max" } "). "
+            "The minimum time between two blocks that are not full is " strong { (settings.block_interval_ms) } " ms ("
+            code { "block_interval_ms" } ")."
+        }
+        p {
             "The setting " code { "explicit_consent" } " is "
             @if settings.explicit_consent {
                 strong { "on" } ", so an account's first transaction is not consent to its organisation. "

@@ -70,6 +70,9 @@ fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) 
         RegistryCall::SetSetting(Setting::Service(id), _) => {
             format!("applies the governance proposal that makes the chain run the service {id}")
         }
+        RegistryCall::SetSetting(setting, _) => {
+            format!("applies the governance proposal that sets {} to {}", setting.name(), setting.value())
+        }
         RegistryCall::Admit(wallet) => format!(
             "registers the wallet {} as a member, in the caller's organisation if it has one",
             wallet.checksummed()

@@ -64,7 +64,7 @@ const ERRORS: &[(&str, &str)] = &[
         "{0} may not do that. Only the arbiter releases a hold, and only the payer forgets it",
     ),
     ("PaymentRefused(address)", "{0} refuses the native unit, or is closed, not registered or not linked"),
-    ("InvalidCall()", "the registry has no function with this input, and takes no value"),
+    ("InvalidCall()", "the registry has no function that accepts this input, and takes no value"),
     (
         "InvalidApprovals()",
         "the validators' approvals are too few, invalid, outdated or dated after the block",

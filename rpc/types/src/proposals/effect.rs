@@ -44,14 +44,13 @@ impl<S: Source> Governance<'_, S> {
             }
             Subject::Decision(Decision::Seat(change)) => self.seat_changes(change)?,
             Subject::Decision(Decision::Contracts(settings)) => contract_changes(self.contracts()?, settings),
-            Subject::Setting(Setting::ExplicitConsent(is_on)) => {
-                vec![("setting", format!("explicit_consent becomes {is_on}"))]
-            }
             Subject::Setting(Setting::Service(id)) => {
                 let old = self.service()?.map_or_else(|| "none".to_owned(), String::from);
                 vec![("service", format!("{old} becomes {id}"))]
             }
-            Subject::Setting(other) => vec![("setting", format!("{other:?}"))],
+            Subject::Setting(setting) => {
+                vec![("setting", format!("{} becomes {}", setting.name(), setting.value()))]
+            }
         })
     }
 

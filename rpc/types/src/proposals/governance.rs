@@ -3,7 +3,7 @@
 use super::subject::Subject;
 use crate::board::Source;
 use crate::state::{ConsensusParams, QueryState, Rules, RulesView, SeatOf};
-use crate::system_state::RegistrySettings;
+use crate::system_state::{RegistrySettings, RegistrySettingsView};
 use quorate_types::contracts::ContractSettings;
 use quorate_types::decision::Decision;
 use quorate_types::parameters::Parameters;
@@ -76,13 +76,23 @@ impl<'a, S: Source> Governance<'a, S> {
         })
     }
 
+    /// Reads the registry's settings, or returns `None` before protocol version 4.
+    ///
+    /// # Errors
+    /// Fails if the source does.
+    pub fn settings(&self) -> Result<Option<RegistrySettingsView>, S::Error> {
+        if self.rules.version < 4 {
+            return Ok(None);
+        }
+        self.source.state(RegistrySettings::new())
+    }
+
     /// Reads the setting `explicit_consent`, which is off before protocol version 4.
     ///
     /// # Errors
     /// Fails if the source does.
     pub fn explicit_consent(&self) -> Result<bool, S::Error> {
-        Ok(self.rules.version >= 4
-            && self.source.state(RegistrySettings::new())?.is_some_and(|settings| settings.explicit_consent))
+        Ok(self.settings()?.is_some_and(|settings| settings.explicit_consent))
     }
 
     /// Reads the service that the chain runs, if it has one.
@@ -90,10 +100,7 @@ impl<'a, S: Source> Governance<'a, S> {
     /// # Errors
     /// Fails if the source does.
     pub fn service(&self) -> Result<Option<ServiceId>, S::Error> {
-        if self.rules.version < 4 {
-            return Ok(None);
-        }
-        Ok(self.source.state(RegistrySettings::new())?.and_then(|settings| settings.service))
+        Ok(self.settings()?.and_then(|settings| settings.service))
     }
 
     /// Returns the validator set that a change would produce.
