@@ -6,9 +6,10 @@ use quorate_genesis::Genesis;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::execution::RULES_LATEST;
 use quorate_types::parameters::Parameters;
+use quorate_types::registry::Setting;
 
 /// The protocol version that a devnet reaches by a vote.
-pub(crate) const VOTED_VERSION: u16 = 4;
+const VOTED_VERSION: u16 = 4;
 /// The EVM chain id that development networks conventionally use.
 const EVM_CHAIN_ID: u64 = 1337;
 /// The interval of empty blocks in milliseconds, which gives Ethereum tools their confirmations (C39).
@@ -52,6 +53,25 @@ impl ChainSettings {
             contracts,
             parameters: Parameters { max_idle_ms, ..Parameters::default() },
         })
+    }
+}
+
+/// Returns the settings for which the validators vote after protocol version 4, or `None` if they do not vote for that version.
+pub(crate) fn settings_to_vote(options: &Options) -> Result<Option<Vec<Setting>>, DevnetError> {
+    let given = [
+        options.code_bytes.map(Setting::CodeBytesMax),
+        options.block_interval_ms.map(Setting::BlockIntervalMs),
+    ];
+    let settings: Vec<_> = given.into_iter().flatten().collect();
+    match options.protocol_version {
+        Some(VOTED_VERSION) => Ok(Some(settings)),
+        _ if settings.is_empty() => Ok(None),
+        None => Ok(Some(settings)),
+        Some(_) => {
+            let why =
+                "--code-bytes-max and --block-interval-ms need protocol version 4. Omit --protocol-version";
+            Err(DevnetError::Invalid(why.to_owned()))
+        }
     }
 }
 

@@ -37,7 +37,9 @@ mod validator_process;
 mod wallets;
 
 pub use manifest::{DemoAccount, Ethereum, Manifest, Seat};
-pub use options::{Options, mode_parser, parse_bandwidth, parse_delay};
+pub use options::{
+    Options, block_interval_parser, code_bytes_parser, mode_parser, parse_bandwidth, parse_delay,
+};
 pub use private_data::{DemoOrganisation, PrivateSetup};
 pub use validator_changes::{join, restart};
 pub use wallets::Wallet;
@@ -51,6 +53,7 @@ use monitor::Supervisor;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use topology::Plan;
+use upgrade::Votes;
 
 /// Generates the devnet's files unless it already exists, starts all validators, and monitors them until a
 /// shutdown signal arrives.
@@ -59,6 +62,7 @@ use topology::Plan;
 /// Fails if the directory is not a devnet's, is incomplete or is in use, if a port is in use, or if too few validators
 /// start.
 pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
+    let settings_to_vote = chain_settings::settings_to_vote(options)?;
     let folder = Folder::open(&options.dir, options.fresh)?;
     let generated = folder.generated()?;
     let plan = Plan::new(options, generated)?;
@@ -90,7 +94,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
             links.start().await?;
             links.describe().lines().for_each(|line| output.progress(line));
         }
-        let votes = options.protocol_version == Some(chain_settings::VOTED_VERSION);
+        let votes = settings_to_vote.map(|settings| Votes { dir: folder.absolute().to_owned(), settings });
         Box::pin(Supervisor::start(&folder, plan, links, output)?.run(votes)).await
     })
 }

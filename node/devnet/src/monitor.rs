@@ -10,6 +10,7 @@ use crate::private_start::{PrivateStart, Progress};
 use crate::readiness::{self, Report};
 use crate::ready_message;
 use crate::topology::Plan;
+use crate::upgrade::Votes;
 use crate::validator_process::{self, Validator};
 use futures::future::{join_all, select_all};
 use quorate_genesis::Genesis;
@@ -91,19 +92,18 @@ impl<'a> Supervisor<'a> {
     }
 
     /// Monitors the validators until a stop signal arrives or too few of them start. All have exited when it
-    /// returns. If `votes` is set, the devnet is ready only after its vote for protocol version 4.
-    pub(crate) async fn run(mut self, votes: bool) -> Result<(), DevnetError> {
+    /// returns. If `votes` is set, the devnet is ready only after them.
+    pub(crate) async fn run(mut self, votes: Option<Votes>) -> Result<(), DevnetError> {
         let watched = self.watch(votes).await;
         control_socket::close(self.folder.absolute());
         self.stop().await;
         watched
     }
 
-    async fn watch(&mut self, votes: bool) -> Result<(), DevnetError> {
+    async fn watch(&mut self, votes: Option<Votes>) -> Result<(), DevnetError> {
         let mut stop = std::pin::pin!(stop_signals()?.received());
         let private = self.private.clone().map(|setup| PrivateStart::new(setup, self.genesis.chain_id()));
-        let to_upgrade = votes.then(|| self.folder.absolute().to_owned());
-        let mut reports = readiness::watch(self.plan, to_upgrade, private)
+        let mut reports = readiness::watch(self.plan, votes, private)
             .map_err(DevnetError::system("cannot start a thread"))?;
         loop {
             tokio::select! {
@@ -128,9 +128,9 @@ impl<'a> Supervisor<'a> {
                 ));
                 Ok(())
             }
-            Report::NotUpgraded(cause) => {
-                Err(DevnetError::State(format!("cannot vote for protocol version 4: {cause}")))
-            }
+            Report::NotUpgraded(cause) => Err(DevnetError::State(format!(
+                "cannot vote for protocol version 4 and its settings: {cause}"
+            ))),
             Report::Private(Progress::Waiting(condition)) => {
                 self.output.progress(&format!("waiting for {condition}"));
                 Ok(())

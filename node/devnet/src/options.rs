@@ -2,7 +2,7 @@
 
 use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use quorate_types::contracts::ContractMode;
+use quorate_types::contracts::{BLOCK_INTERVAL_MS_MAX, CODE_BYTES_MAX, CODE_SETTING_BYTES_MAX, ContractMode};
 use std::path::PathBuf;
 
 /// The longest one-way delay in milliseconds. A connection's handshake takes about four round trips and must end within 5 s.
@@ -37,6 +37,14 @@ pub struct Options {
     /// --private or the Ethereum API, whose clients wait for confirmations, and otherwise 0].
     #[arg(long, value_name = "MS")]
     pub max_idle_ms: Option<u32>,
+    /// The limit on the size of a contract's code, from 24576 to 131072 bytes. The validators of a new or existing devnet vote
+    /// for it and for protocol version 4. It can never be lowered [default: 24576, or the existing devnet's].
+    #[arg(long = "code-bytes-max", value_name = "BYTES", value_parser = code_bytes_parser())]
+    pub code_bytes: Option<u32>,
+    /// The minimum time between two blocks that are not full, from 0 to 10000 milliseconds. The validators of a new or existing
+    /// devnet vote for it and for protocol version 4 [default: 0, or the existing devnet's].
+    #[arg(long, value_name = "MS", value_parser = block_interval_parser())]
+    pub block_interval_ms: Option<u32>,
     /// Set up private data in a new devnet. The first three validators become a seller, a buyer and an outsider, each with a
     /// vault, a funded account and a token. The first two share a collection. The vaults take four more ports.
     #[arg(long)]
@@ -66,6 +74,16 @@ pub fn mode_parser() -> impl TypedValueParser<Value = ContractMode> {
         "deployers" => ContractMode::Deployers,
         _ => ContractMode::Off,
     })
+}
+
+/// Returns the parser of the option `--code-bytes-max`, which other commands have too.
+pub fn code_bytes_parser() -> impl TypedValueParser<Value = u32> {
+    clap::value_parser!(u32).range(CODE_BYTES_MAX as i64..=CODE_SETTING_BYTES_MAX as i64)
+}
+
+/// Returns the parser of the option `--block-interval-ms`, which other commands have too.
+pub fn block_interval_parser() -> impl TypedValueParser<Value = u32> {
+    clap::value_parser!(u32).range(0..=i64::from(BLOCK_INTERVAL_MS_MAX))
 }
 
 /// Parses one value of `--delay`.

@@ -2,10 +2,9 @@
 
 use crate::private_start::{PrivateStart, Progress};
 use crate::topology::Plan;
-use crate::upgrade;
+use crate::upgrade::Votes;
 use quorate_rpc_client::types::node::Status;
 use quorate_rpc_client::{Client, ClientError};
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
@@ -26,7 +25,7 @@ pub(crate) enum Report {
     Waiting { ready: usize, quorum: usize },
     /// A quorum of validators is ready. This is the last report of a devnet without private data.
     Ready,
-    /// The vote for protocol version 4 has failed for this reason.
+    /// The vote for protocol version 4 or for a setting has failed for this reason.
     NotUpgraded(String),
     /// A quorum is ready, and the setup of private data has reached this state.
     Private(Progress),
@@ -49,11 +48,11 @@ pub(crate) fn primary(plan: Plan) -> Option<u16> {
     plan.indices().find(|&index| status(index).is_ok_and(|status| status.validator == Some(status.primary)))
 }
 
-/// Polls the validators on a separate thread, until the devnet is ready or the receiver is dropped. `to_upgrade` is the
-/// directory of a devnet that must first vote for protocol version 4.
+/// Polls the validators on a separate thread, until the devnet is ready or the receiver is dropped. The validators first
+/// cast `votes`.
 pub(crate) fn watch(
     plan: Plan,
-    mut to_upgrade: Option<PathBuf>,
+    mut votes: Option<Votes>,
     mut private: Option<PrivateStart>,
 ) -> std::io::Result<mpsc::Receiver<Report>> {
     let clients: Vec<Client> = plan.indices().filter_map(|index| client(plan, index).ok()).collect();
@@ -71,7 +70,7 @@ pub(crate) fn watch(
         while began.elapsed() < GRACE && clients.iter().any(|client| client.status().is_err()) {
             std::thread::sleep(ASK_EVERY);
         }
-        if let Some(Err(error)) = to_upgrade.take().map(|dir| upgrade::vote(&dir, plan, node.url())) {
+        if let Some(Err(error)) = votes.take().map(|votes| votes.cast(plan, node)) {
             return Report::NotUpgraded(error.to_string());
         }
         private.as_mut().map_or(Report::Ready, |private| Report::Private(private.advance(node)))

@@ -1,4 +1,5 @@
-//! Votes a devnet to protocol version 4, which no genesis document can name, with the command that real members use.
+//! Votes a devnet to protocol version 4, which no genesis document can name, and to that version's settings. It uses the
+//! commands that real members use.
 
 use crate::error::DevnetError;
 use crate::keys_and_genesis::ACCOUNTS;
@@ -7,51 +8,107 @@ use crate::topology::Plan;
 use crate::validator_process::run_program;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::replace;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::system_state::RegistrySettings;
+use quorate_types::registry::Setting;
 use serde_json::Value;
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The number of proposals that an upgrade from the earliest version needs, including that of a service.
 const ROUNDS: usize = 4;
 /// The name of the file that records a completed vote.
 const MARKER: &str = "upgraded";
 
-/// Lets the validators approve in turn until the chain has the version, its recommended settings and the program's service.
-///
-/// A devnet completes this vote only once, so that a restart does not undo its user's later votes.
-pub(crate) fn vote(dir: &Path, plan: Plan, rpc: &str) -> Result<(), DevnetError> {
-    let marker = dir.join(MARKER);
-    if marker.try_exists().map_err(DevnetError::file("check for", &marker))? {
-        return Ok(());
-    }
-    let folder = dir.join("approvals");
-    // An interrupted vote may have left files.
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
-    let file = |index| folder.join(Plan::name(index) + ".yes");
-    let mut failure =
-        DevnetError::State("the approvals of the devnet's validators were not enough".to_owned());
-    for index in (0..ROUNDS).flat_map(|_| plan.indices()) {
-        let mut arguments = ["validator", "upgrade", "--json", "--rpc", rpc].map(OsString::from).to_vec();
-        let key = account_path(dir, ACCOUNTS[0]);
-        for (option, path) in
-            [("--identity", identity_path(dir, index)), ("--out", file(index)), ("--key", key)]
-        {
-            arguments.extend([option.into(), path.into()]);
+/// The votes that a devnet's validators cast before it is ready.
+pub(crate) struct Votes {
+    /// The devnet's directory.
+    pub(crate) dir: PathBuf,
+    /// The settings that the chain is to have in addition to the recommended ones.
+    pub(crate) settings: Vec<Setting>,
+}
+
+impl Votes {
+    /// Takes the chain to the version, its recommended settings and the program's service, and then to the further settings.
+    ///
+    /// A devnet completes the first vote only once, so that a restart does not undo its user's later votes.
+    pub(crate) fn cast(&self, plan: Plan, node: &Client) -> Result<(), DevnetError> {
+        let marker = self.dir.join(MARKER);
+        if !marker.try_exists().map_err(DevnetError::file("check for", &marker))? {
+            let turns = (0..ROUNDS).flat_map(|_| plan.indices());
+            self.in_turns(turns, |index| self.upgrade(plan, node, index))?;
+            replace(&marker, &[])?;
         }
-        arguments.extend(plan.indices().map(file).filter(|path| path.exists()).map(PathBuf::into_os_string));
-        match run_program(&arguments, false) {
-            Ok(report)
-                if serde_json::from_slice::<Value>(&report)
-                    .is_ok_and(|report| report["complete"] == true) =>
-            {
-                std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
-                return Ok(replace(&marker, &[])?);
+        for setting in &self.settings {
+            if !node.ask(&RegistrySettings::new()).is_ok_and(|current| current.value.has(*setting)) {
+                self.in_turns(plan.indices(), |index| self.set(*setting, plan, node, index))?;
             }
-            Ok(_) => {}
-            // This validator may have been removed, or another one may still be starting.
-            Err(error) => failure = error,
         }
+        Ok(())
     }
-    Err(failure)
+
+    /// Lets the validators act in turn, until `act` reports that the vote is complete.
+    fn in_turns(
+        &self,
+        turns: impl Iterator<Item = u16>,
+        act: impl Fn(u16) -> Result<bool, DevnetError>,
+    ) -> Result<(), DevnetError> {
+        let folder = self.folder();
+        // An interrupted vote may have left files.
+        let _ = std::fs::remove_dir_all(&folder);
+        std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
+        let mut failure =
+            DevnetError::State("the approvals of the devnet's validators were not enough".to_owned());
+        for index in turns {
+            match act(index) {
+                Ok(true) => {
+                    std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
+                    return Ok(());
+                }
+                Ok(false) => {}
+                // The approvals may still be too few, this validator may have been removed, or another one may still be starting.
+                Err(error) => failure = error,
+            }
+        }
+        Err(failure)
+    }
+
+    /// Lets one validator approve the upgrade's next proposal, and returns whether the upgrade is complete.
+    fn upgrade(&self, plan: Plan, node: &Client, index: u16) -> Result<bool, DevnetError> {
+        let command = ["validator", "upgrade", "--json", "--rpc", node.url()].map(OsString::from);
+        let report =
+            run_program(&[command.to_vec(), self.signer(index), self.submission(plan)].concat(), false)?;
+        Ok(serde_json::from_slice::<Value>(&report).is_ok_and(|report| report["complete"] == true))
+    }
+
+    /// Lets one validator approve a setting, and submits it. This fails until a quorum has approved.
+    fn set(&self, setting: Setting, plan: Plan, node: &Client, index: u16) -> Result<bool, DevnetError> {
+        let option = format!("--{}={}", setting.name().replace('_', "-"), setting.value());
+        let approve = ["validator", "approve", option.as_str(), "--rpc", node.url()].map(OsString::from);
+        run_program(&[approve.to_vec(), self.signer(index)].concat(), false)?;
+        let apply = ["validator", "apply", "--rpc", node.url()].map(OsString::from);
+        run_program(&[apply.to_vec(), self.submission(plan)].concat(), false).map(|_| true)
+    }
+
+    /// Returns the arguments with which a validator signs its approval file.
+    fn signer(&self, index: u16) -> Vec<OsString> {
+        let identity = identity_path(&self.dir, index);
+        vec!["--identity".into(), identity.into(), "--out".into(), self.file(index).into()]
+    }
+
+    /// Returns the arguments with which a demo account submits the approval files that exist.
+    fn submission(&self, plan: Plan) -> Vec<OsString> {
+        let mut arguments: Vec<OsString> = vec!["--key".into(), account_path(&self.dir, ACCOUNTS[0]).into()];
+        let files = plan.indices().map(|index| self.file(index)).filter(|path| path.exists());
+        arguments.extend(files.map(PathBuf::into_os_string));
+        arguments
+    }
+
+    fn folder(&self) -> PathBuf {
+        self.dir.join("approvals")
+    }
+
+    fn file(&self, index: u16) -> PathBuf {
+        self.folder().join(Plan::name(index) + ".yes")
+    }
 }

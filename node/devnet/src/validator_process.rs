@@ -17,8 +17,9 @@ use tokio::process::{Child, ChildStdin, Command};
 const LOG_TAIL_BYTES: u64 = 1500;
 /// The environment variables that validators inherit from the devnet. Other `QUORATE_…` variables are meant
 /// for a single node, and are removed.
-const SHARED_ENVIRONMENT: [&str; 7] = [
+const SHARED_ENVIRONMENT: [&str; 8] = [
     "QUORATE_COMPACT_JOURNAL",
+    "QUORATE_ETHEREUM_CALL_GAS",
     "QUORATE_HISTORY",
     "QUORATE_LOG",
     "QUORATE_LOG_JSON",

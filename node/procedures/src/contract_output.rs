@@ -6,7 +6,7 @@ use quorate_platform::output::table;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::revert_reason;
-use quorate_rpc_client::types::contracts::ContractCode;
+use quorate_rpc_client::types::contracts::FullContractCode;
 use quorate_rpc_client::types::state::StateCall;
 use quorate_types::Address;
 use quorate_types::contracts::Log;
@@ -79,7 +79,7 @@ pub(crate) fn revert_text(data: &[u8], abi: &Abi) -> String {
 pub(crate) fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
     let selector = input.get(..4)?;
     let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;
-    let call = ContractCode::new(address);
+    let call = FullContractCode::new(address);
     // A node that rejects the newer request has no controlled assets.
     let newer = call.for_version_4().and_then(|newer| node.ask(&newer).ok());
     let code = newer.or_else(|| node.ask(&call).ok())?.value.code;

@@ -84,6 +84,8 @@ pub fn settings_text(settings: &RegistrySettingsView) -> String {
         ("registry", registry.to_owned()),
         ("explicit consent", yes_or_no(settings.explicit_consent)),
         ("service", settings.service.map_or_else(|| "none".to_owned(), String::from)),
+        ("largest code", format!("{} bytes", settings.code_bytes_max)),
+        ("block interval", format!("{} ms", settings.block_interval_ms)),
     ])
 }
 

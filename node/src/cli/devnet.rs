@@ -6,7 +6,7 @@ use quorate_devnet::{DevnetError, Options};
 use quorate_platform::output::Output;
 
 /// The options that do not apply to a running devnet.
-const START_OPTIONS: [&str; 10] = [
+const START_OPTIONS: [&str; 12] = [
     "validators",
     "base_port",
     "fresh",
@@ -14,6 +14,8 @@ const START_OPTIONS: [&str; 10] = [
     "contracts",
     "protocol_version",
     "max_idle_ms",
+    "code_bytes",
+    "block_interval_ms",
     "private",
     "delay_ms",
     "megabits_per_second",

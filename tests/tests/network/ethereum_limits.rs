@@ -3,8 +3,11 @@
 use crate::devnet::Devnet;
 use crate::evm::EthereumWallet;
 use crate::program::{assert_says, program};
+use crate::version4_shell::Shell;
+use quorate_sdk::api::contract_calls::contract_address;
 use quorate_types::{Address, Word};
 use serde_json::{Value, json};
+use std::fs;
 use std::net::TcpStream;
 use tungstenite::WebSocket;
 
@@ -102,4 +105,34 @@ fn too_many_logs_are_rejected_but_one_block_is_always_served() {
     let polls = [(); 3].map(|()| client.result("eth_getFilterChanges", json!([filter])));
     assert_eq!(polls.each_ref().map(length), [10_000, 2, 0]);
     assert_eq!(polls[1][0], logs[9_999]);
+}
+
+#[test]
+fn the_size_of_code_and_the_gas_of_calls_follow_their_settings() {
+    let mut shell = Shell::start("--code-bytes-max 50000 --ethereum-port PORT --max-idle-ms 0");
+    // Init code that returns this many zeros.
+    let init_code = |bytes: u16| format!("61{bytes:04x}5ff3");
+    fs::write(shell.0.beside("larger"), init_code(50_001)).unwrap();
+    shell.fails("root", "deploy @larger", "more than 50000 bytes");
+    fs::write(shell.0.beside("largest"), init_code(50_000)).unwrap();
+    shell.tx("root", "deploy @largest --salt 0");
+    let address = contract_address(&hex::decode(init_code(50_000)).unwrap(), Word::ZERO);
+    shell.succeed(&format!("contract prove {address} --code --genesis @genesis --out @code"));
+    shell.shows("proof verify @code --genesis @genesis", &["50000 bytes"]);
+
+    shell.0.stop();
+    let config = shell.0.home(0).join("config.toml");
+    fs::write(&config, format!("ethereum_call_gas = 50000000\n{}", fs::read_to_string(&config).unwrap()))
+        .unwrap();
+    shell.0.start_again();
+    let mut client = Client::connect(&shell.0);
+    let zeros = |bytes: usize| "00".repeat(bytes);
+    assert_eq!(client.result("eth_getCode", json!([address, "latest"])), format!("0x{}", zeros(50_000)));
+    let with_code = |code: &str| json!([{ "to": address }, "latest", { address.to_string(): { "code": format!("0x{code}") } }]);
+    // `GAS PUSH0 MSTORE  PUSH1 32 PUSH0 RETURN`, in code that needs two parts.
+    let gas_left = client.result("eth_call", with_code(&format!("5a5f5260205ff3{}", zeros(30_000))));
+    assert_eq!(gas_left, format!("0x{:064x}", 50_000_000 - 21_002));
+    assert_says(&client.error("eth_call", with_code(&zeros(50_001))), &["longer than 50000 bytes"]);
+    // `PUSH4 0xffffffff MLOAD` needs more gas than any call has.
+    assert_says(&client.error("eth_estimateGas", with_code("63ffffffff51")), &["allowance (16777216)"]);
 }

@@ -63,6 +63,21 @@ fn one_command_takes_a_single_validator_from_version_1_to_version_4() {
     succeed(&apply);
     assert_eq!(settings()["explicit_consent"], false);
     assert_says(&fail(&apply), &["already in effect"]);
+
+    let propose = |option: &str| online(&devnet, &format!("validator approve {option} {own}"));
+    for (option, effect) in [
+        ("--code-bytes-max 50000", ["code_bytes_max becomes 50000", "never be lowered"]),
+        ("--block-interval-ms 20", ["block_interval_ms becomes 20", "may wait"]),
+    ] {
+        assert_says(&text(&run(&propose(option))), &effect);
+        succeed(&apply);
+    }
+    assert_eq!([&settings()["code_bytes_max"], &settings()["block_interval_ms"]], [50_000, 20]);
+    assert_says(&fail(&propose("--code-bytes-max 49999")), &["is 50000, and cannot be lowered"]);
+    assert_says(
+        &text(&run(&propose("--code-bytes-max 60000 --block-interval-ms 5"))),
+        &["cannot be used with"],
+    );
 }
 
 #[test]
@@ -92,11 +107,13 @@ fn a_member_is_warned_before_it_signs_and_signs_only_proven_parameters() {
 
 #[test]
 fn a_devnet_is_ready_after_its_vote_and_keeps_contracts_off() {
-    let devnet = Devnet::start_with(program(), 4, "--protocol-version 4 --contracts off");
+    let devnet =
+        Devnet::start_with(program(), 4, "--code-bytes-max 30000 --block-interval-ms 20 --contracts off");
     devnet.chain().wait_for_agreement();
     assert_eq!(devnet.chain().genesis.rules(), 3);
     assert_eq!(ask(&devnet, "validator upgrade")["complete"], true);
     assert_eq!(ask(&devnet, "query contract-settings")["mode"], "off");
+    assert_says(&succeed(&online(&devnet, "query settings")), &["30000 bytes", "20 ms"]);
 }
 
 /// Starts four validators of the previous release, each in a process that the test can replace.

@@ -10,7 +10,7 @@ use quorate_abi::Abi;
 use quorate_abi::storage::{Layout, ROUNDS_MAX, known_slots};
 use quorate_platform::files;
 use quorate_rpc_client::types::block::{BlockCall, Tx};
-use quorate_rpc_client::types::contracts::{ContractCode, ContractStorage};
+use quorate_rpc_client::types::contracts::{ContractStorage, FullContractCode};
 use quorate_rpc_client::types::state::StateCall;
 use quorate_rpc_client::types::{At, Call};
 use quorate_rpc_client::{ClientError, SavedProof};
@@ -32,7 +32,7 @@ pub struct Proven {
 
 /// Proves the code at an address.
 pub fn code(session: &Session, address: Address, height: At) -> Result<Proven, Error> {
-    let mut call = ContractCode::new(address);
+    let mut call = FullContractCode::new(address);
     call.height = height;
     let (saved, value) = fetch(session, call)?;
     Ok(Proven { saved, explanation: explain_code(&value)?, value })

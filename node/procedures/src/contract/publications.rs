@@ -9,7 +9,7 @@ use quorate_abi::published::{Blob, HashCheck, Head, Key, Kind, Publication, Valu
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_rpc_client::types::address::visible;
-use quorate_rpc_client::types::contracts::ContractCode;
+use quorate_rpc_client::types::contracts::FullContractCode;
 use quorate_rpc_client::types::state::{DATA_KEYS_MAX, DataMany};
 use quorate_types::codec::List;
 use quorate_types::{AccountId, Address, Instruction, Word};
@@ -27,7 +27,7 @@ pub struct Publications {
 impl Publications {
     /// Reads the code of the contract at `address`.
     pub fn new(session: Session, address: Address) -> Result<Self, Error> {
-        let code = read(&session, ContractCode::new(address))?.found.value.map(|view| view.code.to_vec());
+        let code = read(&session, FullContractCode::new(address))?.found.value.map(|view| view.code.to_vec());
         let code = code.filter(|code| !code.is_empty()).ok_or_else(|| {
             let address = address.checksummed();
             Error::Usage(format!("there is no contract at {address}. Check the address and --rpc"))

@@ -18,6 +18,7 @@ use quorate_rpc_client::types::folder::FileView;
 use quorate_rpc_client::types::private::{Disclosed, DisclosedField, DisclosedRecord, RecordView};
 use quorate_rpc_client::types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_rpc_client::{SavedProof, Verified};
+use quorate_types::contracts::CODE_SETTING_BYTES_MAX;
 use quorate_types::{Address, TimestampMs, Word};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -125,7 +126,7 @@ pub(crate) fn layout_of(address: Address, given: Option<&Layout>) -> Result<Layo
 
 /// Explains the result of the API method `contract_code` in a verified proof.
 pub(crate) fn explain_code(result: &Value) -> Result<Explanation, Error> {
-    let code: ContractCodeView = view(result)?;
+    let code: ContractCodeView<CODE_SETTING_BYTES_MAX> = view(result)?;
     let mut rows = contract_rows(code.address, code.code_hash);
     rows.push(("code", format!("{} bytes, which --json prints", code.code.len())));
     Ok(Explanation { text: table(&rows), fields: Vec::new() })

@@ -10,7 +10,6 @@ use quorate_platform::clock::now;
 use quorate_platform::output::{quoted, table};
 use quorate_rpc_client::types::proposals::{PendingProposal, Subject};
 use quorate_types::decision::Approval;
-use quorate_types::registry::Setting;
 use quorate_types::validator::SeatChange;
 use quorate_types::{Instruction, PublicKey, ValidatorIndex};
 use serde_json::{Value, json};
@@ -240,13 +239,8 @@ pub(super) fn read_those(
 
 /// Returns the governance proposal as JSON, without its signatures.
 pub fn decision_json(instruction: &Instruction) -> Value {
-    let setting = |name: &str, value: Value| json!({ "type": "set_setting", "name": name, "value": value });
-    match Subject::of(instruction) {
-        Some(Subject::Setting(Setting::ExplicitConsent(is_on))) => {
-            return setting("explicit_consent", json!(is_on));
-        }
-        Some(Subject::Setting(Setting::Service(id))) => return setting("service", json!(id)),
-        _ => {}
+    if let Some(Subject::Setting(setting)) = Subject::of(instruction) {
+        return json!({ "type": "set_setting", "name": setting.name(), "value": setting });
     }
     let mut json = json!(instruction);
     if let Some(fields) = json.as_object_mut() {

@@ -74,7 +74,9 @@ pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<V
 pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
     let is_in_effect = match subject {
         Subject::Decision(Decision::Seat(_)) => return Ok(None),
-        Subject::Setting(setting) => is_set(setting, &chain.governance())?,
+        Subject::Setting(setting) => {
+            chain.governance().settings()?.is_some_and(|current| current.has(setting))
+        }
         Subject::Decision(Decision::Parameters(parameters, rules)) => {
             (parameters, rules) == (&chain.parameters, chain.rules.version)
         }
@@ -144,13 +146,6 @@ fn review_contracts<S: Source<Error: Into<Error>>>(
     Ok(warnings)
 }
 
-fn is_set<S: Source<Error: Into<Error>>>(setting: Setting, chain: &Governance<'_, S>) -> Result<bool, Error> {
-    Ok(match setting {
-        Setting::Service(id) => chain.service().map_err(Into::into)? == Some(id),
-        _ => setting == Setting::ExplicitConsent(chain.explicit_consent().map_err(Into::into)?),
-    })
-}
-
 fn review_service<S: Source<Error: Into<Error>>>(
     id: ServiceId,
     chain: &Governance<'_, S>,
@@ -168,22 +163,36 @@ fn review_setting<S: Source<Error: Into<Error>>>(
     setting: Setting,
     chain: &Governance<'_, S>,
 ) -> Result<Vec<String>, Error> {
-    if chain.rules.version < 4 {
+    let Some(current) = chain.settings().map_err(Into::into)? else {
         return reject("this setting needs protocol version 4. Run `quorate validator upgrade`");
-    }
-    if is_set(setting, chain)? {
+    };
+    if current.has(setting) {
         return reject("nothing would change, because the chain already has these settings");
     }
-    if let Setting::Service(id) = setting {
-        return review_service(id, chain);
-    }
-    let warning = if setting == Setting::ExplicitConsent(true) {
-        "an account's first transaction will no longer be its consent. Organisations that recover keys or freeze accounts must \
-         have new accounts sign their registration or run `quorate tx consent`. On an open chain, accounts without consent can \
-         then transact even if their organisation is frozen"
-    } else {
-        "an organisation's admin will again be able to register a stranger's unused address, and take its money after its first \
-         transaction"
+    let warning = match setting {
+        Setting::Service(id) => return review_service(id, chain),
+        Setting::ExplicitConsent(true) => {
+            "an account's first transaction will no longer be its consent. Organisations that recover keys or freeze accounts \
+             must have new accounts sign their registration or run `quorate tx consent`. On an open chain, accounts without \
+             consent can then transact even if their organisation is frozen"
+        }
+        Setting::ExplicitConsent(false) => {
+            "an organisation's admin will again be able to register a stranger's unused address, and take its money after its \
+             first transaction"
+        }
+        Setting::CodeBytesMax(bytes) if bytes < current.code_bytes_max => {
+            return reject(format!(
+                "code_bytes_max is {}, and cannot be lowered to {bytes}, because the chain may already have such contracts",
+                current.code_bytes_max
+            ));
+        }
+        Setting::CodeBytesMax(_) => {
+            "code_bytes_max can never be lowered again. Clients of release 0.5.0 cannot read or prove code above 24576 bytes"
+        }
+        Setting::BlockIntervalMs(ms) if ms > current.block_interval_ms => {
+            "every transaction may wait up to block_interval_ms for its block, unless that block is full"
+        }
+        _ => return Ok(Vec::new()),
     };
     Ok(vec![warning.to_owned()])
 }

@@ -3,7 +3,7 @@
 use crate::cli::parsing::chain_id_parser;
 use crate::error::{CliError, reject};
 use clap::Args;
-use quorate_devnet::mode_parser;
+use quorate_devnet::{block_interval_parser, code_bytes_parser, mode_parser};
 use quorate_governance::ChainState;
 use quorate_procedures::Session;
 use quorate_procedures::chain_settings::changed_parameters;
@@ -18,12 +18,14 @@ use std::path::PathBuf;
 
 /// The arguments that cannot be part of a proposal to change a setting.
 const OTHER_PROPOSALS: [&str; 6] = ["file", "replaces", "remove", "parameters", "rules", "admin"];
+/// The arguments of a proposal to change the contract settings.
+const CONTRACT_OPTIONS: [&str; 2] = ["contracts", "evm_chain_id"];
 
 #[derive(Debug, Args)]
 pub(super) struct Proposed {
     /// Approve the pending proposal with this id, which `quorate validator proposals` shows.
     #[arg(long, value_name = "ID", conflicts_with_all = OTHER_PROPOSALS)]
-    #[arg(conflicts_with_all = ["contracts", "evm_chain_id", "explicit_consent", "service"])]
+    #[arg(conflicts_with_all = CONTRACT_OPTIONS)]
     pub(super) proposal: Option<String>,
     /// The descriptor (card.json) of a validator to add, or another member's approval file to approve the
     /// same proposal.
@@ -52,14 +54,41 @@ pub(super) struct Proposed {
     /// chain's current id].
     #[arg(long, value_name = "ID", value_parser = chain_id_parser(), conflicts_with_all = OTHER_PROPOSALS)]
     evm_chain_id: Option<u64>,
+    #[command(flatten)]
+    setting: ProposedSetting,
+}
+
+#[derive(Debug, Args)]
+#[group(multiple = false, conflicts_with = "proposal")]
+#[group(conflicts_with_all = OTHER_PROPOSALS, conflicts_with_all = CONTRACT_OPTIONS)]
+struct ProposedSetting {
     /// Approve whether accounts consent to their organisation only explicitly, and not by their first transaction. The chain
     /// must use protocol version 4.
-    #[arg(long, value_name = "BOOL", conflicts_with_all = OTHER_PROPOSALS, conflicts_with_all = ["contracts", "evm_chain_id"])]
+    #[arg(long, value_name = "BOOL")]
     explicit_consent: Option<bool>,
     /// Approve running this service, such as kv:2. Your node's program must have it.
-    #[arg(long, value_name = "NAME:VERSION", conflicts_with_all = OTHER_PROPOSALS)]
-    #[arg(conflicts_with_all = ["contracts", "evm_chain_id", "explicit_consent"])]
+    #[arg(long, value_name = "NAME:VERSION")]
     service: Option<ServiceId>,
+    /// Approve this limit on the size of a contract's code, from 24576 to 131072 bytes. It can never be lowered. The chain must
+    /// use protocol version 4.
+    #[arg(long, value_name = "BYTES", value_parser = code_bytes_parser())]
+    code_bytes_max: Option<u32>,
+    /// Approve this minimum time between two blocks that are not full, from 0 to 10000 milliseconds. The chain must use protocol
+    /// version 4.
+    #[arg(long, value_name = "MS", value_parser = block_interval_parser())]
+    block_interval_ms: Option<u32>,
+}
+
+impl ProposedSetting {
+    fn get(&self) -> Option<Setting> {
+        let given = [
+            self.explicit_consent.map(Setting::ExplicitConsent),
+            self.service.map(Setting::Service),
+            self.code_bytes_max.map(Setting::CodeBytesMax),
+            self.block_interval_ms.map(Setting::BlockIntervalMs),
+        ];
+        given.into_iter().flatten().next()
+    }
 }
 
 /// Builds the governance proposal that the arguments describe.
@@ -77,10 +106,8 @@ pub(super) fn wanted(
         proposal_in(path, leaves, chain)
     } else if let Some(account) = args.admin {
         proposal(Decision::Admin(account))
-    } else if let Some(is_on) = args.explicit_consent {
-        proposal(Setting::ExplicitConsent(is_on))
-    } else if let Some(id) = args.service {
-        proposal(Setting::Service(id))
+    } else if let Some(setting) = args.setting.get() {
+        proposal(setting)
     } else if args.remove.is_some() {
         proposal(Decision::Seat(SeatChange { leaves, card: None }))
     } else if args.contracts.is_some() || args.evm_chain_id.is_some() {
@@ -91,7 +118,8 @@ pub(super) fn wanted(
         proposal(Decision::Parameters(&chain.parameters, rules))
     } else {
         let what = "no proposal was given. Pass a validator descriptor, another member's approval \
-                    file, --proposal, --remove, --parameters, --rules, --contracts, --explicit-consent, --service or --admin";
+                    file, --proposal, --remove, --parameters, --rules, --contracts, --explicit-consent, --service, \
+                    --code-bytes-max, --block-interval-ms or --admin";
         reject(what)
     }
 }
