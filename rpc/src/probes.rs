@@ -19,6 +19,12 @@ pub(crate) fn is_probe(path: &str, is_service: bool) -> bool {
     if is_service { matches!(path, "/liveness" | "/readiness") } else { matches!(path, "/livez" | "/readyz") }
 }
 
+/// Returns the reason why the node does not meet the conditions in a probe's query, or `None` if it does.
+fn not_ready(api: &Api, query: Result<Query<Ready>, QueryRejection>) -> Result<Option<String>, ApiError> {
+    let Query(wanted) = query.map_err(|error| ApiError::BadParameters(error.body_text()))?;
+    Ok(api.not_ready(wanted))
+}
+
 pub(crate) fn routes() -> Router<Api> {
     Router::new().route("/livez", get(async || "ok\n")).route("/readyz", get(ready))
 }
@@ -27,8 +33,7 @@ async fn ready(
     State(api): State<Api>,
     query: Result<Query<Ready>, QueryRejection>,
 ) -> Result<Response, ApiError> {
-    let Query(wanted) = query.map_err(|error| ApiError::BadParameters(error.body_text()))?;
-    Ok(match api.not_ready(wanted) {
+    Ok(match not_ready(&api, query)? {
         None => "ok\n".into_response(),
         Some(why) => {
             (StatusCode::SERVICE_UNAVAILABLE, [(header::RETRY_AFTER, "1")], why + "\n").into_response()
@@ -45,8 +50,7 @@ async fn service_ready(
     State(api): State<Api>,
     query: Result<Query<Ready>, QueryRejection>,
 ) -> Result<Response, ApiError> {
-    let Query(wanted) = query.map_err(|error| ApiError::BadParameters(error.body_text()))?;
-    Ok(match api.not_ready(wanted) {
+    Ok(match not_ready(&api, query)? {
         None => Json(json!({ "status": "UP" })).into_response(),
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, Json(json!({ "status": "DOWN", "reason": why })))
             .into_response(),
