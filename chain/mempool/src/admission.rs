@@ -5,6 +5,7 @@ use crate::account_queue::{Queue, Waiting};
 use crate::claim::Claim;
 use crate::eviction::Victims;
 use crate::limits::Limits;
+use crate::replacement::outranks;
 use crate::round_robin::Place;
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs};
 use quorate_types::rejection::Rejection;
@@ -18,8 +19,8 @@ pub enum Refused {
     Duplicate,
     /// The mempool holds another transaction of the same account with this nonce.
     #[error(
-        "the mempool already has another transaction from this account with nonce {0}, and this one cannot \
-         replace it"
+        "the mempool already has another transaction from this account with nonce {0}, and this one does \
+         not replace it"
     )]
     NonceTaken(Nonce),
     /// The nonce has been used, or is too far ahead.
@@ -66,6 +67,16 @@ impl From<Refused> for Rejection {
     }
 }
 
+/// The place that the mempool has found for a transaction.
+struct Room {
+    /// Whether an earlier nonce of the account is missing.
+    gapped: bool,
+    /// The bytes by which the transaction is longer than the one that it replaces, or else its length.
+    growth: usize,
+    /// The transactions that may be evicted, or `None` for a replacement that fits as it is.
+    victims: Option<Victims>,
+}
+
 impl Limits {
     /// Checks that the nonce `found` is in the accepted range, which starts at the account's next nonce
     /// `expected`.
@@ -92,8 +103,8 @@ impl Mempool {
     }
 
     /// Adds a validated transaction, and returns the transactions that were evicted to make room for it.
-    /// `next` is the account's next nonce in the last committed state. An Ethereum transaction replaces a pending
-    /// one with its nonce and a lower fee.
+    /// `next` is the account's next nonce in the last committed state. A transaction for which
+    /// [`Self::is_replacement`] holds takes the place of the pending one with its nonce.
     ///
     /// The transaction has no share of blocks. It takes turns with other such transactions, in the space that
     /// those from [`Self::take_in_with`] leave.
@@ -140,13 +151,16 @@ impl Mempool {
             let used = self.change(account, |queue| queue.advance(next));
             self.forget(used.unwrap_or_default());
         }
-        let held = self.with_nonce(account, nonce).map_or(0, |rival| rival.bytes().len());
-        let growth = transaction.bytes().len().saturating_sub(held);
-        let displaced = match self.find_place(&transaction, claim.as_ref(), next)? {
-            (gapped, Some(victims)) => self.make_room(account, growth, gapped, victims),
-            (_, None) => Vec::new(),
-        };
-        self.bytes += transaction.bytes().len();
+        let Room { gapped, growth, victims } = self.find_place(&transaction, claim.as_ref(), next)?;
+        let (bytes, mut displaced) = (transaction.bytes().len(), Vec::new());
+        if let Some(victims) = victims {
+            displaced = self.make_room(account, growth, gapped, victims);
+            // If the rival itself was evicted, its bytes are no longer there to take over.
+            if growth < bytes && self.with_nonce(account, nonce).is_none() {
+                displaced.extend(self.make_room(account, bytes, gapped, victims));
+            }
+        }
+        self.bytes += bytes;
         self.ids.insert(id, (account, nonce));
         #[cfg(feature = "v0_5")]
         self.ethereum_ids.extend(crate::ethereum::hash(&transaction).map(|hash| (hash, id)));
@@ -203,34 +217,28 @@ impl Mempool {
         self.find_place(transaction, Some(&claim), next).map(drop)
     }
 
-    /// Checks that the nonce is free or outbid, and that there is room. Returns whether an earlier nonce is missing,
-    /// and which transactions may be evicted. A replacement that fits in its rival's place evicts none.
+    /// Checks that the nonce is free or the transaction replaces its rival, and that there is room.
     fn find_place(
         &self,
         transaction: &Transaction,
         claim: Option<&Claim>,
         next: Nonce,
-    ) -> Result<(bool, Option<Victims>), Refused> {
+    ) -> Result<Room, Refused> {
         let (account, nonce) = (transaction.body().account, transaction.body().nonce);
         let missing = self.missing_nonce(account).unwrap_or(next);
         let (gapped, bytes) = (nonce > missing, transaction.bytes().len());
         let rival = self.with_nonce(account, nonce);
-        #[cfg(feature = "v0_5")]
-        let rival = match rival.filter(|rival| crate::ethereum::outbids(transaction, rival)) {
-            Some(outbid)
-                if self.has_bytes_for(account, bytes.saturating_sub(outbid.bytes().len()), gapped) =>
-            {
-                return Ok((gapped, None));
-            }
-            Some(_) => None,
-            None => rival,
-        };
-        if let Some(rival) = rival {
+        if let Some(rival) = rival.filter(|rival| !outranks(transaction, rival)) {
             let is_there = rival.is_another_form_of(transaction);
             return Err(if is_there { Refused::Duplicate } else { Refused::NonceTaken(nonce) });
         }
+        let growth = bytes.saturating_sub(rival.map_or(0, |rival| rival.bytes().len()));
+        if rival.is_some() && self.has_bytes_for(account, growth, gapped) {
+            return Ok(Room { gapped, growth, victims: None });
+        }
+        // The rival may be among the victims, so there must be room for the whole transaction.
         match self.find_room(account, bytes, gapped, nonce == next, claim) {
-            Some(victims) => Ok((gapped, Some(victims))),
+            Some(victims) => Ok(Room { gapped, growth, victims: Some(victims) }),
             None if gapped => Err(Refused::Gapped { missing, found: nonce }),
             None => Err(Refused::Full),
         }

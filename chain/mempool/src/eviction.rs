@@ -67,7 +67,6 @@ impl Mempool {
     }
 
     /// Checks whether one of an account's transactions can grow by this many bytes without an eviction.
-    #[cfg(feature = "v0_5")]
     pub(super) fn has_bytes_for(&self, account: AccountId, growth: usize, gapped: bool) -> bool {
         let fits = |used: usize, limit: usize| growth <= limit.saturating_sub(used);
         fits(self.bytes, self.limits.bytes_max)

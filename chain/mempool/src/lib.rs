@@ -7,9 +7,9 @@
 //! The caller has already checked each transaction's form, authorisation and signatures. The number and the
 //! size of transactions are limited in total, per account, and for those that wait behind a missing nonce.
 //! Committed transactions are removed at once, expired ones when their last valid height passes, and all
-//! others after [`Limits::age_max_ms`]. Only an Ethereum transaction can be replaced, by one that offers a higher
-//! fee. A native one has no fee by which all nodes could choose the same one. The task that owns the mempool
-//! can remove a transaction that has become invalid.
+//! others after [`Limits::age_max_ms`]. A sender can replace a transaction by a native one with a replacement
+//! marker, or an Ethereum transaction by one that offers a higher fee. The task that owns the mempool can remove
+//! a transaction that has become invalid.
 //!
 //! A full mempool evicts the transactions that are furthest from inclusion. First come those behind a nonce
 //! gap, then those of accounts whose next transaction cannot be included at present. Includable ones are taken
@@ -34,6 +34,7 @@
 //! | --- | --- |
 //! | `admission.rs` `limits.rs` | which transactions are accepted, and how many |
 //! | `account_queue.rs` | the transactions of one account |
+//! | `replacement.rs` | which of two transactions with one nonce is kept |
 //! | `ethereum.rs` | the hashes and fees of Ethereum transactions |
 //! | `claim.rs` | the cost of a transaction, and whose share pays for it |
 //! | `fair_order.rs` `usage.rs` | the order of the accounts by shares, and the block space that each has received |
@@ -58,6 +59,7 @@ mod eviction;
 mod eviction_order;
 mod fair_order;
 mod limits;
+mod replacement;
 mod round_robin;
 mod shared_selection;
 #[cfg(test)]

@@ -4,6 +4,7 @@
 #[cfg(feature = "v0_5")]
 mod ethereum;
 mod fairness;
+mod replacement;
 mod shares;
 
 use super::*;

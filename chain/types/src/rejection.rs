@@ -74,10 +74,11 @@ pub enum Rejection {
         /// The nonce in the transaction.
         found: Nonce,
     },
-    /// The mempool already holds a different transaction with this nonce from the same account.
+    /// The mempool already holds a different transaction with this nonce from the same account, and the new one is
+    /// neither a later explicit replacement nor an Ethereum transaction with a higher fee.
     #[error(
-        "the mempool already has another transaction from this account with nonce {0}, and it cannot be \
-         replaced"
+        "the mempool already has another transaction from this account with nonce {0}, and this one does \
+         not replace it"
     )]
     NonceTaken(Nonce),
     /// The transaction's expiry height has passed.

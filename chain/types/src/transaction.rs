@@ -15,6 +15,7 @@ mod ethereum_wrapper;
 mod key_witness;
 #[cfg(feature = "v0_5")]
 mod private_form;
+mod replacement;
 #[cfg(feature = "random")]
 mod signatures;
 mod stored_witness;
@@ -24,6 +25,7 @@ pub use key_witness::{
     AUTHENTICATOR_DATA_BYTES_MAX, CLIENT_DATA_BYTES_MAX, KeyWitness, passkey_challenge, signing_digest,
     wallet_message, wallet_message_hash,
 };
+pub use replacement::replacement_marker;
 #[cfg(feature = "random")]
 pub use signatures::verify_transactions;
 

@@ -42,6 +42,18 @@ fn c32_only_a_higher_fee_replaces_an_ethereum_transaction() {
 }
 
 #[test]
+fn c32_a_native_cancellation_replaces_an_ethereum_transaction_and_yields_to_no_fee() {
+    let (mut pool, chain) = (small(), ChainId([1; 32]));
+    let marker = quorate_types::transaction::replacement_marker(NOW).instruction;
+    let body = TransactionBody::new(chain, SENDER.account(), Nonce(1), vec![marker]).unwrap();
+    let cancellation = Transaction::sign(body, chain, &[&SecretKey::from_seed(&[1; 32])]).unwrap();
+    pool.insert(offer(1, 5, 0), Nonce(0), NOW).unwrap();
+    pool.insert(cancellation, Nonce(0), NOW).unwrap();
+    assert_eq!((pool.len(), pool.ethereum_ids.len()), (1, 0));
+    assert_eq!(pool.insert(offer(1, 6, 0), Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+}
+
+#[test]
 fn a_replacement_in_a_full_mempool_must_fit_into_its_rival_s_place() {
     let bytes_max = 3 * offer(1, 0, 0).bytes().len() + 10;
     let mut pool = Mempool::new(Limits { transactions_max: 3, bytes_max, ..Limits::default() });

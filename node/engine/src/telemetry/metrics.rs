@@ -125,6 +125,8 @@ pub(crate) struct Metrics {
     pub(crate) pool_gapped: Gauge,
     /// The number of transactions that were evicted from the mempool to make room for others.
     pub(crate) pool_displaced: Counter,
+    /// The number of pending transactions that their senders have replaced or cancelled.
+    pub(crate) pool_replaced: Counter,
     /// Free bytes of the disk.
     pub(crate) disk_free: Gauge,
     /// The free disk space below which the node pauses, in bytes.
@@ -177,6 +179,7 @@ impl Metrics {
             pool_bytes: Gauge::default(),
             pool_gapped: Gauge::default(),
             pool_displaced: Counter::default(),
+            pool_replaced: Counter::default(),
             disk_free: Gauge::default(),
             disk_reserve: Gauge::default(),
             consumer_lag: Family::default(),
@@ -243,6 +246,8 @@ impl Metrics {
         registry.register("mempool_gapped", gapped, self.pool_gapped.clone());
         let displaced = "Transactions evicted from the full mempool to make room for others";
         registry.register("mempool_displaced", displaced, self.pool_displaced.clone());
+        let replaced = "Pending transactions that their senders replaced or cancelled in this mempool";
+        registry.register("mempool_replaced", replaced, self.pool_replaced.clone());
         let free = "Free space on the disk of the data directory, or 0 if disk_reserve_bytes is 0";
         registry.register_with_unit("disk_free", free, Unit::Bytes, self.disk_free.clone());
         let reserve = "Free disk space below which the node pauses voting and rejects transactions \

@@ -15,10 +15,10 @@ use crate::telemetry::metrics::Outcome;
 use crate::telemetry::transaction_trace;
 use hashbrown::HashSet;
 use quorate_consensus::{Input, Pending};
-use quorate_mempool::{Chance, Upcoming};
+use quorate_mempool::{Chance, Claim, Upcoming};
 use quorate_rpc::Rejection;
 use quorate_types::execution::{Admission, InvalidTransaction, check_policy, earliest_block_time};
-use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
+use quorate_types::{AccountId, Block, Nonce, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -38,6 +38,16 @@ fn millis(time: Duration) -> u64 {
 /// transaction.
 pub(super) fn pool_time() -> TimestampMs {
     TimestampMs(millis(BEGAN.elapsed()))
+}
+
+/// A transaction that is valid in the latest state, with what its insertion needs to know.
+struct Candidate {
+    transaction: Transaction,
+    /// The sender's next nonce.
+    next: Nonce,
+    claim: Claim,
+    /// Whether the transaction replaces a pending one by a marker or a higher fee.
+    is_replacement: bool,
 }
 
 impl MempoolService {
@@ -182,63 +192,70 @@ impl MempoolService {
         self.gate.above_budget()
     }
 
-    /// Checks whether this is an Ethereum transaction whose nonce another pending transaction has.
-    fn has_rival(&self, transaction: &Transaction) -> bool {
-        let pending = || self.pool.with_nonce(transaction.body().account, transaction.body().nonce);
-        transaction.ethereum_raw().is_some() && pending().is_some_and(|pending| pending != transaction)
+    /// Checks a transaction whose signatures are verified against the current state.
+    fn examine(&self, transaction: Transaction) -> Result<Candidate, Rejection> {
+        let next = self.check_at_tip(&transaction)?;
+        let claim = claim(&self.tip, &transaction)?;
+        let is_replacement = self.pool.is_replacement(&transaction);
+        Ok(Candidate { transaction, next, claim, is_replacement })
     }
 
     /// Inserts a client's transaction, unless it is a replacement beyond its sender's rate.
     fn insert_submitted(&mut self, transaction: Transaction) -> Result<(), Rejection> {
-        if !self.has_rival(&transaction) {
-            return self.insert_within_budget(transaction);
+        let (account, bytes) = (transaction.body().account, transaction.bytes().len());
+        let candidate = self.examine(transaction)?;
+        if !candidate.is_replacement {
+            return self.insert_within_budget(candidate);
         }
-        let (bytes, now) = (transaction.bytes().len(), Instant::now());
-        let sender =
-            Sender::new(claim(&self.tip, &transaction)?.organisation(), transaction.body().account, bytes);
+        let (sender, now) = (Sender::new(candidate.claim.organisation(), account, bytes), Instant::now());
         self.replacements.check(sender, now)?;
-        self.insert_within_budget(transaction)?;
+        self.insert_within_budget(candidate)?;
         self.replacements.charge(sender, bytes, now);
         Ok(())
     }
 
     /// Inserts a client's transaction, unless the node is short of memory and its organisation's allowance is
     /// used up. An admin's freeze and a governance proposal need no allowance.
-    fn insert_within_budget(&mut self, transaction: Transaction) -> Result<(), Rejection> {
-        if !self.gate.is_limiting() || transaction.is_decision() || self.pool.contains(transaction.id()) {
-            return self.insert_one(transaction);
+    fn insert_within_budget(&mut self, candidate: Candidate) -> Result<(), Rejection> {
+        let Candidate { transaction, claim, .. } = &candidate;
+        if !self.gate.is_limiting()
+            || claim.is_freeze()
+            || transaction.is_decision()
+            || self.pool.contains(transaction.id())
+        {
+            return self.insert_candidate(candidate);
         }
-        let claim = claim(&self.tip, &transaction)?;
-        if claim.is_freeze() {
-            return self.insert_one(transaction);
-        }
-        let charge = self.gate.check(claim.organisation(), &transaction)?;
-        self.insert_one(transaction)?;
+        let charge = self.gate.check(claim.organisation(), transaction)?;
+        self.insert_candidate(candidate)?;
         self.gate.charge(charge);
         Ok(())
     }
 
     /// Inserts a transaction whose signatures are verified, after checking it against the current state.
     pub(super) fn insert_one(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+        let candidate = self.examine(transaction)?;
+        self.insert_candidate(candidate)
+    }
+
+    fn insert_candidate(&mut self, candidate: Candidate) -> Result<(), Rejection> {
+        let Candidate { transaction, next, claim, is_replacement } = candidate;
         #[cfg(test)]
         if makes(Mistake::PoolForgets) && transaction.id().0[0] < 32 {
             return Ok(());
         }
-        let next = self.check_at_tip(&transaction)?;
-        let claim = claim(&self.tip, &transaction)?;
         if let Some(invalid) = self.replaced_by(&transaction).map(Transaction::id) {
             self.pool.remove(invalid);
         }
-        let (id, before) = (transaction.id(), self.pool.displaced());
-        self.drop_void_decisions(transaction.body().account);
+        let (id, account, before) = (transaction.id(), transaction.body().account, self.pool.displaced());
+        self.drop_void_decisions(account);
         let subject = Subject::of(&transaction, transaction.body().nonce == next, self.tip.validators());
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
             self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
-        let (account, is_replacement) = (transaction.body().account, self.has_rival(&transaction));
         let displaced = self.pool.take_in_with(transaction, claim, next, pool_time())?;
         if is_replacement {
             self.withdraw_probes_of(account);
+            self.links.metrics.pool_replaced.inc();
         }
         if let Some(subject) = subject {
             self.decisions.push(id, subject, &self.pool);

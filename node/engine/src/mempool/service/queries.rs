@@ -90,7 +90,7 @@ impl MempoolService {
     }
 
     /// Returns the exhausted usage quota for whose refill an Ethereum transaction waits. Such a transaction
-    /// yields only to a higher fee, even if the wait exceeds `QUOTA_PATIENCE_MS`, provided that the quota refills
+    /// yields only to a replacement, even if the wait exceeds `QUOTA_PATIENCE_MS`, provided that the quota refills
     /// within the mempool's maximum age (C32).
     fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
         pending.ethereum_raw()?;

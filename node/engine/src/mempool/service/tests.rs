@@ -6,9 +6,13 @@ use super::test_pipeline::{Pipeline, commit};
 use super::*;
 use crate::messages::{BatchRequest, Insertion};
 use crate::network::wire_format::{BATCH_BYTES_MAX, Batch};
-use crate::test_support::{transaction, transactions};
+use crate::test_support::{CHAIN, transaction, transactions};
 use quorate_ledger::fixture::next_block;
+use quorate_rpc::Rejection;
+use quorate_types::TransactionBody;
 use quorate_types::codec::encode;
+use quorate_types::crypto::SecretKey;
+use quorate_types::transaction::replacement_marker;
 use tokio::sync::oneshot;
 
 /// The transactions are sized so that fifteen fill a batch exactly.
@@ -57,6 +61,27 @@ fn what_the_pool_refuses_goes_to_nobody() {
         let passed_on = mempool.insert(vec![Insertion { transaction, client: Some(client) }]);
         assert_eq!((passed_on.len(), verdict.try_recv().unwrap().is_ok()), (usize::from(is_taken), is_taken));
     }
+}
+
+#[test]
+fn a_cancellation_is_forwarded_and_counted_but_only_the_sender_can_sign_one() {
+    let (mut mempool, payment) = (Pipeline::open().mempool, transaction(1, 1));
+    let (account, marker) = (payment.body().account, replacement_marker(now()).instruction);
+    let body = TransactionBody::new(CHAIN, account, Nonce(1), vec![marker]).unwrap();
+    let [own, foreign] = [1, 2]
+        .map(|seed| Transaction::sign(body.clone(), CHAIN, &[&SecretKey::from_seed(&[seed; 32])]).unwrap());
+    for (transaction, expected) in [
+        (payment.clone(), Ok(())),
+        (foreign, Err(Rejection::Unauthorised(account))),
+        (own, Ok(())),
+        (payment, Err(Rejection::NonceTaken(Nonce(1)))),
+    ] {
+        let (client, mut verdict) = oneshot::channel();
+        let forwarded = mempool.insert(vec![Insertion { transaction, client: Some(client) }]);
+        assert_eq!(forwarded.len(), usize::from(expected.is_ok()));
+        assert_eq!(verdict.try_recv().unwrap(), expected);
+    }
+    assert_eq!((mempool.pool.len(), mempool.links.metrics.pool_replaced.get()), (1, 1));
 }
 
 #[test]
