@@ -127,9 +127,20 @@ impl Api {
         if queue.transactions.iter().any(|one| is_same_payment(one, &transaction)) {
             return Ok(self.pending_status(&transaction, &queue, next, height));
         }
+        let is_replacement = |one: &&Transaction| {
+            one.body().nonce == body.nonce && one.body().replacement_time() > body.replacement_time()
+        };
+        let advice = match queue.transactions.iter().find(is_replacement) {
+            Some(replacement) => {
+                format!("Its sender has replaced it with transaction {}, which is pending.", replacement.id())
+            }
+            None => format!(
+                "Submit the same signed transaction again, or cancel it with `quorate tx cancel --nonce {}`.",
+                body.nonce
+            ),
+        };
         let message = format!(
-            "The transaction is not in this node's mempool, but its nonce {} is still unused. {MAY_COMMIT} Submit the same \
-             signed transaction again, or cancel it by using its nonce with `quorate tx skip-nonce --nonce {0}`.",
+            "The transaction is not in this node's mempool, but its nonce {} is still unused. {MAY_COMMIT} {advice}",
             body.nonce
         );
         let mut status =

@@ -176,8 +176,8 @@ fn read_guard(sender: AccountId, pair: &[Step]) -> Option<(AccountId, Idempotenc
 }
 
 /// Returns the hash of a payment's own instructions. It is the value of the data entry that records the
-/// idempotency key, and detects a key that is used again for another payment. It omits gas limits, because a
-/// repeated call can get another estimate.
+/// idempotency key, and detects a key that is used again for another payment. It omits gas limits and
+/// replacement markers, because a repeated call can have other ones.
 #[must_use]
 pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
     let plain = |step: &Step| {
@@ -189,7 +189,8 @@ pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
         }
         step
     };
-    Digest(*blake3::hash(&encode(&steps.iter().map(plain).collect::<Vec<_>>())).as_bytes())
+    let own = steps.iter().filter(|step| step.instruction.replacement_time().is_none());
+    Digest(*blake3::hash(&encode(&own.map(plain).collect::<Vec<_>>())).as_bytes())
 }
 
 /// Checks whether a transaction with an idempotency key failed only because its key had been used.
@@ -205,11 +206,14 @@ pub fn unique_marker(random: u64) -> Step {
     Instruction::RequireHeightBelow { height: Height(MARKER_BASE + random % MARKER_BASE) }.into()
 }
 
-/// Checks whether a transaction step was made by [`unique_marker`], so that it only makes its transaction
-/// unique.
+/// Checks whether a transaction step only makes its transaction unique, and has no effect when it executes. That holds
+/// for a [`unique_marker`] and for a [`replacement_marker`](quorate_types::transaction::replacement_marker).
 #[must_use]
 pub const fn is_unique_marker(step: &Step) -> bool {
-    matches!(step, Step { actor: None, instruction: Instruction::RequireHeightBelow { height } } if height.0 >= MARKER_BASE)
+    let Step { actor: None, instruction: Instruction::RequireHeightBelow { height } } = step else {
+        return false;
+    };
+    height.0 >= MARKER_BASE || step.instruction.replacement_time().is_some()
 }
 
 /// Returns `steps` with the instructions that enforce the idempotency key `key`. Without a key, it adds a

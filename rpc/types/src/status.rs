@@ -5,7 +5,7 @@ use crate::call::{call, is_false};
 use crate::idempotency::IdempotencyKey;
 use crate::node::Trust;
 use quorate_types::proof::Proof;
-use quorate_types::{AccountId, Height, Nonce, Transaction, TransactionId};
+use quorate_types::{AccountId, Height, Nonce, TimestampMs, Transaction, TransactionId};
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of missing nonces in one response of `pending_nonce`.
@@ -73,7 +73,8 @@ pub enum TxState {
     Committed,
     /// The transaction is in this node's mempool.
     Pending,
-    /// The transaction can never be committed. It is safe to make the payment with a new one, unless `replaced_by` has made it.
+    /// The transaction can never be committed. It is safe to make the payment with a new one, unless `replaced_by` has made
+    /// or cancelled it.
     Never,
     /// This node cannot tell. Another node may have the transaction, and it may still be committed.
     Unknown,
@@ -111,9 +112,12 @@ pub enum StatusReason {
     /// The status is unknown. A transaction with the same content and other signatures has used the nonce,
     /// and it may be the same payment.
     SameContent,
+    /// The transaction can never be committed, because its sender has used the nonce for a replacement or a cancellation.
+    Replaced = 13,
     /// A cause that this release does not know.
+    // Serde needs this variant last, and it keeps the discriminant that it was released with.
     #[serde(other)]
-    Other,
+    Other = 12,
 }
 
 /// The status of a transaction, as returned by `tx_status`, `signed_tx_status` and `payment_status`.
@@ -137,6 +141,9 @@ pub struct TxStatusView {
     pub stuck_nonce: Option<Nonce>,
     /// The id of the transaction that used the nonce instead.
     pub replaced_by: Option<TransactionId>,
+    /// The time by the sender's clock at which it made the replacement, if the reason is `replaced`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaced_at_ms: Option<TimestampMs>,
     /// The binary encoding of the transaction in hexadecimal, if `proof` is about another transaction or the account.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tx: Option<String>,
@@ -160,6 +167,7 @@ impl TxStatusView {
             committed,
             stuck_nonce,
             replaced_by,
+            replaced_at_ms: None,
             tx: None,
             proof: None,
         }
@@ -190,9 +198,15 @@ impl TxStatusView {
     /// Creates the status of a transaction whose nonce `winner` used at the given height.
     #[must_use]
     pub fn nonce_used(transaction: &Transaction, winner: &Transaction, height: Height) -> Self {
-        let (state, reason, advice) = if winner.body() == transaction.body() {
+        let is_same_content = winner.body() == transaction.body();
+        let replaced_at_ms = winner.body().replacement_time().filter(|_| !is_same_content);
+        let (state, reason, advice) = if is_same_content {
             let advice = "It has the same content with other signatures, so it may be this payment. Check it before you pay again.";
             (TxState::Unknown, StatusReason::SameContent, advice)
+        } else if replaced_at_ms.is_some() {
+            let advice =
+                "The sender made it as a replacement or a cancellation. Check it before you pay again.";
+            (TxState::Never, StatusReason::Replaced, advice)
         } else {
             let advice =
                 "Unless that transaction has made the same payment, it is safe to make the payment again.";
@@ -204,7 +218,7 @@ impl TxStatusView {
             winner.body().nonce
         );
         let status = Self::new(state, reason, message, height);
-        Self { replaced_by: Some(winner.id()), ..status.about(transaction) }
+        Self { replaced_by: Some(winner.id()), replaced_at_ms, ..status.about(transaction) }
     }
 
     /// Creates the status of a transaction that had expired at the given height, with its nonce still unused.

@@ -7,7 +7,8 @@ use quorate_rpc_types::status::{PendingNonceView, StatusReason, TxState, TxStatu
 use quorate_types::codec::{List, decode};
 use quorate_types::crypto::SecretKey;
 use quorate_types::state::{AccountStatus, Roles};
-use quorate_types::{AccountId, ChainId, Digest, Height, Nonce, Transaction, TransactionBody};
+use quorate_types::transaction::replacement_marker;
+use quorate_types::{AccountId, ChainId, Digest, Height, Nonce, TimestampMs, Transaction, TransactionBody};
 use serde_json::{Value, json};
 
 const OTHER_CHAIN: ChainId = ChainId([9; 32]);
@@ -23,6 +24,13 @@ pub enum Script {
     Overtaken,
     /// Another transaction takes the nonce first, on a node of release 0.4.
     OldAndOvertaken,
+    /// A cancellation takes the nonce first.
+    Cancelled {
+        /// The time in the cancellation's marker, in milliseconds.
+        time_ms: u64,
+        /// Whether the node accepts the transaction before that.
+        is_accepted: bool,
+    },
     /// Another process takes the nonce first, with the same body and other signatures.
     EqualPayment,
     /// The node commits the transaction, but rejects it with this reason.
@@ -156,7 +164,9 @@ impl Api {
     /// Returns another transaction with the same nonce.
     fn rival(&self, transaction: &Transaction) -> Transaction {
         let mut body: TransactionBody = transaction.body().clone();
-        if self.script != Script::EqualPayment {
+        if let Script::Cancelled { time_ms, .. } = self.script {
+            body.instructions = List::new(vec![replacement_marker(TimestampMs(time_ms))]).unwrap();
+        } else if self.script != Script::EqualPayment {
             body.instructions = List::new(vec![unique_marker(1)]).unwrap();
         }
         Transaction::sign(body, self.chain, &[&SecretKey::from_seed(&[8; 32])]).unwrap()
@@ -179,7 +189,13 @@ impl Api {
         let is_new = body.nonce == self.nonce();
         if is_new {
             if is_first
-                && matches!(self.script, Script::Overtaken | Script::OldAndOvertaken | Script::EqualPayment)
+                && matches!(
+                    self.script,
+                    Script::Overtaken
+                        | Script::OldAndOvertaken
+                        | Script::EqualPayment
+                        | Script::Cancelled { .. }
+                )
             {
                 self.commit(self.rival(transaction));
             } else {
@@ -187,9 +203,10 @@ impl Api {
                 self.commit(transaction.clone());
             }
         }
+        let is_accepted = is_new && matches!(self.script, Script::Cancelled { is_accepted: true, .. });
         let block = self
             .user_of(body.nonce)
-            .filter(|block| block.transaction == *transaction)
+            .filter(|block| is_accepted || block.transaction == *transaction)
             .ok_or("wrong_nonce")?;
         match self.script {
             Script::FalseRejection(reason) if is_first => Err(reason),

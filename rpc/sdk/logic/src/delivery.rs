@@ -50,6 +50,8 @@ pub enum Fate {
     Rejected,
     /// The nonce is used, and it is safe to sign the transaction again with another.
     Overtaken,
+    /// The sender has replaced or cancelled the transaction, so it must not be signed again.
+    Replaced,
     /// The transaction can never be committed, because it has expired.
     Expired,
     /// The transaction may have been committed, or may still be.
@@ -82,6 +84,8 @@ pub struct Delivery {
     may_exist: bool,
     /// Whether a node may have the transaction even if all nodes are honest.
     may_be_accepted: bool,
+    /// The wall clock's time before the transaction was signed, or 0 if that is unknown.
+    signed_at: TimestampMs,
     conflict: Option<RpcError>,
 }
 
@@ -96,6 +100,7 @@ impl Delivery {
             fail_fast: false,
             may_exist: false,
             may_be_accepted: false,
+            signed_at: TimestampMs(0),
             conflict: None,
         }
     }
@@ -111,6 +116,13 @@ impl Delivery {
     #[must_use]
     pub fn may_exist(self, may_exist: bool) -> Self {
         Self { may_exist, may_be_accepted: may_exist, ..self }
+    }
+
+    /// Sets the wall clock's time before the transaction was signed. Without it, every replacement that takes the
+    /// transaction's nonce ends the delivery with [`Fate::Replaced`].
+    #[must_use]
+    pub fn signed_at(self, signed_at: TimestampMs) -> Self {
+        Self { signed_at, ..self }
     }
 
     /// Submits the transaction to the nodes in turn, until its outcome is known or the time is over.
@@ -181,6 +193,12 @@ impl Delivery {
         let overtaken_if = |is_safe| Some(if is_safe { Fate::Overtaken } else { Fate::Unknown });
         match (view.status, view.reason) {
             (TxState::Never, StatusReason::Expired) => Some(Fate::Expired),
+            (TxState::Never, StatusReason::Replaced) => {
+                // The transaction may just have got a nonce that was cancelled before. A node can lie about a rejection,
+                // and a clock can be wrong, so both must show that.
+                let is_earlier = view.replaced_at_ms.is_some_and(|time| time < self.signed_at);
+                Some(if is_earlier && !self.may_be_accepted { Fate::Overtaken } else { Fate::Replaced })
+            }
             (TxState::Never, _) => Some(Fate::Overtaken),
             // The winner has none of the caller's signatures, so another process has made an equal payment.
             (_, StatusReason::SameContent) => overtaken_if(self.origin != Origin::Fixed),

@@ -114,7 +114,7 @@ impl Reserved {
         match delivered.as_ref().map_err(|undelivered| undelivered.fate) {
             Ok(None) => self.submitted(),
             Ok(Some(_)) => self.committed(Some(now)),
-            Err(Fate::Overtaken) => self.committed(None),
+            Err(Fate::Overtaken | Fate::Replaced) => self.committed(None),
             Err(Fate::Unknown) => self.nonces.state().active_at = None,
             Err(Fate::Rejected | Fate::Expired) => {}
         }

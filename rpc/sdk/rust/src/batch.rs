@@ -15,7 +15,7 @@ use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany};
 use quorate_rpc_types::{At, RpcError};
 use quorate_sdk_logic::{Delivery, Status, Wait, is_nonce_conflict, may_be_done, status};
 use quorate_types::codec::{List, encode};
-use quorate_types::{Height, Step, Transaction, TransactionId};
+use quorate_types::{Height, Step, TimestampMs, Transaction, TransactionId};
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::time::Duration;
@@ -110,6 +110,7 @@ impl Account {
         let reserved: Vec<_> = batch.iter().map(|_| self.nonces.reserve()).collect();
         let bodies =
             batch.iter().zip(&reserved).map(|(index, one)| plans[*index].with_nonce(one.nonce)).collect();
+        let signed_at = TimestampMs(client.0.host.unix_ms());
         let transactions = self.sign(bodies, &[]).await?;
         let node = client.preferred_node();
         let may_exist = client.submit_batch(node, &transactions).await;
@@ -137,7 +138,8 @@ impl Account {
                 (None, None) => {
                     let delivery =
                         Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.timeout);
-                    let sent = self.deliver(reserved, transaction, delivery.may_exist(may_exist)).await;
+                    let delivery = delivery.may_exist(may_exist).signed_at(signed_at);
+                    let sent = self.deliver(reserved, transaction, delivery).await;
                     // A node responds again, but a restart may have emptied its mempool.
                     if sent.is_ok() && resubmissions > 0 && rest.len() >= WORTH_RESUBMITTING {
                         resubmissions -= 1;

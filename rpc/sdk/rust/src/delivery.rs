@@ -7,7 +7,7 @@ use crate::receipt::Receipt;
 use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_sdk_logic::{Delivered, Delivery, Fate, Origin, Reserved, Wait};
-use quorate_types::{Nonce, Transaction, TransactionBody, TransactionId};
+use quorate_types::{Nonce, TimestampMs, Transaction, TransactionBody, TransactionId};
 use std::time::Duration;
 
 /// The options of [`Account::send_with`] and [`Client::send_signed`].
@@ -100,10 +100,11 @@ impl Account {
                 self.pending_nonces().await?;
             }
             let reserved = self.nonces.reserve();
+            let signed_at = TimestampMs(client.0.host.unix_ms());
             let transaction = sign(TransactionBody { nonce: reserved.nonce, ..body }).await?;
             // A person may have taken long to approve the signature.
             let timeout = if sending.fail_fast { client.0.timeout } else { client.time_left(deadline) };
-            let delivery = sending.delivery(origin, timeout);
+            let delivery = sending.delivery(origin, timeout).signed_at(signed_at);
             if let Some(sent) = self.deliver(reserved, &transaction, delivery).await? {
                 return Ok(sent);
             }
@@ -136,7 +137,7 @@ impl Account {
     /// Uses up a nonce with an empty transaction, so that no other transaction with that nonce can be committed afterwards.
     /// Returns `false` if another transaction used it first.
     ///
-    /// Use it to cancel a transaction whose outcome is unknown. A valid transaction that is pending cannot be cancelled.
+    /// It replaces no valid transaction that is pending. [`Self::cancel`] does that.
     ///
     /// # Errors
     /// Fails as [`Self::send`] does, for example if an earlier nonce is unused.
@@ -145,7 +146,7 @@ impl Account {
         let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, client.0.timeout);
         match delivery.run(&mut client.route(None), transaction).await {
             Ok(_) => Ok(true),
-            Err(undelivered) if undelivered.fate == Fate::Overtaken => Ok(false),
+            Err(undelivered) if matches!(undelivered.fate, Fate::Overtaken | Fate::Replaced) => Ok(false),
             Err(undelivered) => Err(Error::undelivered(transaction, true, undelivered)),
         }
     }

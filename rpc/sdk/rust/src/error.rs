@@ -37,7 +37,8 @@ pub enum ErrorKind {
     Unverified,
     /// The transaction was committed, but a step failed, so none took effect. [`Error::receipt`] gives the cause.
     Failed,
-    /// The transaction can never be committed, because it has expired or another one has used its nonce.
+    /// The transaction can never be committed, because it has expired or another one has used its nonce. With the reason
+    /// `replaced`, its sender has replaced or cancelled it.
     NeverCommitted,
     /// The transaction may have been committed, or may still be. [`Error::transaction`] identifies it.
     OutcomeUnknown,
@@ -192,6 +193,13 @@ impl Error {
             // Nothing proves that the node has not relayed the transaction anyway.
             Fate::Rejected => Self(Box::new(Details { is_retry_safe: is_idempotent, ..*end.cause.0 })),
             Fate::Overtaken | Fate::Expired => Self::new(ErrorKind::NeverCommitted, end.cause),
+            // The replacement may have made the payment. A node's conflict is left out, because it would hide that.
+            Fate::Replaced => {
+                let details = *Self::refused("replaced", end.cause.to_string()).0;
+                let details =
+                    Details { kind: ErrorKind::NeverCommitted, is_retry_safe: is_idempotent, ..details };
+                return Self(Box::new(details)).about(transaction);
+            }
             _ => Self::outcome_unknown(transaction, is_idempotent, end.cause),
         };
         error.0.conflict = end.conflict;

@@ -53,6 +53,7 @@ pub mod private;
 mod proxy;
 mod reads;
 mod receipt;
+mod replacement;
 pub mod requests;
 #[cfg(test)]
 mod scripted_node_tests;

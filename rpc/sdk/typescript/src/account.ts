@@ -106,7 +106,7 @@ export class Account {
    * - `Unavailable`: no node gave a valid response, or other processes used each nonce first until the timeout.
    * - `Unverified`: a response could not be verified against the genesis document.
    * - `TransactionFailed`: the transaction was committed, but a step failed, so none took effect. `reason` gives the cause.
-   * - `NeverCommitted`: the transaction has expired.
+   * - `NeverCommitted`: the transaction has expired or, with the reason `replaced`, its sender has replaced or cancelled it.
    * - `OutcomeUnknown`: the transaction may have been committed, or may still be. Pass the error's `transaction` to `Client.status`.
    * - `IdempotencyConflict`: the idempotency key was already used for other steps or, with the reason `cancelled`, was cancelled.
    * - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
@@ -234,5 +234,24 @@ export class Account {
    */
   async skipNonce(nonce: number): Promise<boolean> {
     return (await this.#sign("skip_nonce", [], { nonce })) as boolean;
+  }
+
+  /**
+   * Sends a transaction in place of the pending one with this nonce. Its receipt proves that the other is never committed.
+   *
+   * Throws the errors of {@link send}, and `NeverCommitted` if another transaction, usually the pending one, was committed first. If an
+   * earlier nonce is missing, it throws `OutcomeUnknown` as soon as a node has accepted the replacement, which then waits.
+   */
+  async replace(nonce: number, steps: api.StepInput[], options: SendOptions = {}): Promise<Receipt> {
+    return new Receipt(this.#client, await this.#sign("replace", steps, { ...argumentsOf(steps, options), nonce }, options.coSigners));
+  }
+
+  /**
+   * Cancels the pending transaction with this nonce, by replacing it with one that has no effect.
+   *
+   * Throws the errors of {@link replace}. After any error, the pending transaction may be committed, or may still be.
+   */
+  async cancel(nonce: number): Promise<Receipt> {
+    return this.replace(nonce, []);
   }
 }

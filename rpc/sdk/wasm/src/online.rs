@@ -80,9 +80,15 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "sign_terms" => private::sign_terms(client, arguments).await?,
         "ethereum_request" => crate::provider::run(client, &account(client, arguments)?, arguments).await?,
         "skip_nonce" => json!(account(client, arguments)?.skip_nonce(argument(arguments, "nonce")?).await?),
+        "replace" => Box::pin(replace(client, arguments)).await?,
         "send_many" => send_many(client, arguments).await?,
         _ => return Err(Error::invalid(format_args!("there is no operation {operation:?}"))),
     })
+}
+
+async fn replace(client: &Client, arguments: &Value) -> Outcome {
+    let (account, nonce) = (account(client, arguments)?, argument(arguments, "nonce")?);
+    Ok(json!(account.replace(nonce, steps(arguments)?, options(arguments)?).await?))
 }
 
 async fn send_many(client: &Client, arguments: &Value) -> Outcome {

@@ -72,6 +72,17 @@ fn the_fingerprint_is_the_hash_of_the_encoded_steps() {
     );
 }
 
+#[test]
+fn a_replacement_is_the_same_payment_for_its_idempotency_key() {
+    let key: IdempotencyKey = "INV-7".parse().unwrap();
+    let own = Step::from(Instruction::RequireHeightBelow { height: Height(9) });
+    let marker = quorate_types::transaction::replacement_marker(quorate_types::TimestampMs(5));
+    assert!(is_unique_marker(&marker) && !is_unique_marker(&own));
+    let replacement = key.guard(SENDER, &[own.clone(), marker]);
+    assert_eq!(replacement[..GUARD_STEPS], key.guard(SENDER, &[own])[..GUARD_STEPS]);
+    assert!(IdempotencyKey::of(&body(replacement)).is_some());
+}
+
 const PAYER: AccountId = AccountId([3; 32]);
 
 fn key(text: &str) -> IdempotencyKey {

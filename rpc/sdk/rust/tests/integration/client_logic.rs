@@ -45,6 +45,26 @@ async fn an_overtaken_payment_is_signed_again() {
 }
 
 #[tokio::test]
+async fn a_payment_is_signed_again_only_if_the_cancellation_cannot_be_meant_for_it() {
+    assert_eq!(pay(Script::Cancelled { time_ms: 1, is_accepted: false }).await, [1]);
+    for (time_ms, is_accepted) in [(u64::MAX, true), (u64::MAX, false), (1, true)] {
+        let node = ScriptedNode::start(Script::Cancelled { time_ms, is_accepted });
+        let error =
+            send(verifying(&node, Duration::from_secs(60)), SendOptions::default()).await.unwrap_err();
+        assert_eq!((error.kind(), error.reason()), (ErrorKind::NeverCommitted, Some("replaced")), "{error}");
+        assert!(!error.is_retry_safe() && !error.is_temporary() && node.payments().is_empty());
+    }
+}
+
+#[tokio::test]
+async fn a_cancellation_that_loses_fails_and_takes_no_other_nonce() {
+    let node = ScriptedNode::start(Script::Overtaken);
+    let error = verifying(&node, Duration::from_secs(60)).cancel(Nonce(FIRST_NONCE)).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::NeverCommitted, "{error}");
+    assert!(node.payments().is_empty());
+}
+
+#[tokio::test]
 async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
     for script in [Script::FeignsAge, Script::ForgedConflict] {
         let node = ScriptedNode::start(script);

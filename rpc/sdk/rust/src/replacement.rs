@@ -1,0 +1,59 @@
+//! Replaces or cancels a pending transaction.
+//!
+//! These calls never fill a nonce gap. That would release the transaction that is to be cancelled on any node that still
+//! holds it, and later ones that the sender has yet to cancel.
+
+use crate::account::{Account, SendOptions};
+use crate::delivery::{Sending, Sent};
+use crate::error::{Error, ErrorKind};
+use crate::receipt::Receipt;
+use quorate_types::transaction::replacement_marker;
+use quorate_types::{Nonce, Step, TimestampMs};
+
+impl Account {
+    /// Sends a transaction in place of the pending one with this nonce, and returns its receipt. The receipt proves that
+    /// the other transaction can never be committed. The call never uses another nonce.
+    ///
+    /// # Errors
+    /// Fails as [`Self::send`] does, and with [`ErrorKind::NeverCommitted`] if another transaction, usually the pending
+    /// one, was committed first. If an earlier nonce is missing, it fails with [`ErrorKind::OutcomeUnknown`] as soon as a
+    /// node has accepted the replacement, which then waits for that nonce.
+    pub async fn replace(
+        &self,
+        nonce: Nonce,
+        mut steps: Vec<Step>,
+        options: SendOptions,
+    ) -> Result<Receipt, Error> {
+        let client = &self.client;
+        if steps.is_empty() && options.idempotency_key.is_some() {
+            return Err(Error::invalid(
+                "a cancellation cannot have an idempotency key, because the key would then count as paid",
+            ));
+        }
+        steps.push(replacement_marker(TimestampMs(client.0.host.unix_ms())));
+        let plan = self.plan(steps, options).await?;
+        if let Some(receipt) = client.earlier_payment(&plan.body).await? {
+            return Ok(receipt);
+        }
+        let body = plan.with_nonce(nonce);
+        let body = client.with_gas::<Error>(&body, |_| Ok(())).await?;
+        let transaction = self.sign_one(body, &plan.options.co_signers).await?;
+        let missing = self.pending_nonces().await?.pending_nonce;
+        let sending = Sending { no_wait: missing < nonce, ..Sending::default() };
+        match client.send_signed(&transaction, sending).await? {
+            Sent::Committed(receipt) => Ok(*receipt),
+            Sent::Accepted(_) => {
+                let cause = format!("a node has accepted it, but it waits for the missing nonce {missing}");
+                Err(Error::outcome_unknown(&transaction, true, Error::new(ErrorKind::Unavailable, cause)))
+            }
+        }
+    }
+
+    /// Cancels the pending transaction with this nonce, by replacing it with one that has no effect.
+    ///
+    /// # Errors
+    /// Fails as [`Self::replace`] does. After any error, the pending transaction may be committed, or may still be.
+    pub async fn cancel(&self, nonce: Nonce) -> Result<Receipt, Error> {
+        self.replace(nonce, Vec::new(), SendOptions::default()).await
+    }
+}
