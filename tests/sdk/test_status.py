@@ -5,7 +5,7 @@ import re
 import time
 
 import pytest
-from quorate import Signer, steps
+from quorate import Signer, errors, steps
 
 from network import Devnet, until
 
@@ -79,6 +79,42 @@ def test_a_pending_transaction_that_has_become_invalid_can_be_replaced(devnet, c
     until(lambda: status(devnet, stuck) == ("pending", "blocked"))
     account.transfer(devnet.other, client.native(1))
     until(lambda: status(devnet, stuck) == ("never", "nonce_used"))
+
+
+def wait_until_pending(devnet, url, ids):
+    with devnet.client([url]) as client:
+        until(lambda: all(client.status(one)["status"] == "pending" for one in ids))
+
+
+def test_payments_behind_a_gap_are_cancelled_and_replaced_only_on_request(devnet, client):
+    payer, payee = devnet.fund(), devnet.fund()
+    key, account = key_file(devnet, payer), client.account(payer)
+    payments = [devnet.signed(payer, nonce, pay(payee, 100)) for nonce in (1, 2, 3)]
+    assert [reason(submit(devnet, one)) for one in payments] == [None] * 3
+
+    cancelled = devnet.cli("tx", "cancel", "--key", key, "--nonce", 1)
+    assert "nothing is cancelled until" in cancelled.stderr
+    transfer = ["tx", "transfer", "--key", key, "--to", payee.address, "--amount", 20, "--nonce", 2]
+    assert "does not replace" in devnet.cli(*transfer, check=False).stderr
+    replaced = devnet.cli(*transfer, "--replace")
+    corrected = [steps.transfer(payee, client.native(3))]
+    with pytest.raises(errors.OutcomeUnknown, match="missing nonce 0") as waiting:
+        account.replace(3, corrected, idempotency_key="INV-7")
+    assert [reason(submit(devnet, one)) for one in payments] == ["nonce_taken"] * 3
+    assert status(devnet, payments[0]) == ("unknown", "not_seen"), "it could still win"
+    winners = [cancelled.stdout.split()[0], replaced.stdout.split()[0], waiting.value.transaction_id]
+    for url in devnet.urls:
+        wait_until_pending(devnet, url, winners)
+
+    account.cancel(0)
+    until(lambda: status(devnet, payments[2]) == ("never", "replaced"))
+    verdicts = [client.status(bytes.fromhex(one["tx"])) for one in payments]
+    assert [(one["reason"], one["replaced_by"]) for one in verdicts] == [("replaced", winner) for winner in winners]
+    assert account.send(corrected, idempotency_key="INV-7").repeated
+    assert devnet.rest(f"/v1/accounts/{payee.address}")["balances"][0]["amount"] == "1023"
+    assert "Replace any pending" in devnet.rest(f"/explorer/transactions/{winners[0]}")
+    with pytest.raises(errors.NeverCommitted):
+        account.cancel(2)
 
 
 def test_check_tx_gives_the_verdict_of_a_submission(devnet):

@@ -55,6 +55,32 @@ impl ClaimRisks {
     }
 }
 
+#[derive(Debug, Args)]
+pub(crate) struct CancelArgs {
+    /// The nonce of the pending transaction, which `quorate tx status` shows.
+    #[arg(long, value_name = "N")]
+    pub(super) nonce: u64,
+    /// The key file of the sending account. Repeat the option for further keys of a multisig account, or for the sponsor.
+    /// With --account and --out, you can omit it.
+    #[arg(long = "key", value_name = "FILE", required_unless_present_all = ["account", "out"])]
+    pub(super) keys: Vec<PathBuf>,
+    /// The address of the sending account [default: the address of the first --key].
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+    pub(super) account: Option<AccountId>,
+    /// An account whose quota pays for the cancellation instead of the sender's. The sponsor must sign too.
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+    pub(super) sponsor: Option<AccountId>,
+    /// Write the cancellation to this file instead of submitting it, so that others can add signatures.
+    #[arg(long, value_name = "FILE", conflicts_with = "wait")]
+    pub(super) out: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) unlocking: Unlocking,
+    #[command(flatten)]
+    pub(super) trust: Trust,
+    #[command(flatten)]
+    pub(super) sending: SendingArgs,
+}
+
 /// The options for building and signing a transaction.
 #[derive(Debug, Args)]
 pub(crate) struct SigningArgs {
@@ -84,6 +110,10 @@ pub(crate) struct SigningArgs {
     /// The transaction's nonce (the account's sequence number) [default: the next nonce, from the node].
     #[arg(long, value_name = "N")]
     pub(super) nonce: Option<u64>,
+    /// Replace the account's pending transaction that has the nonce --nonce. That transaction can still be committed
+    /// first, so add --wait to learn the outcome.
+    #[arg(long, requires = "nonce")]
+    pub(super) replace: bool,
     /// A name for this payment, such as an invoice number, that makes it safe to repeat the command. Of all
     /// transactions of the account with this key, at most one succeeds. The key is public. It implies --wait.
     #[arg(long, value_name = "TEXT")]

@@ -17,7 +17,7 @@ mod tests;
 use super::abi_files::AbiFiles;
 use super::terminal::Terminal;
 use crate::error::CliError;
-use arguments::{ClaimRisks, SendingArgs};
+use arguments::{CancelArgs, ClaimRisks, SendingArgs};
 pub(super) use arguments::{SigningArgs, account_id, open_keys, sender};
 use clap::Subcommand;
 use commands::InstructionCommand;
@@ -29,6 +29,7 @@ use holds::HoldCommand;
 use membership::MembershipCommand;
 use quorate_abi::Abi;
 use quorate_keys::OpenKey;
+use quorate_platform::clock::now;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_procedures::AcceptedRisks;
@@ -36,6 +37,7 @@ use quorate_procedures::Session;
 use quorate_procedures::amounts::Units;
 use quorate_procedures::tx::{Sender, Sent, StepBuilder, describe, file, review, steps, submit};
 use quorate_rpc_client::Client;
+use quorate_types::transaction::replacement_marker;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
 use std::path::PathBuf;
 
@@ -90,9 +92,15 @@ pub(crate) enum TxCommand {
     /// Show what became of a transaction or a payment.
     ///
     /// The status is committed, pending, never or unknown. Only after never, or after a committed transaction has failed,
-    /// is it safe to make the payment with a new transaction, unless the transaction that took its nonce made the
-    /// same payment. The command reports what the node says, without a proof.
+    /// is it safe to make the payment with a new transaction, unless the transaction that took its nonce made or
+    /// cancelled the same payment. The command reports what the node says, without a proof.
     Status(status::StatusArgs),
+    /// Cancel a pending transaction by replacing it with an empty one.
+    ///
+    /// The pending transaction can still be committed first. It is cancelled only once the empty one is committed, which
+    /// --wait reports. Behind a missing nonce, the empty transaction waits until that nonce is used. To send other steps
+    /// instead, give another command the options --nonce and --replace.
+    Cancel(CancelArgs),
     /// Get past stuck nonces by using them for empty transactions.
     ///
     /// The command fills the gaps below the account's pending transactions, and replaces a pending transaction that has
@@ -139,6 +147,7 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             print(submit(&session, &file, sending.wait), &session, &file.body, abi.as_ref(), output)
         }
         TxCommand::Status(args) => status::show(&args, output),
+        TxCommand::Cancel(args) => cancel(&args, output),
         TxCommand::SkipNonce(args) => status::skip_nonces(&args, output),
     }
 }
@@ -193,6 +202,7 @@ fn make_accepting(
     review::announce(&session, &units, account, &steps);
     if !steps.is_empty() {
         steps.splice(0..0, args.conditions()?);
+        steps.extend(args.replace.then(|| replacement_marker(now())));
     }
     let mut body = sender.body(steps, args.idempotency_key.as_ref())?;
     (body.valid_until, body.sponsor) = (Height(args.valid_until), args.sponsor);
@@ -202,6 +212,29 @@ fn make_accepting(
     };
     let (text, json) = file::create(path, sender.prepare(&body, nonce)?, &session)?;
     Ok(output.answer(&text, &json)?)
+}
+
+/// Signs a transaction that only replaces the pending one with its nonce, then sends it or writes it to a file.
+fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> {
+    let keys = open_keys(&args.keys, &args.unlocking)?;
+    let account = sender(args.account, &keys)?;
+    args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    let session = args.trust.session(&args.sending.node)?.reporting(Terminal::new(output));
+    let sender = Sender::new(&session, account, &keys, None)?;
+    let mut body = sender.body(vec![replacement_marker(now())], None)?;
+    body.sponsor = args.sponsor;
+    let nonce = Some(Nonce(args.nonce));
+    if let Some(path) = &args.out {
+        let (text, json) = file::create(path, sender.prepare(&body, nonce)?, &session)?;
+        return Ok(output.answer(&text, &json)?);
+    }
+    let sent = sender.send(&body, nonce, args.sending.wait);
+    if let Ok(Sent::Accepted(id)) = &sent {
+        output.progress(&format!(
+            "nothing is cancelled until the cancellation is committed. To check that, run: quorate tx status {id}"
+        ));
+    }
+    print(sent, &session, &body, None, output)
 }
 
 /// Sends one instruction by itself, and prints its receipt.

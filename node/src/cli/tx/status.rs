@@ -43,7 +43,7 @@ pub(crate) struct SkipArgs {
     /// The address of the account [default: the address of the first --key].
     #[arg(long, value_name = "ADDRESS")]
     account: Option<AccountId>,
-    /// Use up only this nonce, to cancel a transaction that no mempool holds [default: all stuck nonces].
+    /// Use up only this nonce. If a valid transaction with it is pending, use `quorate tx cancel` [default: all stuck nonces].
     #[arg(long, value_name = "N")]
     nonce: Option<u64>,
     /// Write the empty transaction to a file for the account's other signers. Nothing is cancelled until that file is
