@@ -16,6 +16,7 @@
 //! | `view_state.rs` | State of one view | |
 //! | `prepare_and_commit.rs` | Accepting proposals, and Prepare and Commit votes | R3–R9, R11, R15–R17 |
 //! | `primary.rs` | Leases, batches, proposals and empty blocks | R6, R10 |
+//! | `block_interval.rs` | The minimum interval between blocks that are not full | R76 |
 //! | `proposal_checks.rs` | Checks of a proposal before voting for it | R6, R8 |
 //! | `finalization.rs` | Executing and committing certified blocks | R8, R22, R36, R42, R43 |
 //! | `view_change.rs` | Ask and ViewChange messages | R13, R18, R26–R28 |
@@ -41,6 +42,7 @@
 mod mistakes;
 
 mod accessors;
+mod block_interval;
 mod blocks;
 mod censorship_detection;
 mod connection_events;
@@ -237,6 +239,8 @@ pub struct Replica {
 
     /// The network's round trip to a quorum in milliseconds, as far as the driver has measured it.
     round_trip_ms: u64,
+    /// The minimum time in milliseconds from a proposal to the next one that is not full (R76).
+    block_interval_ms: u64,
     /// The primary that the driver has reported as unreachable, if any.
     unreachable: Option<ValidatorIndex>,
 

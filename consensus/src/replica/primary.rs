@@ -60,7 +60,7 @@ impl Replica {
 
     /// Proposes the next block if it is allowed and due. With no block in flight, pending
     /// transactions are proposed immediately. Otherwise, the batch must be full or have waited long
-    /// enough.
+    /// enough. Only a full block is exempt from the minimum block interval (R76).
     pub(super) fn propose(&mut self) {
         self.epoch.timers.next_block = None;
         if self.is_barred() {
@@ -80,6 +80,7 @@ impl Replica {
             Pending::Nothing => self.heartbeat_at(),
         };
         let Some(due) = due else { return };
+        let due = if pending.is_full() { due } else { due.max(self.interval_ends_at()) };
         if due > self.now.time {
             self.epoch.timers.next_block = Some(due);
             return;

@@ -73,6 +73,7 @@ impl Replica {
             pending: Pending::Nothing,
             nothing_on: None,
             round_trip_ms: 0,
+            block_interval_ms: 0,
             unreachable: None,
             overdue: Overdue::Unreported,
             halted: None,

@@ -138,6 +138,7 @@ impl Replica {
             self.view.timer.half = Some(now + timeout_ms / 2);
             self.view.timer.waited_for_block = false;
         }
+        self.allow_for_interval(waits_for);
         self.view.timer.waited_for_block |= waits_for == Some(Wait::Block);
         if self.view.phase != Phase::Normal && self.epoch.me.is_some() {
             // R33: during a view change, this fires every half timeout even if the view timer is stopped.

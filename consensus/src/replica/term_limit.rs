@@ -47,6 +47,8 @@ impl Replica {
     /// ago, and no [`Effect::Excuse`](super::Effect::Excuse) has named it. The replica suspects a primary under which that is
     /// true of some transaction for eight base timeouts without a break, or longer after failed views (R41).
     ///
+    /// Add the interval of [`Self::set_block_interval_ms`] to that age.
+    ///
     /// Safety does not depend on these reports. Until the first one, the replica treats the oldest transaction as overdue
     /// whenever a full block is pending.
     pub const fn set_overdue(&mut self, transaction: Option<TransactionId>) {

@@ -27,6 +27,8 @@ pub(super) struct ViewTimer {
     /// Whether the timer has at any point run for an uncommitted block, and not only for pending
     /// transactions (R39).
     pub(super) waited_for_block: bool,
+    /// Whether the deadline allows for the minimum block interval, and no block has been accepted since (R76).
+    pub(super) is_deferred: bool,
 }
 
 impl ViewTimer {

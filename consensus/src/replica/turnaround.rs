@@ -117,11 +117,11 @@ impl Replica {
     ///
     /// It is based on the Prepare and Commit phases, which take one round trip within a quorum,
     /// plus the time to execute and to sync. It doubles after every f + 1 suspicions, because one
-    /// of those primaries was correct.
+    /// of those primaries was correct. The minimum block interval comes on top (R76).
     fn allowed_turnaround_ms(&self) -> u64 {
         let usual_ms =
             (VOTING_FACTOR * self.epoch.timeout.slowest_ms()).max(3 * self.settings.timeout_base_ms / 8);
         let doublings = self.recent_suspicions() / self.epoch.quorum().one_honest();
-        usual_ms.saturating_mul(1 << doublings.min(16))
+        usual_ms.saturating_mul(1 << doublings.min(16)).saturating_add(self.block_interval_ms)
     }
 }

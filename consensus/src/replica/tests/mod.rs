@@ -1,6 +1,7 @@
 //! Tests that step a single replica and assert its exact effects. Test names begin with the
 //! protocol rule that they cover.
 
+mod block_interval;
 mod bounds;
 mod decide;
 mod decided;

@@ -83,6 +83,13 @@ fn r60_the_allowance_follows_the_voting_time_and_grows_after_f_plus_1_suspicions
 }
 
 #[test]
+fn r76_a_probe_may_take_one_block_interval_longer() {
+    let paced = |rig: &mut Rig| rig.replica.set_block_interval_ms(5_000);
+    assert_eq!(Backup::new(0).suspects_after(|_| ALLOWED_MS + 5_000, paced), None);
+    assert_eq!(Backup::new(0).suspects_after(|_| ALLOWED_MS + 5_001, paced), Some(MAJORITY));
+}
+
+#[test]
 fn r60_a_withdrawn_probe_and_one_behind_full_blocks_do_not_count() {
     assert_eq!(
         Backup::new(0).suspects_after(|_| 900, |rig| rig.replica.withdraw_probe(transaction().id())),

@@ -1,0 +1,47 @@
+//! Keeps a minimum interval between blocks that are not full, and keeps the view timer from blaming a primary for it (R76).
+
+use super::Replica;
+use super::retransmission::Wait;
+use crate::time::Time;
+
+impl Replica {
+    /// Sets the minimum time in milliseconds from a primary's proposal to its next one. It is 0 at first, and applies from the
+    /// next step.
+    ///
+    /// A primary does not wait while [`Pending`](super::Pending) is `full`, nor with its first block in a view. A backup
+    /// grants the primary this much more time for pending transactions. Safety does not depend on the value, but validators
+    /// with different values may change views needlessly, so take it from the committed state (R76).
+    pub const fn set_block_interval_ms(&mut self, interval_ms: u64) {
+        self.block_interval_ms = interval_ms;
+    }
+
+    /// Returns the earliest time at which this primary may propose a block that is not full.
+    pub(super) fn interval_ends_at(&self) -> Time {
+        let has_proposed = self.view.proposing.proposed_up_to > self.view.proposing.inherited;
+        if has_proposed { self.epoch.proposed_at + self.block_interval_ms } else { self.now.time }
+    }
+
+    /// Defers a view timer that runs only for transactions, so that it starts when the primary's interval has certainly ended.
+    ///
+    /// The half-time relay is not deferred, because the primary must hold the transactions by then (R33).
+    pub(super) fn allow_for_interval(&mut self, waits_for: Option<Wait>) {
+        let (now, timeout_ms) = (self.now.time, self.epoch.timeout.ms());
+        // The tip was proposed before this replica committed it, and before this replica started.
+        let ends_at = self.epoch.tip_at + self.block_interval_ms;
+        let may_wait = self.epoch.tip.height > self.view.anchor.height && ends_at > now;
+        let timer = &mut self.view.timer;
+        match waits_for {
+            Some(Wait::Transactions) if may_wait => {
+                timer.progress = Some(ends_at + timeout_ms);
+                timer.is_deferred = true;
+            }
+            // The interval does not excuse a block that fails to commit.
+            Some(Wait::Block) if timer.is_deferred => {
+                timer.progress = timer.progress.min(Some(now + timeout_ms));
+                timer.half = Some(now + timeout_ms / 2);
+                timer.is_deferred = false;
+            }
+            _ => {}
+        }
+    }
+}
