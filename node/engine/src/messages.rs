@@ -142,6 +142,18 @@ pub(crate) struct Progress {
     pub(crate) overdue: Option<TransactionId>,
     /// The governance proposals in the mempool, the oldest first.
     pub(crate) proposals: Vec<PendingProposal>,
+    pub(crate) pacing: Pacing,
+}
+
+/// The mempool's status under the chain's minimum block interval (R76). On a chain without one, it is the default value.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Pacing {
+    /// The minimum block interval in the committed state, in milliseconds.
+    pub(crate) interval_ms: u64,
+    /// Whether a primary must propose its next block without waiting for the interval.
+    pub(crate) is_block_due: bool,
+    /// The number of transactions that would fill a block, if they are like the last committed ones.
+    pub(crate) block_transactions: usize,
 }
 
 /// A governance proposal in the mempool.

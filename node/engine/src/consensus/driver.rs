@@ -1,6 +1,7 @@
 //! The task that owns the consensus core. It turns events into inputs for the core and carries out the core's effects.
 
 mod batch_requests;
+mod block_interval;
 mod consensus_key_rotation;
 mod fetched_blocks;
 mod link_measurements;
@@ -267,6 +268,7 @@ impl Core {
             }
             other => (other, None),
         };
+        let input = self.apply_block_interval(input);
         transaction_trace::tell_input(&input);
         self.fetched.note(&input, self.replica.tip().height);
         let was_given_up = self.replica.is_handing_over();

@@ -55,7 +55,8 @@ pub(crate) struct StatusTask {
     pub(crate) instance: u64,
 }
 
-/// Tracks since when transactions have waited without any commit. A transaction that waits for an earlier nonce does not count.
+/// Tracks since when transactions have waited without any commit. A transaction that waits for an earlier nonce does not count,
+/// nor does the minimum block interval.
 #[derive(Default)]
 struct Stall {
     height: Height,
@@ -63,14 +64,15 @@ struct Stall {
 }
 
 impl Stall {
-    fn look(&mut self, progress: &Progress) -> Option<Instant> {
+    fn look(&mut self, progress: &Progress, now: Instant) -> Option<Instant> {
         if !progress.is_any_ready || progress.height != self.height {
             (self.height, self.since) = (progress.height, None);
         }
         if progress.is_any_ready {
-            self.since.get_or_insert_with(Instant::now);
+            self.since.get_or_insert(now);
         }
-        self.since
+        let interval = Duration::from_millis(progress.pacing.interval_ms);
+        self.since.map(|since| since + interval).filter(|since| *since <= now)
     }
 }
 
@@ -161,7 +163,7 @@ impl StatusTask {
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let (mut stall, mut lag, mut rejections) = (Stall::default(), Lag::default(), Rejections::default());
         loop {
-            let stalled_since = stall.look(&self.progress.borrow());
+            let stalled_since = stall.look(&self.progress.borrow(), Instant::now());
             let (current, mut diagnosed, own) = self.gather(stalled_since, &mut lag);
             diagnosed.is_overloaded = rejections.are_recent(self.overload_rejections.get(), Instant::now());
             log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
@@ -335,7 +337,8 @@ impl StatusTask {
             stale_peers: diagnosis.stale_peers,
             memory: diagnosis.memory,
         } = self.findings.borrow().clone();
-        let pending = snapshot.progress.proposals.iter().filter(|one| one.arrived.elapsed() >= PENDING_AFTER);
+        let pending_after = PENDING_AFTER + Duration::from_millis(snapshot.progress.pacing.interval_ms);
+        let pending = snapshot.progress.proposals.iter().filter(|one| one.arrived.elapsed() >= pending_after);
         diagnosis.proposals = pending.map(|one| one.note.clone()).collect();
         diagnosis.links = self
             .network
@@ -436,6 +439,17 @@ mod tests {
             [(0, 0), (1, 5), (9, 6), (18, 6), (19, 6)].map(are_recent),
             [false, true, true, true, false]
         );
+    }
+
+    #[test]
+    fn r76_a_stall_begins_when_the_block_interval_has_ended() {
+        let (mut stall, start) = (Stall::default(), Instant::now());
+        let mut progress = Progress { is_any_ready: true, ..Progress::default() };
+        progress.pacing.interval_ms = 10_000;
+        let at = |seconds| start + Duration::from_secs(seconds);
+        assert_eq!([0, 9, 12].map(|seconds| stall.look(&progress, at(seconds))), [None, None, Some(at(10))]);
+        progress.height = Height(1);
+        assert_eq!(stall.look(&progress, at(13)), None);
     }
 
     #[test]
