@@ -55,7 +55,7 @@ impl World {
         for node in 0..self.nodes.len() {
             self.submit(node, &transactions()[self.transactions..=self.transactions])?;
         }
-        let until_ms = self.now_ms + CALM_MS;
+        let until_ms = self.now_ms + CALM_MS + self.longest_interval_ms();
         while let Some(next) = self.events.first_entry().filter(|next| next.key().0 <= until_ms) {
             let ((time_ms, _), event) = next.remove_entry();
             self.now_ms = time_ms;

@@ -95,6 +95,7 @@ impl World {
                 }
                 return Ok(());
             }
+            self.check_spacing(node, &effect)?;
             self.effect(node, effect)?;
             if self.nodes[node].start != start {
                 return Ok(());

@@ -1,6 +1,7 @@
 //! Distance and bandwidth between simulated validators, the latency measurements that nodes take, and the
 //! scenarios that use them.
 
+use super::block_interval::BLOCK_INTERVAL;
 use super::byzantine::Kind;
 use super::checker::Violation;
 use super::fault::Fault;
@@ -201,6 +202,9 @@ impl Geography {
                     replaces_primary: Some(true),
                     ..Self::default()
                 })
+            }
+            name if name == BLOCK_INTERVAL.name => {
+                Some(Self { delay_ms: vec![2; n], replaces_primary: Some(false), ..Self::default() })
             }
             name if name == GOOD_PRIMARY.name => {
                 let distant = 1..=Quorum::of(n).f() - plan.byzantine.len();

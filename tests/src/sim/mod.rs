@@ -36,6 +36,7 @@
 //! | `world.rs` | the clock and the queue of events: safety phase, healing, liveness phase |
 //! | `liveness.rs` | the deadlines for commits after healing |
 //! | `waiting_times.rs` | the bound on the delay that faulty primaries cause |
+//! | `block_interval.rs` | the minimum block interval, and the check that primaries keep it |
 //! | `aftermath.rs` | the check that a healthy view survives f late faults |
 //! | `effects.rs` | the driver that carries out a core's effects |
 //! | `jobs.rs` | the timing and durability of executor jobs and vote log writes |
@@ -51,6 +52,7 @@
 //! also be an action of the protocol's model, which `../conformance/` checks.
 
 mod aftermath;
+mod block_interval;
 mod byzantine;
 mod chart;
 mod checker;

@@ -1,5 +1,6 @@
 //! Named generators of fault plans, for the command line and for tests.
 
+use super::block_interval::{BLOCK_INTERVAL, INTERVAL_WITH_FAULTS, INTERVAL_WITH_STALLERS};
 use super::byzantine::SCENARIOS;
 use super::enumerate;
 use super::fault::Fault;
@@ -28,7 +29,7 @@ pub struct Scenario {
 
 impl Scenario {
     /// The scenarios other than the Byzantine and those that script validator set changes.
-    const OTHERS: [Self; 26] = [
+    const OTHERS: [Self; 29] = [
         Self { name: "random", about: "whatever the seed wants", plan: Plan::random },
         guided::scenario(),
         guided::with_liars(),
@@ -67,6 +68,9 @@ impl Scenario {
         geography::DISTANT_PRIMARY,
         geography::GOOD_PRIMARY,
         FAULTY_PRIMARIES,
+        BLOCK_INTERVAL,
+        INTERVAL_WITH_FAULTS,
+        INTERVAL_WITH_STALLERS,
     ];
 
     /// The default scenario, with random faults.

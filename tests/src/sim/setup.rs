@@ -98,6 +98,7 @@ impl World {
             base_ms: plan.base_ms() + ROUNDS * geography.as_ref().map_or(0, Geography::longest_ms),
             geography,
             submissions: None,
+            intervals: None,
             skewed: plan.is_skewed(),
             transactions: plan.transactions.unwrap_or(TRANSACTIONS).min(TRANSACTIONS),
             healed: None,

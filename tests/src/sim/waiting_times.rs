@@ -55,7 +55,8 @@ impl World {
     /// Returns the time by which the faulty primaries of this scenario may delay a transaction. It is 0 in other scenarios.
     pub(super) fn delay_bound_ms(&self) -> u64 {
         let faulty = self.submissions.as_ref().map_or(0, |_| self.coalition.len() - self.twins.len());
-        faulty as u64 * DELAY_TIMEOUTS * TIMEOUT_BASE_MS
+        let interval_ms = if faulty > 0 { self.longest_interval_ms() } else { 0 };
+        faulty as u64 * DELAY_TIMEOUTS * TIMEOUT_BASE_MS + interval_ms
     }
 
     /// Checks how long the transactions of a newly committed block have waited, and that a healthy network keeps its view.

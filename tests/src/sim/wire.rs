@@ -307,8 +307,9 @@ impl World {
     /// commit and new transaction.
     pub(super) fn tell_pending(&mut self, node: usize) -> Result<(), Violation> {
         let clock = self.clock_for_changes(node);
+        let Some(executor) = self.nodes[node].executor() else { return Ok(()) };
+        let pending = self.paced(node, executor.pending(clock));
         let Some(process) = &mut self.nodes[node].process else { return Ok(()) };
-        let pending = process.executor.pending(clock);
         if pending == Pending::Nothing && process.executor.told == Pending::Nothing {
             return Ok(());
         }

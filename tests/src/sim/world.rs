@@ -1,6 +1,7 @@
 //! The simulator's clock and event queue, and the three phases of a run: faults, healing and the liveness
 //! check.
 
+use super::block_interval::{BLOCK_INTERVAL, INTERVAL_WITH_FAULTS, INTERVAL_WITH_STALLERS, Intervals};
 use super::byzantine::Library;
 use super::chart::{Chart, Mark};
 use super::checker::{Checker, Violation};
@@ -108,6 +109,8 @@ pub(super) struct World {
     pub(super) geography: Option<Geography>,
     /// The times of submission, in the scenario that bounds how long transactions wait.
     pub(super) submissions: Option<Submissions>,
+    /// The minimum block intervals, in the scenarios that have them.
+    pub(super) intervals: Option<Intervals>,
     pub(super) uplinks: Vec<Uplink>,
     pub(super) gaps: Gaps,
     /// The node that sends falsified NewViews, if any.
@@ -179,7 +182,12 @@ fn world_of(seed: u64, settings: Settings, scenario: Scenario, plan: &Plan) -> W
     let (mut random, own) = draw(seed, settings, scenario);
     let geography = Geography::of(scenario, &mut random, settings.replicas, &own);
     let world = World::new(random, settings, plan, geography);
-    if scenario.name == FAULTY_PRIMARIES.name { world.with_stallers() } else { world }
+    match scenario.name {
+        name if name == FAULTY_PRIMARIES.name => world.with_stallers(),
+        name if name == INTERVAL_WITH_STALLERS.name => world.with_stallers().with_intervals(),
+        name if name == BLOCK_INTERVAL.name || name == INTERVAL_WITH_FAULTS.name => world.with_intervals(),
+        _ => world,
+    }
 }
 
 fn draw(seed: u64, settings: Settings, scenario: Scenario) -> (Random, Plan) {
@@ -328,17 +336,20 @@ impl World {
             Event::Answer { node, start, answer } => self.answer(node, start, answer),
             Event::Done { node, start, done } => self.done(node, start, done),
             Event::Tick { node, start } => {
+                let overdue_ms = OVERDUE_TIMEOUTS * TIMEOUT_BASE_MS + self.interval_ms(node);
                 let one = &mut self.nodes[node];
                 match &mut one.process {
                     Some(process) if start == one.start => {
                         process.tick_at = None;
-                        let since_ms = self.now_ms.checked_sub(OVERDUE_TIMEOUTS * TIMEOUT_BASE_MS);
+                        let since_ms = self.now_ms.checked_sub(overdue_ms);
                         process.replica.set_overdue(since_ms.and_then(|ms| process.executor.overdue(ms)));
                     }
                     _ => return Ok(()),
                 }
                 self.check_contact(node);
-                self.step(node, Input::Tick)
+                self.step(node, Input::Tick)?;
+                // Under an interval, a block can become due through the passing of time alone.
+                if self.intervals.is_some() { self.tell_pending(node) } else { Ok(()) }
             }
             Event::Follow { node, start } => {
                 self.follow(node, start);
@@ -385,8 +396,10 @@ impl World {
 
     pub(super) fn step(&mut self, node: usize, input: Input) -> Result<(), Violation> {
         let now = self.nodes[node].now(self.now_ms);
+        let interval_ms = self.interval_ms(node);
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         let replica = &mut process.replica;
+        replica.set_block_interval_ms(interval_ms);
         let stand = |replica: &quorate_consensus::Replica| {
             ((replica.epoch(), replica.view()), replica.phase(), replica.timeout_ms())
         };

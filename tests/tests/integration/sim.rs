@@ -272,3 +272,19 @@ fn r41_each_faulty_primary_delays_a_transaction_by_at_most_15_timeouts() {
     assert!(faults.contains_key("wait near the bound"), "{faults:?}");
     all_of("faulty-primaries", 7, 1);
 }
+
+#[test]
+fn r76_an_honest_primary_keeps_the_block_interval_and_its_view() {
+    let faults = all_of("block-interval", 4, 4);
+    assert!(faults.get("block held for the interval") >= Some(&10), "{faults:?}");
+    let with_empty_blocks = Settings { max_idle_ms: 2 * TIMEOUT_BASE_MS, ..Settings::new(4, 4) };
+    assert_eq!(scripted(4, with_empty_blocks, "block-interval").view, 0);
+}
+
+#[test]
+fn r76_faulty_primaries_gain_at_most_one_block_interval() {
+    let views = (0..6)
+        .map(|seed| scripted(seed, Settings::new(4, 1 + seed % 4), "block-interval-faulty-primaries").view);
+    assert!(views.sum::<u64>() > 0);
+    all_of("block-interval-faults", 4, 6);
+}

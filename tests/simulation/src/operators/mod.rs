@@ -10,6 +10,7 @@ pub mod new_keys;
 mod parameters;
 pub(crate) mod procedure;
 pub(crate) mod protocol_version;
+mod registry_settings;
 mod remote_signer;
 mod restart;
 mod rotation;
@@ -31,6 +32,7 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<rotation::Rotation>(),
     Kind::of::<remote_signer::RemoteSigner>(),
     Kind::of::<parameters::Parameters>(),
+    Kind::of::<registry_settings::Limits>(),
     Kind::of::<membership::Membership>(),
     Kind::of::<supervision::ProactiveRecovery>(),
     Kind::of::<clone::ClonedValidator>(),
