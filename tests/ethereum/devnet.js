@@ -27,7 +27,7 @@ export async function until(what, condition, seconds = 120) {
 }
 
 /** Returns the first port of an unused range. A listener on its last port keeps other runs out until this one exits. */
-async function reservePorts() {
+export async function reservePorts() {
   for (let first = FIRST_PORT; first < FIRST_PORT + 500; first += PORTS_PER_DEVNET) {
     const listener = createServer().listen(first + PORTS_PER_DEVNET - 1, "127.0.0.1").unref();
     if (await once(listener, "listening").catch(() => false)) return first;
