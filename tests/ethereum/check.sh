@@ -6,6 +6,9 @@
 #   tests/ethereum/check.sh lookups PROGRAM               go-ethereum's hashes, and pending transactions on all nodes
 #   tests/ethereum/check.sh third-party PROGRAM           Uniswap, Safe, ERC-4337, MetaMask and Blockscout with native assets
 #   tests/ethereum/check.sh explorer PROGRAM              published sources, their verification, and the explorer's pages
+#   tests/ethereum/check.sh move PROGRAM anvil|geth       a chain with applications moves to four validators
+#   tests/ethereum/check.sh large-state PROGRAM [OPTION]  the time and memory of large imports (--slots N,N --rounds N)
+#   tests/ethereum/check.sh ponder PROGRAM [OPTION]       Ponder under load (--seconds N --block-interval-ms N)
 #   tests/ethereum/check.sh suite PROGRAM NAME CHECKOUT   another project's tests (see docs/internals/testing.md)
 #   tests/ethereum/check.sh lint                          ESLint, and the type checker on the examples
 #
@@ -18,7 +21,8 @@ task=${1:-}
 case $task:$# in
     lint:1) ;;
     examples:2 | clients:2 | lookups:2 | explorer:2 | third-party:2 | suite:[4-9] | suite:??) QUORATE_PROGRAM=$(realpath "$2") ;;
-    *) sed -n '2,12s/^# \?//p' "$0" >&2; exit 2 ;;
+    move:3 | large-state:[246] | ponder:[246]) QUORATE_PROGRAM=$(realpath "$2") ;;
+    *) sed -n '2,15s/^# \?//p' "$0" >&2; exit 2 ;;
 esac
 
 has_node() {
@@ -52,7 +56,16 @@ install_packages() {
     fi
 }
 install_packages "$work"
-if [ "$task" = third-party ]; then install_packages "$work/third-party"; fi
+case $task in third-party | move | ponder) install_packages "$work/$task" ;; esac
+if [ "$task:${3:-}" = move:geth ]; then
+    version=$(awk '$2 == "github.com/ethereum/go-ethereum" { print $3 }' "$work/clients/go.mod")
+    prefix=$target/tools/geth-${version#v}
+    if [ ! -x "$prefix/geth" ]; then
+        echo "== building geth $version"
+        CGO_ENABLED=0 GOBIN=$prefix go install "github.com/ethereum/go-ethereum/cmd/geth@$version"
+    fi
+    PATH=$prefix:$PATH
+fi
 exec 9>&-
 
 # Foundry's launchers in node_modules/.bin hide exit statuses, so the tests call its binaries directly.
@@ -62,5 +75,8 @@ case $task in
     lint) cd "$work" && npm run --silent lint ;;
     suite) exec node "$work/suites/run.js" "${@:3}" ;;
     third-party) cd "$work/third-party" && exec node --test --test-concurrency 1 --test-reporter spec ./*.test.js ;;
+    move) cd "$work" && exec node --test-reporter spec move/move.test.js "$3" ;;
+    large-state) cd "$work" && exec node move/large-state.js "${@:3}" ;;
+    ponder) cd "$work" && exec node ponder/lag.js "${@:3}" ;;
     *) cd "$work" && exec node --test-reporter spec "$task.test.js" ;;
 esac

@@ -164,6 +164,28 @@ SLOW_STEPS = {
         "tests/ethereum/check.sh third-party {optimised}",
         lanes=("scripts", "ethereum"),
     ),
+    # The deadline allows for compiling geth.
+    "ethereum-move-geth": Step(
+        "all",
+        "the step `ethereum-move` with geth as the source, read by RPC, from traces and from each kind of dump",
+        "tests/ethereum/check.sh move {optimised} geth",
+        lanes=("scripts", "ethereum"),
+        deadline_seconds=HOURS,
+    ),
+    "ethereum-large-state": Step(
+        "all",
+        "states of 500,000 and 5,000,000 slots are imported, and four validators start from each",
+        "tests/ethereum/check.sh large-state {release}",
+        lanes=("scripts", "clusters", "ethereum"),
+        packages="time",
+        deadline_seconds=HOURS,
+    ),
+    "ethereum-ponder": Step(
+        "all",
+        "Ponder indexes 200 transfers per second on a chain with a block interval of one second",
+        "tests/ethereum/check.sh ponder {optimised}",
+        lanes=("scripts", "clusters", "ethereum"),
+    ),
     "ethereum-foundry": Step(
         "all",
         "callTracer against anvil for 1,000 random transactions, and forks with anvil and cast under load",

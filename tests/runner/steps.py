@@ -111,6 +111,12 @@ FULL_STEPS = {
         "tests/ethereum/check.sh examples {optimised}",
         lanes=("scripts", "ethereum"),
     ),
+    "ethereum-move": Step(
+        "full",
+        "a chain with Uniswap, a Safe, a proxy, T-REX and a contract of 40 KB moves from anvil to four validators",
+        "tests/ethereum/check.sh move {optimised} anvil",
+        lanes=("scripts", "ethereum"),
+    ),
     "books": Step(
         "full",
         "statements, the SQL index in SQLite and PostgreSQL, and proven balances agree",
