@@ -37,7 +37,8 @@ pub struct ServerConfig {
     /// mempool lookups of status and nonce queries, and the wait for a request's `min_height`.
     pub check_timeout: Duration,
     /// How long `broadcast_tx_commit` waits for the commit. The admission check, this wait and the final
-    /// lookup must together fit into `request_timeout`.
+    /// lookup must together fit into `request_timeout`. The wait is never shorter than the chain's minimum block
+    /// interval plus a quarter of this time.
     pub commit_timeout: Duration,
     /// The grace period for requests in progress when the server shuts down.
     pub stop_timeout: Duration,

@@ -203,6 +203,15 @@ impl Api {
         self.reads.run(read).await
     }
 
+    /// Returns how long a call waits for a commit, which always outlasts the chain's minimum block interval.
+    fn commit_wait(&self) -> std::time::Duration {
+        #[cfg(feature = "v0_5")]
+        let interval_ms = quorate_types::state::block_interval_ms(&self.view.reader).unwrap_or_default();
+        #[cfg(not(feature = "v0_5"))]
+        let interval_ms = 0;
+        self.commit_timeout.max(std::time::Duration::from_millis(interval_ms) + self.commit_timeout / 4)
+    }
+
     /// Waits for the commit of a transaction that was submitted when `seen` was the latest height.
     async fn wait_for_commit(
         &self,
@@ -210,7 +219,7 @@ impl Api {
         seen: Height,
     ) -> Result<CommittedView, ApiError> {
         let mut awaited = Awaited { transaction: transaction.clone(), seen };
-        let deadline = Instant::now() + self.commit_timeout;
+        let deadline = Instant::now() + self.commit_wait();
         let mut committed = self.view.committed.clone();
         loop {
             committed.mark_unchanged();

@@ -80,7 +80,10 @@ impl Overload {
             self.gaps = NonceGaps::default();
             return None;
         };
-        let allowed = ((self.allowed_wait + in_transit).as_secs_f64() * per_second) as usize;
+        // A block interval lowers the measured rate, so the backlog must be able to fill a block, which ends the wait (R76).
+        let pacing = self.progress.borrow().pacing;
+        let wait = self.allowed_wait + in_transit + Duration::from_millis(pacing.interval_ms);
+        let allowed = ((wait.as_secs_f64() * per_second) as usize).max(pacing.block_transactions * 5 / 4);
         // A peer can send any number of useless transactions, so they count for no more than the backlog itself.
         let room = allowed.max(ALWAYS_ALLOWED).saturating_sub(total + unverified.min(total));
         Some(Limit { backlog, gaps: &mut self.gaps, room, now })

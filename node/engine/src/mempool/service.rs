@@ -1,5 +1,6 @@
 //! The thread that owns the mempool. It inserts transactions, follows the commits and selects the transactions for proposals.
 
+mod block_interval;
 mod block_selection;
 mod block_space;
 mod commits;
@@ -11,12 +12,13 @@ mod probes;
 mod queries;
 mod replacement_rate;
 mod submission_gate;
+mod unproposed;
 mod write_throttle;
 
 use super::limits::{QUOTA_MARGIN_MS, pool_limits};
 use super::probe_offers::Probes;
 use crate::error::EngineError;
-use crate::messages::{Committed, MempoolJob};
+use crate::messages::{Committed, MempoolJob, Pacing};
 use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::{Mailbox, Recipient};
@@ -35,6 +37,7 @@ use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use submission_gate::SubmissionGate;
+use unproposed::Unproposed;
 use write_throttle::{LOOK_AGAIN, WriteThrottle};
 
 pub(super) use block_space::claim_in;
@@ -65,6 +68,12 @@ pub(crate) struct MempoolService {
     gate: SubmissionGate,
     replacements: ReplacementRate,
     overdue: OverdueSearch,
+    pacing: Pacing,
+    unproposed: Unproposed,
+    /// The height of the last proposal for which transactions were selected under a block interval.
+    selected_up_to: Height,
+    /// The last search for a transaction that has waited for a whole block interval.
+    delayed: OverdueSearch,
     probes: Probes,
     links: Links,
     /// Whether the core was last told that a transaction is pending.
@@ -89,7 +98,7 @@ impl MempoolService {
     /// Creates an empty mempool at the ledger's tip. Every later commit must be sent to the returned channel.
     pub(crate) fn new(ledger: &Ledger, links: Links) -> (Self, SyncSender<Committed>) {
         let (report, commits) = sync_channel(COMMITS_WAITING_MAX);
-        let this = Self {
+        let mut this = Self {
             pool: Mempool::new(pool_limits()),
             tip: ledger.tip_state(),
             reader: ledger.reader(),
@@ -101,11 +110,16 @@ impl MempoolService {
             gate: SubmissionGate::new(),
             replacements: ReplacementRate::default(),
             overdue: OverdueSearch::default(),
+            pacing: Pacing::default(),
+            unproposed: Unproposed::default(),
+            selected_up_to: Height::ZERO,
+            delayed: OverdueSearch::default(),
             probes: Probes::default(),
             pending: false,
             checked_proposal: None,
             links,
         };
+        this.read_interval();
         (this, report)
     }
 

@@ -10,6 +10,7 @@ pub mod payments;
 pub mod private_records;
 mod progress;
 mod reader;
+mod replacements;
 mod saved_mempool;
 pub(crate) mod service;
 mod shared_folder;
@@ -33,6 +34,7 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<webhook::Webhook>(),
     Kind::of::<saved_mempool::SavedMempool>(),
     Kind::of::<nonces::Nonces>(),
+    Kind::of::<replacements::Replacements>(),
     Kind::of::<large_state::LargeState>(),
     Kind::of::<version4::Version4>(),
     Kind::of::<swaps::Swaps>(),

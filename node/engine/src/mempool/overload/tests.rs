@@ -90,6 +90,16 @@ fn the_backlog_may_hold_what_is_committed_in_the_allowed_wait() {
 }
 
 #[test]
+fn r76_the_backlog_may_grow_for_a_block_interval_and_can_always_fill_a_block() {
+    let mut node = Watched::new(WAIT, 1_000);
+    assert_eq!([(); 2].map(|()| node.commit(SECOND, 4_000)), [None, Some(2_000)]);
+    node.progress.send_modify(|progress| progress.pacing.interval_ms = 1_000);
+    assert_eq!(node.room(0, Duration::ZERO), Some(6_000));
+    node.progress.send_modify(|progress| progress.pacing.block_transactions = 8_000);
+    assert_eq!(node.room(0, Duration::ZERO), Some(9_000));
+}
+
+#[test]
 fn a_slow_network_still_takes_a_modest_burst() {
     let mut node = Watched::new(WAIT, 1_000);
     node.commit(SECOND, 1);

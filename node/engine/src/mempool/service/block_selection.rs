@@ -34,6 +34,7 @@ impl MempoolService {
             || bytes + TRANSACTION_BYTES_MAX > request.bytes
             || is_limited_by_gas(&transactions, self.tip.chain_parameters());
         transaction_trace::tell(&transactions, "proposed", Some(height));
+        self.count_selection(request, &transactions);
         self.answer(respond(transactions));
         if was_cut {
             // The core takes a short batch to mean that nothing else is waiting.

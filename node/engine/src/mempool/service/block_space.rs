@@ -34,6 +34,38 @@ impl BlockSpace {
         })
     }
 
+    pub(super) const fn plus(self, other: Self) -> Self {
+        Self {
+            transactions: self.transactions.saturating_add(other.transactions),
+            bytes: self.bytes.saturating_add(other.bytes),
+            work: self.work.saturating_add(other.work),
+            gas: self.gas.saturating_add(other.gas),
+        }
+    }
+
+    pub(super) const fn minus(self, other: Self) -> Self {
+        Self {
+            transactions: self.transactions.saturating_sub(other.transactions),
+            bytes: self.bytes.saturating_sub(other.bytes),
+            work: self.work.saturating_sub(other.work),
+            gas: self.gas.saturating_sub(other.gas),
+        }
+    }
+
+    /// Returns how many transactions of this average size fit into a block of at most `link_bytes`. It is at least 1.
+    pub(super) fn capacity(&self, parameters: &Parameters, link_bytes: usize) -> usize {
+        let bytes_max = link_bytes.min(parameters.block_bytes_max as usize) as u64;
+        let limits = [
+            (self.bytes as u64, bytes_max),
+            (self.work, parameters.block_work_max),
+            (self.gas, GAS_PROPOSED),
+        ];
+        let count = self.transactions as u64;
+        let fitting =
+            limits.into_iter().filter_map(|(used, max)| max.saturating_mul(count).checked_div(used));
+        fitting.fold(u64::from(parameters.block_transactions_max), u64::min).max(1) as usize
+    }
+
     /// Checks whether an honest primary would put all these transactions into one block.
     pub(super) const fn fits(&self, parameters: &Parameters) -> bool {
         self.transactions <= parameters.block_transactions_max as usize

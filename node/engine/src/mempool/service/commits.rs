@@ -30,6 +30,7 @@ impl MempoolService {
             .committed_with(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
         self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
         self.pace.committed(block, written);
+        self.count_commit(block);
         self.review_probes(block);
         let waiting = self.waiting();
         if self.had_room(block, &waiting) {

@@ -121,6 +121,7 @@ impl MempoolService {
     /// Publishes the mempool's state like `show`, using an earlier result of `waiting`.
     pub(super) fn tell(&mut self, Upcoming { any, oldest, .. }: Upcoming) {
         let oldest = oldest.as_ref().map(Transaction::id);
+        self.update_pacing(any);
         // Told again after each commit: the core forgets it when a batch turns out empty.
         if any || self.pending {
             let parameters = self.tip.chain_parameters();
@@ -142,6 +143,7 @@ impl MempoolService {
             backlog,
             committed_transactions,
             is_any_ready: any,
+            pacing: self.pacing,
             overdue,
             proposals,
         });
@@ -260,6 +262,7 @@ impl MempoolService {
         if let Some(subject) = subject {
             self.decisions.push(id, subject, &self.pool);
         }
+        self.count_arrival(id, next);
         self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
         transaction_trace::tell(&displaced, "displaced", None);
         // Logged only at powers of two, so that a flood does not fill the log.

@@ -11,17 +11,27 @@ impl MempoolService {
     /// The write throttle is ignored, because a primary can keep its bucket empty with transactions of its own.
     pub(super) fn overdue(&mut self, now: TimestampMs) -> Option<TransactionId> {
         if now >= self.overdue.again_at {
-            let (parameters, rules) = (self.tip.chain_parameters(), self.tip.rules().ok()?);
-            let timeout_ms = u64::from(parameters.timeout_base_ms);
-            let since = TimestampMs(now.0.checked_sub(OVERDUE_TIMEOUTS * timeout_ms)?);
-            let is_valid = |transaction: &Transaction| {
-                (!transaction.is_decision() || self.is_readable(transaction))
-                    && check_contents(transaction, &self.tip, rules).is_ok()
-                    && self.admission().check(transaction).is_ok()
-            };
-            let found = self.pool.overdue(since, is_valid).map(Transaction::id);
+            let timeout_ms = u64::from(self.tip.chain_parameters().timeout_base_ms);
+            let since = now.0.checked_sub(OVERDUE_TIMEOUTS * timeout_ms + self.pacing.interval_ms)?;
+            let found = self.find_valid(TimestampMs(since), |_| true);
             self.overdue = OverdueSearch { found, again_at: TimestampMs(now.0 + timeout_ms / 2) };
         }
         self.overdue.found
+    }
+
+    /// Finds a transaction that is valid for the next block, arrived no later than `since`, and that `is_wanted` accepts.
+    pub(super) fn find_valid(
+        &self,
+        since: TimestampMs,
+        mut is_wanted: impl FnMut(&Transaction) -> bool,
+    ) -> Option<TransactionId> {
+        let rules = self.tip.rules().ok()?;
+        let is_valid = |transaction: &Transaction| {
+            (!transaction.is_decision() || self.is_readable(transaction))
+                && check_contents(transaction, &self.tip, rules).is_ok()
+                && self.admission().check(transaction).is_ok()
+                && is_wanted(transaction)
+        };
+        self.pool.overdue(since, is_valid).map(Transaction::id)
     }
 }
