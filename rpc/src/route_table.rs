@@ -10,7 +10,7 @@ use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderA
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::contracts::{
-    ContractCode, ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress,
+    ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode,
 };
 use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::folder::FileAt;
@@ -246,7 +246,7 @@ impl Growing {
         #[cfg(feature = "v0_5")]
         self.read("/ethereum_addresses/{address}", Never, |api, call: EthereumAddress| api.state(call));
         #[cfg(feature = "v0_5")]
-        self.read("/contracts/{address}/code", Never, |api, call: ContractCode| api.state(call));
+        self.read("/contracts/{address}/code", Never, |api, call: FullContractCode| api.state(call));
         #[cfg(feature = "v0_5")]
         self.read("/vaults/{organisation}", Never, |api, call: VaultsOf| api.state(call));
         #[cfg(feature = "v0_5")]

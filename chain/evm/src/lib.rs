@@ -28,6 +28,7 @@ mod database;
 mod effects;
 mod frames;
 mod local_panics;
+mod opcodes;
 mod precompiles;
 mod replay;
 mod trace;
@@ -48,6 +49,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use transact::{Aborted, Request, Transacted};
 
+pub use opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeOptions};
 pub use replay::{Trace, TraceError};
 pub use trace::{Frame, FrameKind, TRACE_BYTES_MAX};
 

@@ -141,6 +141,10 @@ impl From<TraceError> for Error {
     fn from(error: TraceError) -> Self {
         match error {
             TraceError::State(error) => error.into(),
+            TraceError::TooManyOpcodes => Self::limit(format!(
+                "{error}. Pass {{\"tracer\":\"callTracer\"}}, trace one transaction at a time, or shorten the log with \
+                 the options disableStack, disableStorage, disableMemory or limit"
+            )),
             TraceError::TooLarge => Self::limit(format!(
                 "{error}. Trace one transaction at a time, or replay it in a local fork with `cast run`"
             ))

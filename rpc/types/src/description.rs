@@ -104,6 +104,9 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
         )),
         height => lines.push(format!("The transaction expires after block {height}.")),
     }
+    if body.replacement_time().is_some() {
+        warnings.push("The transaction replaces any pending one of the sender with this nonce.".to_owned());
+    }
     lines.extend(body.sponsor.map(|sponsor| format!("The quota of {} pays for it.", visible(sponsor))));
     let key = IdempotencyKey::of(body).map(|(key, _)| key);
     lines.extend(key.as_ref().map(|key| {
@@ -406,6 +409,15 @@ mod tests {
         let lines = describe(&TransactionBody { instructions, ..body }, &[]).lines;
         assert_eq!(lines.len(), 3, "{lines:?}");
         assert!(lines[2].starts_with("Step 2: ") && lines[2].ends_with(r#"under the idempotency key "B"."#));
+    }
+
+    #[test]
+    fn a_cancellation_has_no_step_but_a_warning() {
+        let marker = quorate_types::transaction::replacement_marker(quorate_types::TimestampMs(5));
+        let instructions = quorate_types::codec::List::new(vec![marker]).unwrap();
+        let found = describe(&TransactionBody { instructions, ..payment(AssetId::NATIVE, "") }, &[]);
+        assert!(found.lines[1].contains("no other effect"), "{found:?}");
+        assert!(found.warnings[1].contains("replaces any pending one"), "{found:?}");
     }
 
     #[test]

@@ -17,6 +17,7 @@ use quorate_rpc_client::types::contract_calls::{
 };
 use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
 use quorate_rpc_client::types::operations::{explain_service_failure, explain_system_failure};
+use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{
     CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, ESCROW, REGISTRY, SERVICE, encode_call,
@@ -157,7 +158,7 @@ pub(super) fn simulation_advice(steps: &[Step], receipt: &ReceiptView) -> &'stat
 
 /// Explains a call that failed without revert data, from the node's latest state.
 fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Option<String> {
-    let Instruction::CallContract { address, .. } = call else { return None };
+    let Instruction::CallContract { address, input, .. } = call else { return None };
     if node.account(address.account()).is_ok_and(|account| account.status == AccountStatus::Frozen) {
         return Some(format!(
             "The contract {} is frozen, so it can only be read. Ask a chain admin to unfreeze it",
@@ -178,9 +179,20 @@ fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Opti
             name(actor)
         ));
     }
+    // A node of release 0.5.0 lacks this method.
+    let settings = node.ask(&RegistrySettings::new());
+    let limit = settings.map_or(CODE_BYTES_MAX, |settings| settings.value.code_bytes_max as usize);
+    let init_code = input.get(32..)?;
+    if init_code.len() > 2 * limit {
+        return Some(format!(
+            "The init code has {} bytes, but this chain allows {}. Enable the optimiser, or split the contract",
+            init_code.len(),
+            2 * limit
+        ));
+    }
     let data =
         constructor_error(node, call).map(|data| format!(", by reverting with {}", revert_text(&data, abi)));
-    let cause = data.unwrap_or_else(|| format!(", or returned more than {CODE_BYTES_MAX} bytes of code"));
+    let cause = data.unwrap_or_else(|| format!(", or returned more than {limit} bytes of code"));
     Some(format!("The constructor failed{cause}. Check its arguments and the value"))
 }
 

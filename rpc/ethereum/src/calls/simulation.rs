@@ -9,7 +9,7 @@ use crate::error::{Error, Result};
 use crate::params::BlockId;
 use crate::submission::{check_input, insufficient_funds, not_a_deployer, wrong_chain};
 use crate::workers::Deadline;
-use quorate_evm::{EvmExecutor, Frame};
+use quorate_evm::{EvmExecutor, Frame, OpcodeLog, OpcodeOptions};
 use quorate_ledger::Reader;
 use quorate_rpc_types::operations::explain_system_error;
 use quorate_types::contracts::{
@@ -111,14 +111,20 @@ impl<'a> Simulation<'a> {
         self.in_time(self.evm.run_with_accesses(&self.state, &self.environment, &call))
     }
 
-    /// Returns the frames of the call, and the cause if it succeeds in the EVM but its transaction would fail.
-    pub(crate) fn trace(&self) -> Result<(Vec<Frame>, Option<String>)> {
-        let (run, frames) = self.in_time(self.evm.trace_call(&self.state, &self.environment, &self.call))?;
-        match run.result {
-            RunResult::Reverted(_) | RunResult::Halted(_) => Ok((frames, None)),
-            RunResult::Success(effects) => Ok((frames, self.late_failure(&effects)?)),
-            refused => self.outcome(refused).map(|_| (frames, None)),
-        }
+    /// Returns the frames of the call, its opcodes if `opcodes` is set, and the cause if it succeeds in the EVM but its
+    /// transaction would fail.
+    pub(crate) fn trace(
+        &self,
+        opcodes: Option<OpcodeOptions>,
+    ) -> Result<(Vec<Frame>, OpcodeLog, Option<String>)> {
+        let traced = self.evm.trace_call_with(&self.state, &self.environment, &self.call, opcodes);
+        let (run, frames, log) = self.in_time(traced)?;
+        let failure = match run.result {
+            RunResult::Reverted(_) | RunResult::Halted(_) => None,
+            RunResult::Success(effects) => self.late_failure(&effects)?,
+            refused => self.outcome(refused).map(|_| None)?,
+        };
+        Ok((frames, log, failure))
     }
 
     /// Explains revert data if it stems from the token of a ledger asset or a system address. This runs the call

@@ -47,7 +47,7 @@ fn run(
     let parent_result = replayer.chain.parent_result(view)?;
     let mut environment =
         Environment::new(&entry, &view.state.parameters()?, view.height, view.timestamp_ms, parent_result)
-            .under(view.state.rules_entry()?.version);
+            .under(view.state.rules_entry()?.version, view.state)?;
     // Nothing is deployed, so running init code needs no role.
     if request.address.is_none() {
         environment.mode = ContractMode::Open;

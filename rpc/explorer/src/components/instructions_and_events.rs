@@ -120,6 +120,9 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
         Instruction::RequireData { namespace, key, digest } => {
             html! { "Require that " (has_digest(labels.data(*namespace, key), digest.as_ref())) }
         }
+        Instruction::RequireHeightBelow { .. } if instruction.replacement_time().is_some() => {
+            html! { "Replace any pending transaction of the sender with the same nonce" }
+        }
         Instruction::RequireHeightBelow { height } => {
             html! { "Require that the block height is below " (height) }
         }

@@ -152,8 +152,8 @@ impl<'a> Steps<'a> {
                 details #internal open[internal.iter().any(|(position, _)| Some(*position) == failed)] {
                     summary { (count(internal.len(), "internal step")) }
                     p.note {
-                        "Tools add these steps to pay a reference only once, to keep equal payments apart, or to let a "
-                        "payment request expire."
+                        "Tools add these steps to pay a reference only once, to keep equal payments apart, to replace a "
+                        "pending transaction, or to let a payment request expire."
                     }
                     (self.numbered(labels, &internal))
                     @if self.carried_for.is_some() {

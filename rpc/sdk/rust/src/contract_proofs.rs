@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::error::Error;
 use quorate_abi::storage::{Layout, ROUNDS_MAX, Variable, known_slots};
 use quorate_rpc_types::block::Tx;
-use quorate_rpc_types::contracts::{ContractCode, ContractStorage};
+use quorate_rpc_types::contracts::{ContractStorage, FullContractCode};
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::StateCall;
 use quorate_rpc_types::{At, Call, SavedProof};
@@ -93,7 +93,7 @@ impl Client {
     /// # Errors
     /// Fails if no node gives a valid response.
     pub async fn prove_code(&self, address: Address, height: At) -> Result<SavedProof, Error> {
-        let mut call = ContractCode::new(address);
+        let mut call = FullContractCode::new(address);
         call.height = height;
         self.state_proof(&self.for_chain(call).await?).await
     }

@@ -9,10 +9,12 @@ use quorate_rpc_types::operations::{explain_service_failure, explain_system_fail
 use quorate_rpc_types::status::TxStatusView;
 use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, may_be_done};
 use quorate_types::codec::DecodeError;
+use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY};
 use quorate_types::ids::ParseIdError;
 use quorate_types::proof::ProofError;
+use quorate_types::receipt::ExecutionError;
 use quorate_types::text::shown;
-use quorate_types::{Step, Transaction};
+use quorate_types::{Instruction, Step, Transaction};
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;
 use std::time::Duration;
@@ -336,12 +338,26 @@ impl Failure for Error {
     }
 }
 
+/// Checks whether the CREATE2 factory, which gives no reason, has failed to deploy init code that is long enough for too much code.
+fn may_be_too_large(steps: &[Step], receipt: &ReceiptView) -> bool {
+    let failed = receipt.instruction.and_then(|position| steps.get(usize::from(position)));
+    let Some(Instruction::CallContract { address, input, .. }) = failed.map(|step| &step.instruction) else {
+        return false;
+    };
+    let is_evm_failure = matches!(receipt.error, Some(ExecutionError::Reverted | ExecutionError::Halted));
+    is_evm_failure && *address == CREATE2_FACTORY && input.len() > CODE_BYTES_MAX
+}
+
 pub(crate) fn cause_of(steps: &[Step], receipt: &ReceiptView) -> String {
     if let Some(cause) = explain_service_failure(steps, receipt) {
         return cause;
     }
     let details = match explain_system_failure(steps, receipt) {
         Some(cause) => format!(": {cause}"),
+        None if may_be_too_large(steps, receipt) => {
+            ": the contract may exceed the chain's setting code_bytes_max, which is 24576 by default"
+                .to_owned()
+        }
         None => revert_details(receipt),
     };
     receipt.error.map_or_else(String::new, |error| error.to_string()) + &details

@@ -10,7 +10,7 @@ use quorate_sdk::api::block::{
     Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
     TransactionAnswer, Tx,
 };
-use quorate_sdk::api::contracts::{ContractCode, ContractSettingsOf, ContractStorage, EthereumAddress};
+use quorate_sdk::api::contracts::{ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode};
 use quorate_sdk::api::folder::FileAt;
 use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
@@ -158,7 +158,7 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         ContractSettingsOf::METHOD => state::<ContractSettingsOf>(client, arguments).await,
         EthereumAddress::METHOD => state::<EthereumAddress>(client, arguments).await,
         ContractStorage::METHOD => state::<ContractStorage>(client, arguments).await,
-        ContractCode::METHOD => state::<ContractCode>(client, arguments).await,
+        FullContractCode::METHOD => state::<FullContractCode>(client, arguments).await,
         VaultsOf::METHOD => state::<VaultsOf>(client, arguments).await,
         CollectionOf::METHOD => state::<CollectionOf>(client, arguments).await,
         CollectionRecord::METHOD => state::<CollectionRecord>(client, arguments).await,

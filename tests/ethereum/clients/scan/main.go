@@ -9,9 +9,11 @@ import (
 	"math/big"
 	"os"
 
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
+	"github.com/ethereum/go-ethereum/rpc"
 )
 
 func must[T any](value T, err error) T {
@@ -21,6 +23,22 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// checkBlockHash looks up a block and its contents by the hash that the library computes.
+func checkBlockHash(ctx context.Context, client *ethclient.Client, block *types.Block) {
+	hash, count := block.Hash(), len(block.Transactions())
+	receipts := must(client.BlockReceipts(ctx, rpc.BlockNumberOrHashWithHash(hash, false)))
+	logs := 0
+	for _, receipt := range receipts {
+		logs += len(receipt.Logs)
+	}
+	if must(client.BlockByHash(ctx, hash)).Hash() != hash ||
+		must(client.TransactionCount(ctx, hash)) != uint(count) ||
+		len(receipts) != count ||
+		len(must(client.FilterLogs(ctx, ethereum.FilterQuery{BlockHash: &hash}))) != logs {
+		log.Panicf("the hash of block %d finds another block", block.NumberU64())
+	}
+}
+
 func main() {
 	ctx := context.Background()
 	client := must(ethclient.Dial(os.Args[1]))
@@ -28,6 +46,7 @@ func main() {
 	seen, native := map[common.Hash]bool{}, 0
 	for number := range must(client.BlockNumber(ctx)) + 1 {
 		block := must(client.BlockByNumber(ctx, new(big.Int).SetUint64(number)))
+		checkBlockHash(ctx, client, block)
 		for index, transaction := range block.Transactions() {
 			receipt := must(client.TransactionReceipt(ctx, transaction.Hash()))
 			if seen[receipt.TxHash] || receipt.BlockNumber.Uint64() != number || receipt.TransactionIndex != uint(index) {
