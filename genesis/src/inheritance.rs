@@ -73,9 +73,18 @@ impl Inheritance {
     /// # Errors
     /// Fails if writing to `sink` fails.
     pub fn write(&self, mut sink: impl Write) -> io::Result<()> {
-        (HEAD, self.chain, self.entries.len() as u64).serialize(&mut sink)?;
+        Self::write_head(self.chain, self.entries.len() as u64, &mut sink)?;
         self.entries.iter().try_for_each(|entry| entry.serialize(&mut sink))?;
         sink.flush()
+    }
+
+    /// Writes the start of a `genesis.state` file. The encoded keys and values of `entries` entries must follow, in ascending
+    /// order of their keys.
+    ///
+    /// # Errors
+    /// Fails if writing to `sink` fails.
+    pub fn write_head(chain: ChainId, entries: u64, mut sink: impl Write) -> io::Result<()> {
+        (HEAD, chain, entries).serialize(&mut sink)
     }
 }
 

@@ -9,7 +9,7 @@
 //! | `member.rs` | creates a member's three keys, vote log and signed validator descriptor |
 //! | `document.rs` `account.rs` | the genesis document, its accounts, its validation and its hash (the chain id) |
 //! | `state.rs` | the state at height 0 |
-//! | `predecessor.rs` `inheritance.rs` | the previous chain and its last state, after disaster recovery |
+//! | `predecessor.rs` `inheritance.rs` | the previous chain and its last state, after disaster recovery or an import |
 //! | `names.rs` | rejects names that look alike or have invisible characters |
 //! | `unknown_fields.rs` | finds unknown and missing fields in a JSON text |
 //!

@@ -1,5 +1,5 @@
 //! The description of the previous chain in the genesis document of a successor chain, which disaster
-//! recovery creates (R49).
+//! recovery (R49) or the import of an Ethereum chain (V16) creates.
 
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
@@ -40,6 +40,15 @@ pub struct Predecessor {
 }
 
 impl Predecessor {
+    /// Returns whether the old chain is an Ethereum chain whose state was imported. Disaster recovery always needs a statement.
+    ///
+    /// For an import, `chain` is Ethereum's state root, `height` and `block` are the source block's number and hash, and `result`
+    /// has only the root of the converted state.
+    #[must_use]
+    pub const fn is_import(&self) -> bool {
+        self.seals_needed == 0
+    }
+
     /// Returns whether enough validators of the old chain signed a statement of their last block for disaster
     /// recovery to find every committed block. If not, blocks above [`Self::height`] may have been committed,
     /// and are lost.

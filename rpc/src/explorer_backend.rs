@@ -59,8 +59,9 @@ pub(crate) fn routes(
     config.genesis_time = api.began;
     config.demo_accounts =
         server.demo_accounts.iter().map(|one| DemoAccount::new(one.name.clone(), one.key.clone())).collect();
-    config.previous_chain =
-        before.as_ref().map(|old| PreviousChain::new(old.name.clone(), old.last, old.is_complete));
+    config.previous_chain = before
+        .as_ref()
+        .map(|old| PreviousChain::new(old.name.clone(), old.last, old.is_complete).imported(old.is_import));
     config.calls = calls.entries.values().map(describe).collect();
     config.schemas = calls.schemas.clone();
     config.commit_timeout = api.commit_timeout;

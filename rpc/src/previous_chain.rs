@@ -17,6 +17,7 @@ pub struct Before {
     pub(crate) name: String,
     pub(crate) last: LastBlock,
     pub(crate) is_complete: bool,
+    pub(crate) is_import: bool,
     path: PathBuf,
     /// The cached result of opening the history file. Failures are cached too, so that visitors cannot make
     /// the node read all headers repeatedly.
@@ -31,7 +32,14 @@ impl Before {
     /// file `history` is opened on first use, and may be added or replaced while the node runs.
     #[must_use]
     pub const fn new(name: String, last: LastBlock, is_complete: bool, history: PathBuf) -> Self {
-        Self { name, last, is_complete, path: history, opened: Mutex::new(None) }
+        Self { name, last, is_complete, is_import: false, path: history, opened: Mutex::new(None) }
+    }
+
+    /// States whether the previous chain is an Ethereum chain whose state was imported. Such a chain has no history file.
+    #[must_use]
+    pub const fn imported(mut self, is_import: bool) -> Self {
+        self.is_import = is_import;
+        self
     }
 
     /// Returns the previous chain's history, and opens the file if it is new or has changed. This does

@@ -244,7 +244,11 @@ fn keep_owners(home: &Path, inputs: &Inputs) -> Vec<OwnerGuard> {
 
 /// Gives the new chain's finished state and history files their final names, and writes its genesis document.
 /// After a failure, none of them remains.
-fn publish(files: Vec<(NamedTempFile, PathBuf)>, genesis: &Genesis, out: &Path) -> Result<(), Error> {
+pub(crate) fn publish(
+    files: Vec<(NamedTempFile, PathBuf)>,
+    genesis: &Genesis,
+    out: &Path,
+) -> Result<(), Error> {
     let paths: Vec<PathBuf> = files.iter().map(|(_, path)| path.clone()).collect();
     let write = || -> Result<(), Error> {
         for (file, path) in files {
@@ -310,11 +314,16 @@ pub fn check(
     if !remains.cards.is_empty() {
         made_of(&genesis, &remains.cards)?;
     }
-    let said = match (genesis.predecessor(), old, remains.are_only_cards()) {
-        (None, None, true) => return Ok((genesis, None)),
+    let recovered = genesis.predecessor().filter(|old| !old.is_import());
+    let said = match (recovered, old, remains.are_only_cards()) {
+        (None, None, true) => {
+            let imported = genesis.load_inheritance(path)?;
+            let found = imported.map(|state| Found::of(&genesis, state, false, false)).transpose()?;
+            return Ok((genesis, found));
+        }
         (None, ..) => {
             return reject(
-                "this genesis document is not for a successor chain, so it can be checked only against \
+                "this genesis document is not for a successor chain after disaster recovery, so it can be checked only against \
                  validator descriptors. Leave out --old and all other files",
             );
         }

@@ -25,6 +25,7 @@ pub mod contract_output;
 mod error;
 pub mod folders;
 pub mod genesis;
+pub mod genesis_import;
 pub mod inbox;
 pub mod ledger;
 pub mod links;

@@ -1,5 +1,6 @@
 //! `quorate genesis`.
 
+use super::genesis_import::{self, ImportArgs};
 use super::parsing::chain_id_parser;
 use super::terminal::Terminal;
 use crate::error::CliError;
@@ -13,6 +14,7 @@ use quorate_platform::interruption;
 use quorate_platform::output::{Output, table};
 use quorate_procedures::amounts::{Unit, Units, WrittenAmount};
 use quorate_procedures::genesis::{self, Found, succeed, warnings};
+use quorate_procedures::genesis_import::refuse_misfits;
 use quorate_procedures::links::name;
 use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{RIGHTS, Right};
@@ -44,6 +46,12 @@ pub(crate) enum GenesisCommand {
     /// validator descriptors with new keys, and a ledger of the old chain.
     #[command(visible_alias = "recover")]
     Succeed(SucceedArgs),
+    /// Create a chain from the state of a Besu, GoQuorum or geth network.
+    ///
+    /// The new chain has the source's balances, nonces, code and storage, keeps its EVM chain id and continues its block
+    /// numbers. The command recomputes Ethereum's state root and compares it with the source block. It lists everything that does
+    /// not fit or will behave differently. Members who give the same block and options get the same chain id.
+    Import(Box<ImportArgs>),
     /// Check a genesis document and print its chain id.
     #[command(visible_alias = "validate")]
     Check {
@@ -190,6 +198,7 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
                 succeed(&args.files, &args.old, policy, changes, name, time, &args.out, user)?;
             report(&genesis, Some(&found), true, &args.out, output)
         }
+        GenesisCommand::Import(args) => import(*args, user),
         GenesisCommand::Check { file, cards, old } => {
             let (genesis, found) = genesis::check(&file, &cards, old.as_deref(), user)?;
             report(&genesis, found.as_ref(), false, &file, output)
@@ -197,6 +206,23 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
         GenesisCommand::Parameters => parameters(output),
         GenesisCommand::Rights => rights(output),
     }
+}
+
+fn import(args: ImportArgs, user: &Terminal) -> Result<(), CliError> {
+    let (source, plan, out) = args.into_parts();
+    interruption::listen()?;
+    let Some(out) = out else {
+        let report = plan.dry_run(&source, user)?;
+        user.output.answer(&table(&genesis_import::rows(&report, &plan)), &json!({ "import": report }))?;
+        return refuse_misfits(&report.survey);
+    };
+    let (genesis, report) = plan.import(&source, &out, user)?;
+    let accounts = usize::try_from(report.survey.accounts).unwrap_or(usize::MAX);
+    let (mut rows, mut json) = summary(&genesis, accounts, report.survey.supply.0, &out);
+    rows.extend(genesis_import::rows(&report, &plan));
+    rows.push(("next", genesis_import::NEXT.to_owned()));
+    json["import"] = json!(report);
+    print(&genesis, &rows, &json, user.output)
 }
 
 /// Prints all chain parameters with their defaults and limits, which come from the parameters' definitions.
@@ -245,10 +271,37 @@ fn report(
     path: &Path,
     output: Output,
 ) -> Result<(), CliError> {
-    let quorum = genesis.validator_set().quorum();
     let supply: u128 = genesis.accounts().iter().map(|account| account.balance.0).sum();
     let (accounts, supply) =
         found.map_or((genesis.accounts().len(), supply), |found| (found.accounts, found.supply.0));
+    let (mut rows, mut json) = summary(genesis, accounts, supply, path);
+    match genesis.predecessor().zip(found) {
+        Some((source, _)) if source.is_import() => {
+            rows.extend(genesis_import::claimed_rows(source));
+            json["predecessor"] = json!(source);
+        }
+        Some((old, found)) => {
+            rows.extend(successor_rows(found, is_new, old, path));
+            json["predecessor"] = json!(old);
+            json["changed_parameters"] = json!(found.changed_parameters);
+            json["complete"] = json!(old.is_complete());
+            json["inherited_accounts"] = json!(accounts);
+            json["checked"] = json!({ "seals": found.is_derived, "history": found.has_history });
+        }
+        None => {}
+    }
+    print(genesis, &rows, &json, output)
+}
+
+fn print(genesis: &Genesis, rows: &Rows, json: &Value, output: Output) -> Result<(), CliError> {
+    warnings(genesis).iter().for_each(|warning| output.progress(&format!("warning: {warning}")));
+    Ok(output.answer(&table(rows), json)?)
+}
+
+/// Returns the table rows and the JSON that describe the genesis document in `path`, whose chain starts with this many accounts
+/// and this native supply.
+fn summary(genesis: &Genesis, accounts: usize, supply: u128, path: &Path) -> (Rows, Value) {
+    let quorum = genesis.validator_set().quorum();
     let mut rows = vec![
         ("chain id", genesis.chain_id().to_string()),
         ("name", genesis.name().to_owned()),
@@ -274,7 +327,9 @@ fn report(
         "no, only admins can create accounts"
     };
     rows.push(("open", open.to_owned()));
-    rows.push(("protocol", format!("version {}", genesis.rules())));
+    // No document names version 4, with which an imported chain starts (V3).
+    let version = if genesis.predecessor().is_some_and(Predecessor::is_import) { 4 } else { genesis.rules() };
+    rows.push(("protocol", format!("version {version}")));
     if let Some(settings) = genesis.contracts() {
         rows.push(("contracts", settings.mode.to_string()));
         rows.extend(
@@ -298,16 +353,7 @@ fn report(
     if let Some(settings) = genesis.contracts() {
         json["contracts"] = json!(settings);
     }
-    if let Some((old, found)) = genesis.predecessor().zip(found) {
-        rows.extend(successor_rows(found, is_new, old, path));
-        json["predecessor"] = json!(old);
-        json["changed_parameters"] = json!(found.changed_parameters);
-        json["complete"] = json!(old.is_complete());
-        json["inherited_accounts"] = json!(accounts);
-        json["checked"] = json!({ "seals": found.is_derived, "history": found.has_history });
-    }
-    warnings(genesis).iter().for_each(|warning| output.progress(&format!("warning: {warning}")));
-    Ok(output.answer(&table(&rows), &json)?)
+    (rows, json)
 }
 
 /// Returns the table rows about the chain that a disaster recovery has replaced, for the report on the

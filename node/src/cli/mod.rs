@@ -14,6 +14,7 @@ mod devnet;
 mod events;
 mod files;
 mod genesis;
+mod genesis_import;
 mod help;
 mod inbox;
 mod index;

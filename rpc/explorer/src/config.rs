@@ -58,6 +58,7 @@ pub struct PreviousChain {
     pub(crate) name: String,
     pub(crate) last: LastBlock,
     pub(crate) is_complete: bool,
+    pub(crate) is_import: bool,
 }
 
 impl PreviousChain {
@@ -66,7 +67,14 @@ impl PreviousChain {
     /// was committed.
     #[must_use]
     pub const fn new(name: String, last: LastBlock, is_complete: bool) -> Self {
-        Self { name, last, is_complete }
+        Self { name, last, is_complete, is_import: false }
+    }
+
+    /// States whether the previous chain is an Ethereum chain whose state was imported.
+    #[must_use]
+    pub const fn imported(mut self, is_import: bool) -> Self {
+        self.is_import = is_import;
+        self
     }
 }
 

@@ -57,7 +57,7 @@ pub enum IndexError {
     /// The chain starts from the state of an earlier chain after a disaster recovery, which the API does not
     /// serve.
     #[error(
-        "this chain began with a disaster recovery, so its opening balances are not in its blocks. Pass \
+        "this chain began with a disaster recovery or an import, so its opening balances are not in its blocks. Pass \
          --genesis genesis.json, with the file genesis.state from a node's directory beside it"
     )]
     InheritedState,

@@ -88,6 +88,7 @@ pub(crate) async fn start(
     let before = config.genesis.predecessor().map(|old| {
         let history = config.home.join("genesis.history");
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
+            .imported(old.is_import())
     });
     let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
     let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool.clone());
@@ -112,7 +113,8 @@ pub(crate) async fn start(
     if let Some(settings) = config.ethereum.clone() {
         let api =
             EthereumApi::start(view.clone(), mempool, Some(index.history()), genesis_time, tracer, metrics);
-        let api = Arc::new(api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?);
+        let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
+        let api = Arc::new(api.with_call_gas(config.ethereum_call_gas));
         let server = RpcServer::bind_service(settings, view.clone(), api, tokens);
         let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");

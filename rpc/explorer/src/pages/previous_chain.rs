@@ -40,6 +40,7 @@ fn predecessor(explorer: &Explorer) -> Result<&PreviousChain, ExplorerError> {
         .config
         .previous_chain
         .as_ref()
+        .filter(|before| !before.is_import)
         .ok_or_else(|| ExplorerError::UnknownPage("previous chain".to_owned()))
 }
 
@@ -76,8 +77,14 @@ pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
     })
 }
 
-/// Renders the home page's note that this chain replaced another in a disaster recovery.
+/// Renders the home page's note that this chain replaced another in a disaster recovery, or imported its state.
 pub(crate) fn mention(before: &PreviousChain) -> Markup {
+    if before.is_import {
+        return html! { p {
+            "This chain started with the state of an Ethereum chain after its block " (before.last.height)
+            ". The earlier blocks, receipts and logs remain on that chain's nodes."
+        } };
+    }
     html! { p {
         "This chain was created by disaster recovery. It continues from block " (before.last.height) " of "
         a href="/explorer/before" { "the previous chain" } ", "

@@ -89,7 +89,7 @@ impl Query<'_> {
         }
         if self.has_predecessor && from.is_some_and(|from| from.start() < self.genesis_time) {
             return Err(HistoryError::Invalid(format!(
-                "the period starts before {}, when this chain replaced another one in a disaster recovery. Start \
+                "the period starts before {}, when this chain replaced another one in a disaster recovery or an import. Start \
                  the period at that time or later. Earlier movements are in the history of the previous chain",
                 self.genesis_time.utc()
             )));

@@ -1,0 +1,106 @@
+//! The operator's explicit changes to the imported state.
+
+use crate::error::{ImportError, Result};
+use crate::values::{self, HexBytes, Quantity};
+use crate::work::{Account, Work};
+use quorate_input::FileKind;
+use quorate_types::{Address, Word};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::path::Path;
+
+/// New values for an account. Its nonce stays, so that its old transactions remain invalid.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Replacement {
+    balance: Option<Quantity>,
+    code: Option<HexBytes>,
+}
+
+/// The accounts that the operator replaces, and the keys that may send transactions.
+#[derive(Clone, Debug, Default)]
+pub struct Choices {
+    /// An account without a replacement is dropped.
+    pub(crate) replacements: BTreeMap<Address, Option<Replacement>>,
+    pub(crate) allowlist: Option<BTreeSet<Address>>,
+}
+
+fn read(path: &Path) -> Result<String> {
+    let text = File::open(path).and_then(|file| FileKind::GENESIS.read_text(&file));
+    text.map_err(|error| ImportError::file(path, error))
+}
+
+fn parse_replacements(text: &str) -> Result<BTreeMap<Address, Option<Replacement>>, String> {
+    let fields: BTreeMap<String, Value> =
+        quorate_input::json::parse(text, FileKind::GENESIS).map_err(|error| error.to_string())?;
+    let mut replacements = BTreeMap::new();
+    for (name, value) in fields {
+        let address = name.parse().map_err(|error| format!("{name:?}: {error}"))?;
+        if !value.is_null() && value.as_object().is_none_or(serde_json::Map::is_empty) {
+            return Err(format!("{name}: expected null, or an object with `balance` or `code`"));
+        }
+        let replacement = serde_json::from_value(value).map_err(|error| format!("{name}: {error}"))?;
+        if replacements.insert(address, replacement).is_some() {
+            return Err(format!("{name} occurs twice. Keep only one"));
+        }
+    }
+    Ok(replacements)
+}
+
+fn parse_allowlist(text: &str) -> Result<BTreeSet<Address>, String> {
+    #[derive(Deserialize)]
+    struct Permissions {
+        #[serde(rename = "accounts-allowlist", alias = "accounts-whitelist")]
+        accounts: Vec<String>,
+    }
+    let Permissions { accounts } = toml::from_str(text).map_err(|error| error.message().to_owned())?;
+    accounts
+        .iter()
+        .map(|text| values::address(text).ok_or_else(|| format!("{text:?} is not an address")))
+        .collect()
+}
+
+impl Choices {
+    /// Reads a JSON file of replacements by address, and a Besu permissions file with `accounts-allowlist`.
+    ///
+    /// # Errors
+    /// Fails if a file cannot be read or is invalid.
+    pub fn load(replacements: Option<&Path>, allowlist: Option<&Path>) -> Result<Self> {
+        fn load<T>(path: &Path, parse: fn(&str) -> Result<T, String>) -> Result<T> {
+            parse(&read(path)?).map_err(|cause| ImportError::file(path, quorate_types::text::shown(&cause)))
+        }
+        Ok(Self {
+            replacements: replacements
+                .map(|path| load(path, parse_replacements))
+                .transpose()?
+                .unwrap_or_default(),
+            allowlist: allowlist.map(|path| load(path, parse_allowlist)).transpose()?,
+        })
+    }
+
+    pub(crate) fn drops(&self, address: Address) -> bool {
+        matches!(self.replacements.get(&address), Some(None))
+    }
+
+    fn new_code(&self, address: Address) -> Option<&[u8]> {
+        Some(&self.replacements.get(&address)?.as_ref()?.code.as_ref()?.0)
+    }
+
+    /// Returns an account as the new chain has it, or `None` if it is dropped.
+    pub(crate) fn apply(&self, mut account: Account) -> Option<Account> {
+        if let Some(replacement) = self.replacements.get(&account.address) {
+            account.balance = replacement.as_ref()?.balance.map_or(account.balance, |balance| balance.0);
+        }
+        if let Some(code) = self.new_code(account.address) {
+            account.code_hash = (!code.is_empty()).then(|| Word::keccak(code));
+        }
+        Some(account)
+    }
+
+    /// Returns the code of an account that [`Self::apply`] has returned with this code hash.
+    pub(crate) fn code(&self, work: &Work, address: Address, hash: Word) -> Result<Vec<u8>> {
+        self.new_code(address).map_or_else(|| work.code(hash), |code| Ok(code.to_vec()))
+    }
+}

@@ -1,0 +1,123 @@
+//! The ways to read another chain's state.
+
+mod account_range;
+mod block;
+mod formats;
+mod node;
+mod traced_keys;
+mod traced_values;
+
+pub(crate) use node::Node;
+#[cfg(test)]
+pub(crate) use node::RESPONSE_BYTES_MAX;
+
+use crate::error::{ImportError, Result, invalid};
+use crate::progress::Progress;
+use crate::snapshot::Snapshot;
+use crate::state_root;
+use crate::values::Count;
+use crate::work::Work;
+use block::Block;
+use formats::Document;
+use quorate_types::Word;
+use quorate_types::contracts::{ContractMode, ContractSettings};
+use serde_json::json;
+use std::path::PathBuf;
+
+/// The place from which a chain's state and the block that it belongs to are read.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Source {
+    /// The JSON-RPC URL of an Ethereum node, and the number of the block after which to take the state.
+    pub node: Option<(String, u64)>,
+    /// A genesis file or a state dump. Without one, the state comes from the node.
+    pub state: Option<PathBuf>,
+    /// A saved response of `eth_getBlockByNumber`, in place of a node.
+    pub header: Option<PathBuf>,
+    /// The chain's genesis file, if the node's storage keys must be found by tracing its blocks.
+    pub trace_from: Option<PathBuf>,
+    /// The file in which the state that comes from a node is kept, so that the import can resume.
+    pub work: PathBuf,
+    /// The EVM chain id of the new chain, if it is not the source's or the source does not state it.
+    pub evm_chain_id: Option<u64>,
+}
+
+impl Source {
+    /// Reads the state, and verifies it against the block's state root. `show` receives lines that report the progress.
+    ///
+    /// # Errors
+    /// Fails if the source cannot be read, or if the state is not that of the block.
+    pub fn read(&self, show: &dyn Fn(&str)) -> Result<Snapshot> {
+        let node = self.node.as_ref().map(|(url, block)| (Node::at(url), *block));
+        self.read_with(node.as_ref().map(|(node, block)| (node, *block)), &Progress::new(show))
+    }
+
+    pub(crate) fn read_with(&self, node: Option<(&Node, u64)>, progress: &Progress<'_>) -> Result<Snapshot> {
+        let block = match node {
+            Some((node, number)) => Some(Block::fetch(node, number)?),
+            None => self.header.as_deref().map(Block::load).transpose()?,
+        };
+        let chain_id = node.map(|(node, _)| chain_id_of(node)).transpose()?.flatten();
+        let version =
+            node.and_then(|(node, _)| node.call::<String>("web3_clientVersion", json!([]), "").ok());
+        let (work, document) = self.read_state(node.map(|(node, _)| node).zip(block.as_ref()), progress)?;
+        if block.is_none() && !document.is_genesis {
+            return invalid(
+                "a dump must be verified against its block. Add --source URL --block NUMBER, or --header FILE",
+            );
+        }
+        let source_chain_id = chain_id.or_else(|| document.chain_id());
+        let Some(evm_chain_id) = self.evm_chain_id.or(source_chain_id) else {
+            return invalid("the source does not state its EVM chain id. Add --evm-chain-id");
+        };
+        if let Err(error) = ContractSettings::new(ContractMode::Open, evm_chain_id).check() {
+            return invalid(format!("{error}. Choose another id with --evm-chain-id"));
+        }
+        let verified = state_root::verify(&work, block.as_ref().map(|block| block.state_root.0), progress);
+        if matches!(verified, Err(ImportError::Invalid(_))) {
+            // The next run must read the state again.
+            work.keep_only("")?;
+        }
+        let is_quorum = version.is_some_and(|version| version.to_lowercase().contains("quorum"));
+        Ok(Snapshot {
+            block: block.as_ref().map_or(document.number, |block| block.number.0),
+            block_hash: block.as_ref().map(|block| block.hash.0),
+            state_root: verified?,
+            evm_chain_id,
+            source_chain_id,
+            timestamp: block.map_or(document.timestamp, |block| block.timestamp.0),
+            has_private_state: is_quorum || document.setting("isQuorum") == Some(&json!(true)),
+            work,
+        })
+    }
+
+    fn read_state(&self, node: Option<(&Node, &Block)>, progress: &Progress<'_>) -> Result<(Work, Document)> {
+        if let Some(path) = &self.state {
+            let work = Work::temporary()?;
+            let document = formats::read_file(path, &work, progress)?;
+            return Ok((work, document));
+        }
+        let Some((node, block)) = node else {
+            return invalid("name the state with --state FILE, or with --source URL --block NUMBER");
+        };
+        let work = Work::open(&self.work)?;
+        let hash: Word = block.hash.0;
+        let Some(genesis) = &self.trace_from else {
+            work.keep_only(&format!("dump of {hash}"))?;
+            account_range::read(node, block, &work, progress)?;
+            return Ok((work, Document::default()));
+        };
+        work.keep_only(&format!("traces up to {hash}"))?;
+        let document = traced_keys::find(node, block, genesis, &work, progress)?;
+        traced_values::read(node, block, &work, progress)?;
+        Ok((work, document))
+    }
+}
+
+/// Returns the node's EVM chain id, which a chain from before EIP-155 lacks.
+fn chain_id_of(node: &Node) -> Result<Option<u64>> {
+    match node.call::<Option<Count>>("eth_chainId", json!([]), "") {
+        Err(ImportError::Refused { .. }) => Ok(None),
+        id => Ok(id?.map(|id| id.0)),
+    }
+}

@@ -1,0 +1,191 @@
+//! Reads from scripted nodes that respond in the documented formats of Besu and of geth 1.10, on which GoQuorum is based.
+
+use super::*;
+use crate::ImportError;
+use crate::progress::Progress;
+use crate::source::{Node, RESPONSE_BYTES_MAX};
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use std::cell::{Cell, RefCell};
+use std::io::{Cursor, Read};
+use std::rc::Rc;
+
+const LAST: u64 = 1_200;
+/// The only block with a transaction, which creates the contract.
+const DEPLOYMENT: &str = "0x2";
+
+type Script = fn(&str, &Value) -> Result<Value, &'static str>;
+
+fn block(tag: &Value) -> Value {
+    let number = u64::from_str_radix(&tag.as_str().unwrap()[2..], 16).unwrap();
+    let mut block = header(number);
+    block["miner"] = json!(Address([0xdd; 20]));
+    block["transactions"] = if tag == DEPLOYMENT { json!([ROOT]) } else { json!([]) };
+    if number <= LAST { block } else { Value::Null }
+}
+
+fn besu(method: &str, params: &Value) -> Result<Value, &'static str> {
+    let account = dumped().into_iter().find(|account| account["address"] == params[0]);
+    let field = |name: &str| account.as_ref().and_then(|account| account.get(name).cloned());
+    Ok(match method {
+        "eth_chainId" => json!("0x1092"),
+        "eth_getBlockByNumber" => block(&params[0]),
+        "trace_replayBlockTransactions" => {
+            let mut storage = dumped()[2]["storage"].clone();
+            // A later transaction has cleared this slot again.
+            storage[format!("{:#066x}", 1)] = json!({ "+": "0x01" });
+            let created = json!({ "balance": { "+": "0x0" }, "storage": storage });
+            json!([{ "output": "0x", "stateDiff": { CONTRACT.to_string(): created }, "trace": [], "vmTrace": null }])
+        }
+        "eth_getProof" if account.is_none() => return Err("Account not found"),
+        "eth_getProof" => {
+            json!({ "balance": field("balance"), "nonce": field("nonce"), "storageHash": field("root"), "accountProof": [] })
+        }
+        "eth_getCode" => field("code").unwrap_or_else(|| json!("0x")),
+        "eth_getStorageAt" => {
+            field("storage").unwrap().get(params[1].as_str().unwrap()).cloned().unwrap_or(json!("0x0"))
+        }
+        _ => return Err("Method not found"),
+    })
+}
+
+/// Returns one account in each page.
+fn goquorum(method: &str, params: &Value) -> Result<Value, &'static str> {
+    match method {
+        "web3_clientVersion" => Ok(json!("Geth/v1.10.3-stable(quorum-v24.4.1)/linux-amd64/go1.20")),
+        "debug_accountRange" => {
+            let start =
+                BASE64_STANDARD.decode(params[1].as_str().unwrap()).map_err(|_| "illegal base64 data")?;
+            let key = |account: &Value| hex::decode(account["key"].as_str().unwrap()).unwrap();
+            let mut rest = dumped().into_iter().filter(|account| key(account) >= start);
+            let account = rest.next().unwrap();
+            let next = rest.next().map(|next| BASE64_STANDARD.encode(key(&next)));
+            Ok(
+                json!({ "root": &ROOT[2..], "accounts": { account["address"].as_str().unwrap(): account }, "next": next }),
+            )
+        }
+        _ => besu(method, params),
+    }
+}
+
+struct Scripted {
+    node: Node,
+    /// The methods that the node has answered.
+    calls: Rc<RefCell<Vec<String>>>,
+    /// The number of requests after which the node cannot be reached.
+    requests_left: Rc<Cell<usize>>,
+    source: Source,
+    _directory: TempDir,
+}
+
+impl Scripted {
+    fn new(script: Script, is_traced: bool) -> Self {
+        let (calls, requests_left) = (Rc::<RefCell<Vec<String>>>::default(), Rc::new(Cell::new(usize::MAX)));
+        let (log, left) = (Rc::clone(&calls), Rc::clone(&requests_left));
+        let respond = move |call: &Value| {
+            let method = call["method"].as_str().unwrap();
+            log.borrow_mut().push(method.to_owned());
+            match script(method, &call["params"]) {
+                Ok(result) => json!({ "id": call["id"], "result": result }),
+                Err(message) => json!({ "id": call["id"], "error": { "code": -32000, "message": message } }),
+            }
+        };
+        let node = Node(Box::new(move |request| {
+            left.set(
+                left.get().checked_sub(1).ok_or_else(|| ImportError::Node("connection refused".into()))?,
+            );
+            // JSON-RPC allows any order.
+            let response = request
+                .as_array()
+                .map_or_else(|| respond(request), |all| all.iter().rev().map(&respond).collect());
+            Ok(Box::new(Cursor::new(response.to_string())))
+        }));
+        let directory = TempDir::new().unwrap();
+        let mut genesis: Value = serde_json::from_str(GENESIS).unwrap();
+        genesis["alloc"].as_object_mut().unwrap().remove(&CONTRACT.to_string());
+        let trace_from = is_traced.then(|| save(&directory, "genesis", genesis.to_string()));
+        let source = Source { trace_from, work: directory.path().join("work"), ..Source::default() };
+        Self { node, calls, requests_left, source, _directory: directory }
+    }
+
+    fn read(&self, block: u64) -> Result<Snapshot> {
+        self.calls.take();
+        self.source.read_with(Some((&self.node, block)), &Progress::new(&|_| {}))
+    }
+
+    fn count(&self, method: &str) -> usize {
+        self.calls.borrow().iter().filter(|called| *called == method).count()
+    }
+}
+
+#[test]
+fn besus_keys_are_found_in_traces_and_a_later_block_traces_only_what_is_new() {
+    let besu = Scripted::new(besu, true);
+    let snapshot = besu.read(1_100).unwrap();
+    assert_eq!((snapshot.state_root.to_string(), snapshot.evm_chain_id), (ROOT.to_owned(), 4242));
+    assert!(!snapshot.has_private_state);
+    drop(snapshot);
+    assert_eq!(besu.read(LAST).unwrap().block, LAST);
+    assert_eq!((besu.count("trace_replayBlockTransactions"), besu.count("eth_getBlockByNumber")), (0, 102));
+    assert_eq!(besu.count("eth_getStorageAt"), 3, "the values belong to the new block");
+}
+
+#[test]
+fn an_import_that_is_cut_off_at_any_request_continues() {
+    for (script, is_traced, method) in
+        [(besu as Script, true, "eth_getBlockByNumber"), (goquorum, false, "debug_accountRange")]
+    {
+        let mut counts = Vec::new();
+        for requests in 0.. {
+            let node = Scripted::new(script, is_traced);
+            node.requests_left.set(requests);
+            if node.read(LAST).is_ok() {
+                break;
+            }
+            node.requests_left.set(usize::MAX);
+            assert_eq!(node.read(LAST).unwrap().state_root.to_string(), ROOT);
+            counts.push(node.count(method));
+        }
+        assert!(2 * counts[counts.len() - 1] < counts[0], "{counts:?}");
+    }
+}
+
+#[test]
+fn goquorums_private_state_is_noticed() {
+    assert!(Scripted::new(goquorum, false).read(LAST).unwrap().has_private_state);
+}
+
+#[test]
+fn a_node_that_cannot_supply_the_state_gets_advice() {
+    assert!(failure(Scripted::new(besu, false).read(LAST)).contains("--trace-from"));
+    assert!(failure(Scripted::new(besu, true).read(LAST + 1)).contains("does not have block 1201"));
+    let bonsai: Script =
+        |method, params| if method.starts_with("trace_") { Ok(Value::Null) } else { besu(method, params) };
+    let message = failure(Scripted::new(bonsai, true).read(LAST));
+    assert!(message.contains("block 2") && message.contains("archive node"), "{message}");
+}
+
+#[test]
+fn a_wrong_value_is_not_kept_for_the_next_run() {
+    let wrong: Script =
+        |method, params| if method == "eth_getStorageAt" { Ok(json!("0x1")) } else { besu(method, params) };
+    let first = Scripted::new(wrong, true);
+    assert!(failure(first.read(LAST)).contains(&CONTRACT.to_string()));
+    let second = Scripted { source: first.source.clone(), ..Scripted::new(besu, true) };
+    assert_eq!(second.read(LAST).unwrap().state_root.to_string(), ROOT);
+}
+
+#[test]
+fn another_file_is_never_used_as_the_work_file() {
+    let node = Scripted::new(goquorum, false);
+    std::fs::write(&node.source.work, GENESIS).unwrap();
+    assert!(failure(node.read(LAST)).contains("not an intact work file"));
+    assert_eq!(std::fs::read_to_string(&node.source.work).unwrap(), GENESIS);
+}
+
+#[test]
+fn an_endless_response_is_cut_off() {
+    let node = Node(Box::new(|_| Ok(Box::new(Cursor::new("[").chain(std::io::repeat(b' '))))));
+    let message = failure(node.call::<Value>("eth_chainId", json!([]), ""));
+    assert!(message.contains(&format!("longer than {RESPONSE_BYTES_MAX} bytes")), "{message}");
+}

@@ -1,0 +1,202 @@
+//! Creates the genesis files of a chain that continues from the state of an Ethereum chain (V16).
+
+use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings};
+use crate::error::{Error, reject};
+use crate::genesis::publish;
+use crate::session::User;
+use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
+use quorate_import::{Choices, Notice, Snapshot};
+use quorate_platform::files::{check_out, folder_of};
+use quorate_platform::interruption::{Temporary, passively};
+use quorate_types::contracts::{CODE_BYTES_MAX, ContractMode, ContractSettings};
+use quorate_types::parameters::Parameters;
+use quorate_types::registry::Setting;
+use quorate_types::validator::Card;
+use quorate_types::{TimestampMs, Word};
+use serde::Serialize;
+use std::io::BufWriter;
+use std::path::{Path, PathBuf};
+
+pub use quorate_import::{Source, Survey};
+
+/// The number of a finding's addresses that its text shows.
+const SHOWN_ADDRESSES: usize = 10;
+
+/// The description of the new chain. Every member must give the same values to get the same chain id.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Plan {
+    /// The files with the validators' descriptors, in the order of their indices.
+    pub cards: Vec<PathBuf>,
+    /// The accounts that get roles, each with a balance of 0.
+    pub roles: Vec<GenesisAccount>,
+    /// The chain's display name.
+    pub name: String,
+    /// A JSON file with the chain parameters that differ from their defaults.
+    pub parameters: Option<PathBuf>,
+    /// A JSON file with the accounts to change or drop.
+    pub replacements: Option<PathBuf>,
+    /// A Besu permissions file that lists the only keys which may send transactions.
+    pub allowlist: Option<PathBuf>,
+    /// The contract mode.
+    pub mode: ContractMode,
+    /// The limit on a contract's code in bytes. By default, it is the size of the largest imported code, and at least 24,576.
+    pub code_bytes: Option<u32>,
+    /// The minimum block interval in milliseconds.
+    pub block_interval_ms: u32,
+}
+
+/// The source block and the state that an import has found.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Report {
+    /// The number of the source block, which the new chain has at height 0.
+    pub block: u64,
+    /// The source block's hash, or `None` if only a genesis file was read.
+    pub block_hash: Option<Word>,
+    /// Ethereum's state root of the source, before any replacements.
+    pub state_root: Word,
+    /// The new chain's EVM chain id.
+    pub evm_chain_id: u64,
+    /// The new chain's limit on a contract's code, in bytes.
+    pub code_bytes_max: u32,
+    /// The size of the state, and the findings about it.
+    #[serde(flatten)]
+    pub survey: Survey,
+}
+
+/// Returns a finding with the first of its addresses.
+pub fn describe(notice: &Notice) -> String {
+    let addresses = notice.addresses.iter().take(SHOWN_ADDRESSES).map(|address| format!("\n  {address}"));
+    let further = notice.count.saturating_sub(SHOWN_ADDRESSES as u64);
+    let further = (further > 0).then(|| format!("\n  and {further} more, which --dry-run --json lists"));
+    let end = if notice.count > 0 { ":" } else { "." };
+    format!("{}{end}{}", notice.text, addresses.chain(further).collect::<String>())
+}
+
+impl Plan {
+    fn parameters(&self) -> Result<Parameters, Error> {
+        // Ethereum tools wait for confirmations, which an idle chain would not produce.
+        let defaults =
+            Parameters { open: self.allowlist.is_none(), max_idle_ms: 1_000, ..Parameters::default() };
+        let parameters = match &self.parameters {
+            Some(path) => changed_parameters(&defaults, path)?,
+            None => defaults,
+        };
+        if parameters.open && self.allowlist.is_some() {
+            return reject(
+                "--accounts-allowlist restricts nobody on an open chain. Remove `open` from --parameters",
+            );
+        }
+        Ok(parameters)
+    }
+
+    /// Returns the document of the same chain without the import.
+    fn plain(&self, cards: &[Card], evm_chain_id: u64, time: TimestampMs) -> Result<Genesis, Error> {
+        let contracts = ContractSettings::new(self.mode, evm_chain_id);
+        let (cards, roles) = (cards.to_vec(), self.roles.clone());
+        let plain = match Genesis::merge_with_contracts(
+            cards,
+            roles,
+            self.parameters()?,
+            contracts,
+            &self.name,
+            time,
+        ) {
+            Err(GenesisError::NoAdmin) => {
+                return reject(
+                    "a permissioned chain needs an admin to admit new keys. Add --role ADDRESS=admin",
+                );
+            }
+            plain => plain?,
+        };
+        check_new_chain(&plain, plain.parameters(), "Correct it in the file given by --parameters")?;
+        Ok(plain)
+    }
+
+    fn examine(&self, source: &Source, user: &dyn User) -> Result<(Snapshot, Choices, Report), Error> {
+        let choices =
+            Choices::load(self.replacements.as_deref(), self.allowlist.as_deref()).map_err(Error::other)?;
+        let snapshot = source.read(&|line| user.progress(line)).map_err(Error::other)?;
+        let survey = snapshot.survey(&choices).map_err(Error::other)?;
+        let needed = u32::try_from(survey.largest_code_bytes.max(CODE_BYTES_MAX)).unwrap_or(u32::MAX);
+        let code_bytes_max = self.code_bytes.unwrap_or(needed);
+        if code_bytes_max < needed && survey.misfits.is_empty() {
+            return reject(format!(
+                "the largest contract has {needed} bytes of code. Raise or omit --code-bytes-max"
+            ));
+        }
+        let Snapshot { block, block_hash, state_root, evm_chain_id, .. } = snapshot;
+        Ok((
+            snapshot,
+            choices,
+            Report { block, block_hash, state_root, evm_chain_id, code_bytes_max, survey },
+        ))
+    }
+
+    /// Reads and verifies the source, and reports on it without creating a chain. The report may have misfits.
+    pub fn dry_run(&self, source: &Source, user: &dyn User) -> Result<Report, Error> {
+        self.parameters()?;
+        Ok(self.examine(source, user)?.2)
+    }
+
+    /// Writes the genesis document `out`, and the state file beside it. After a failure, neither exists.
+    pub fn import(&self, source: &Source, out: &Path, user: &dyn User) -> Result<(Genesis, Report), Error> {
+        let state_path = out.with_extension("state");
+        if state_path == out || [out, &state_path].contains(&&*source.work) {
+            return reject(
+                "--out, the state file beside it and --work must be three files. Use --out genesis.json",
+            );
+        }
+        [out, &state_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
+        let cards: Vec<_> =
+            self.cards.iter().map(|path| member::load_card(path)).collect::<Result<_, _>>()?;
+        // A mistake should show before the source is read, which can take hours.
+        self.plain(&cards, 1, TimestampMs::ZERO)?;
+        let (_temporary, file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
+
+        let (snapshot, choices, report) = self.examine(source, user)?;
+        refuse_misfits(&report.survey)?;
+        let time = snapshot.genesis_time();
+        let plain = self.plain(&cards, report.evm_chain_id, time)?;
+        let settings = [
+            Setting::ExplicitConsent(true),
+            Setting::CodeBytesMax(report.code_bytes_max),
+            Setting::BlockIntervalMs(self.block_interval_ms),
+        ];
+        let show = |line: &str| user.progress(line);
+        let written =
+            snapshot.write((&choices, &report.survey), &plain, &settings, BufWriter::new(&file), &show);
+        let genesis = Genesis::succeed(
+            cards,
+            written.map_err(Error::other)?,
+            plain.parameters().clone(),
+            &self.name,
+            time,
+        )?;
+        publish(vec![(file, state_path)], &genesis, out)?;
+
+        let contracts = plain.contracts().unwrap_or_default();
+        contract_warnings(ContractSettings::default(), contracts, plain.parameters())
+            .iter()
+            .for_each(|text| user.warn(text));
+        if self.roles.is_empty() {
+            user.warn("no account is an admin, so appointing one later will need a governance proposal. To name one now, add --role ADDRESS=admin");
+        }
+        Ok((genesis, report))
+    }
+}
+
+/// Fails with a list of everything that does not fit.
+pub fn refuse_misfits(survey: &Survey) -> Result<(), Error> {
+    if survey.misfits.is_empty() {
+        return Ok(());
+    }
+    let misfits: Vec<_> = survey.misfits.iter().map(describe).collect();
+    reject(format!(
+        "parts of the state do not fit, so no genesis files were created.\n{}\nAgree on the changes with the other members, and \
+         pass them with --replace FILE. For example, {{\"0x…\": {{\"balance\": \"1000\"}}}} changes an account, and \
+         {{\"0x…\": null}} drops it",
+        misfits.join("\n")
+    ))
+}
