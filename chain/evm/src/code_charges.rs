@@ -4,6 +4,7 @@
 //! result in version 4.
 
 use crate::database::{Database, ReadFailed};
+use quorate_types::contracts::CODE_BYTES_MAX;
 use revm::Database as _;
 use revm::bytecode::opcode::{CALL, CALLCODE, DELEGATECALL, EXTCODECOPY, EXTCODESIZE, STATICCALL};
 use revm::handler::MainnetContext;
@@ -33,7 +34,8 @@ fn call<const KIND: u8>(running: Running<'_, '_>) -> InstructionExecResult {
 
 /// Charges the running frame for the code of the address at this depth of its stack.
 fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 'b>, InstructionResult> {
-    if !running.host.journaled_state.database.has_exceeded_code_allowance() {
+    let free = running.host.journaled_state.database.free_code_bytes();
+    if free >= running.host.journaled_state.database.largest_code_bytes {
         return Ok(running);
     }
     let address = Address::from_word(running.interpreter.stack.peek(depth)?.into());
@@ -45,9 +47,11 @@ fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 
     let database = &mut running.host.journaled_state.database;
     let fatal = |ReadFailed| InstructionResult::FatalExternalError;
     let Some(hash) = database.unloaded_code(address).map_err(fatal)? else { return Ok(running) };
-    if gas.remaining() < database.largest_code_bytes {
+    let affordable = free.saturating_add(gas.remaining());
+    if affordable < CODE_BYTES_MAX as u64 || !database.can_load(address, affordable).map_err(fatal)? {
         return Err(InstructionResult::OutOfGas);
     }
     let bytes = database.code_by_hash(hash).map_err(fatal)?.original_byte_slice().len();
-    if gas.record_regular_cost(bytes as u64) { Ok(running) } else { Err(InstructionResult::OutOfGas) }
+    let cost = (bytes as u64).saturating_sub(free);
+    if gas.record_regular_cost(cost) { Ok(running) } else { Err(InstructionResult::OutOfGas) }
 }

@@ -3,8 +3,9 @@
 use crate::code_cache::CodeCache;
 use crate::conversions::{ours, word};
 use quorate_types::Word;
+use quorate_types::contracts::CODE_BYTES_MAX;
 use quorate_types::execution::{Environment, EvmAccount, evm_account};
-use quorate_types::state::{ContractReader, StateError, StateReader};
+use quorate_types::state::{ContractReader, StateError, StateReader, code_exceeds};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
 use revm::primitives::map::B256Map;
@@ -77,23 +78,36 @@ pub(crate) struct Database<'a> {
 
 impl<'a> Database<'a> {
     pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64, environment: &Environment) -> Self {
-        let largest_code_bytes = environment.code_bytes_limit as u64;
         Self {
             reads,
             accounts: AddressMap::default(),
             loaded_code: B256Map::default(),
-            code_allowance: Some(gas_limit.saturating_add(largest_code_bytes)),
+            code_allowance: Some(gas_limit.saturating_add(CODE_BYTES_MAX as u64)),
             charges_for_code: environment.charges_for_code,
-            largest_code_bytes,
+            largest_code_bytes: environment.code_bytes_limit as u64,
         }
     }
 
-    pub(crate) const fn has_exceeded_code_allowance(&self) -> bool {
-        self.code_allowance.is_none()
+    /// Returns the bytes of the next load for which no frame pays (V17).
+    pub(crate) fn free_code_bytes(&self) -> u64 {
+        self.code_allowance.map_or(0, |left| left.max(CODE_BYTES_MAX as u64))
     }
 
     pub(crate) const fn loaded_too_much_code(&self) -> bool {
-        self.has_exceeded_code_allowance() && !self.charges_for_code
+        self.code_allowance.is_none() && !self.charges_for_code
+    }
+
+    /// Checks that an address has at most `bytes` of unloaded code, without loading it. `bytes` must be at least
+    /// [`CODE_BYTES_MAX`]. Longer code ends the allowance, so that a call cannot repeat this read for free.
+    pub(crate) fn can_load(&mut self, address: evm::Address, bytes: u64) -> Result<bool, ReadFailed> {
+        if bytes < self.largest_code_bytes
+            && let Some(hash) = self.unloaded_code(address)?
+            && self.reads.read(|state| code_exceeds(state, Word(hash.0), bytes as usize))?
+        {
+            self.code_allowance = None;
+            return Ok(false);
+        }
+        Ok(true)
     }
 
     /// Returns the hash of an address's stored code, unless it has none or the call has already loaded it.

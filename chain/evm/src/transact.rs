@@ -82,7 +82,7 @@ pub(crate) struct Transacted {
 pub(crate) enum Aborted {
     /// The transaction did not start, and used no gas.
     Refused(RunResult),
-    /// The transaction loaded more code than its gas limit allows (C26).
+    /// The transaction needs more code than its gas limit allows (C26, V17).
     TooMuchCode,
     /// The engine or a read failed.
     Fault,
@@ -100,6 +100,12 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
     }
     if transaction.value > U256::from(sender.balance.0) {
         return Err(Aborted::Refused(RunResult::InsufficientBalance));
+    }
+    let free = database.free_code_bytes();
+    if let TxKind::Call(target) = transaction.kind
+        && !database.can_load(target, free).map_err(|ReadFailed| Aborted::Fault)?
+    {
+        return Err(Aborted::TooMuchCode);
     }
     let mut context = MainnetContext::new(database, FORK);
     (context.block, context.tx) = (block, transaction);

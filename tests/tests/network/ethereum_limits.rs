@@ -128,6 +128,10 @@ fn the_size_of_code_and_the_gas_of_calls_follow_their_settings() {
     let mut client = Client::connect(&shell.0);
     let zeros = |bytes: usize| "00".repeat(bytes);
     assert_eq!(client.result("eth_getCode", json!([address, "latest"])), format!("0x{}", zeros(50_000)));
+    // The gas limit must allow for the code's size, although the call uses only 21,000 gas.
+    let estimate = client.result("eth_estimateGas", json!([{ "to": address }]));
+    let estimate = u64::from_str_radix(&estimate.as_str().unwrap()[2..], 16).unwrap();
+    assert!((50_000 - 24_576..26_000).contains(&estimate), "{estimate}");
     let with_code = |code: &str| json!([{ "to": address }, "latest", { address.to_string(): { "code": format!("0x{code}") } }]);
     // `GAS PUSH0 MSTORE  PUSH1 32 PUSH0 RETURN`, in code that needs two parts.
     let gas_left = client.result("eth_call", with_code(&format!("5a5f5260205ff3{}", zeros(30_000))));

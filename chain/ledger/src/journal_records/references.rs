@@ -92,23 +92,23 @@ fn written_entries<'a>(transaction: &Transaction, receipt: &Receipt, changes: &'
         let is_current = |entry: &&Entry| long_value(entry).is_some_and(|(_, bytes)| bytes == &value[..]);
         keys.iter().filter_map(|key| changes.entry(key)).find(is_current)
     });
-    data.chain(deployed_code(receipt, changes).unwrap_or_default()).collect()
+    data.chain(deployed_code(receipt, changes)).collect()
 }
 
-/// Returns the entries with the new code of the contract that a transaction deployed. Its input contains that code unless the
-/// constructor altered it.
+/// Returns the new code of the contract that a transaction deployed. Its input contains that code unless the constructor
+/// altered it.
 #[cfg(feature = "v0_5")]
-fn deployed_code<'a>(receipt: &Receipt, changes: &'a Changes) -> Option<Vec<&'a Entry>> {
+fn deployed_code<'a>(receipt: &Receipt, changes: &'a Changes) -> Option<&'a Entry> {
     let address = receipt.events.iter().find_map(|event| match event {
         quorate_types::receipt::Event::ContractRan { created, .. } => *created,
         _ => None,
     })?;
     let StateValue::Contract(hash) = changes.value(&StateKey::Contract(address))? else { return None };
-    Some(quorate_types::state::code_keys(*hash).filter_map(|key| changes.entry(&key)).collect())
+    changes.entry(&StateKey::Code(*hash))
 }
 
 #[cfg(not(feature = "v0_5"))]
-const fn deployed_code<'a>(_: &Receipt, _: &'a Changes) -> Option<Vec<&'a Entry>> {
+const fn deployed_code<'a>(_: &Receipt, _: &'a Changes) -> Option<&'a Entry> {
     None
 }
 

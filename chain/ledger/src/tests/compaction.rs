@@ -4,8 +4,7 @@
 use super::stream::assert_changes_lead_to_each_state_root;
 use super::*;
 use crate::journal_records::{COMMIT, COMPACT_COMMIT, find_references, read_long_commit};
-use quorate_types::contracts::{CODE_BYTES_MAX, INPUT_BYTES_MAX};
-use quorate_types::execution::code_entries;
+use quorate_types::contracts::CODE_BYTES_MAX;
 use quorate_types::ids::{Address, Word};
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use std::ops::ControlFlow;
@@ -140,7 +139,7 @@ fn a_long_commit_has_references_unless_they_would_overfill_its_last_record() {
 #[test]
 fn deployed_code_is_referenced_unless_the_constructor_altered_it() {
     let ledger = in_memory(&MemDisk::new(1), SMALL).ledger;
-    let (address, hash, code) = (Address([1; 20]), Word([2; 32]), random::<INPUT_BYTES_MAX>(1, 30_000));
+    let (address, hash, code) = (Address([1; 20]), Word([2; 32]), random::<CODE_BYTES_MAX>(1, 2_000));
     let input = Bytes::new([&[0x60; 40][..], &code, &[0; 32]].concat()).unwrap();
     let deploy =
         signed(&ledger, 1, vec![Instruction::CallContract { address, value: Amount(0), gas: 1, input }]);
@@ -149,15 +148,13 @@ fn deployed_code_is_referenced_unless_the_constructor_altered_it() {
     let events = List::new(vec![ran]).unwrap();
     let receipts = [Receipt { transaction: deploy.id(), status: ReceiptStatus::Success, events }];
     let block = fixture::next_block(&ledger, vec![deploy]);
-    let references = |code: &[u8]| {
-        let mut entries = code_entries(hash, code);
-        entries.push((StateKey::Contract(address), StateValue::Contract(hash)));
-        let changes = entries.into_iter().map(|(key, value)| (key, Some(value))).collect();
+    let references = |code| {
+        let contract = (StateKey::Contract(address), Some(StateValue::Contract(hash)));
+        let changes = [contract, (StateKey::Code(hash), Some(StateValue::Code(code)))].into_iter().collect();
         find_references(&block, &receipts, &changes).len()
     };
-    assert_eq!(references(&[&code[..1_999], &[!code[1_999]]].concat()), 0);
-    assert_eq!(references(&code[..CODE_BYTES_MAX]), 1);
-    assert_eq!(references(&code), 2, "each part of large code has a reference");
+    assert_eq!(references(Bytes::new([&code[..1_999], &[!code[1_999]]].concat()).unwrap()), 0);
+    assert_eq!(references(code), 1);
 }
 
 #[test]

@@ -18,11 +18,15 @@ fn part_key(hash: Word, index: usize) -> StateKey {
     StateKey::Code(Word(blake3::hash(&input).into()))
 }
 
-/// Returns every key that may hold bytes of the code with this hash, in the order of those bytes.
+/// Returns whether the code with this hash is longer than `bytes`, which must be at least [`CODE_BYTES_MAX`]. It reads only
+/// the part that would hold the next byte.
+///
+/// # Errors
+/// Fails if the state cannot be read.
 #[doc(hidden)]
-pub fn code_keys(hash: Word) -> impl Iterator<Item = StateKey> {
-    let parts = (0..LARGEST_CODE_PARTS).map(move |index| part_key(hash, index));
-    std::iter::once(StateKey::Code(hash)).chain(parts)
+pub fn code_exceeds(state: &dyn StateReader, hash: Word, bytes: usize) -> Result<bool, StateError> {
+    let part = state.get(&part_key(hash, bytes / CODE_BYTES_MAX))?;
+    Ok(matches!(part, Some(StateValue::Code(part)) if part.len() > bytes % CODE_BYTES_MAX))
 }
 
 /// Returns the state entries that store `code`, whose Keccak-256 hash is `hash`. Code above [`CODE_BYTES_MAX`] gets several.

@@ -35,7 +35,7 @@ pub use account::{
 pub use asset::{Asset, AssetRules, Holding, asset_id};
 pub use changes::{Changes, Entry};
 #[cfg(feature = "v0_5")]
-pub use code::code_keys;
+pub use code::code_exceeds;
 #[cfg(feature = "v0_5")]
 pub use contract_reads::ContractReader;
 #[cfg(feature = "v0_5")]

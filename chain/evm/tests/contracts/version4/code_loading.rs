@@ -3,6 +3,7 @@
 use super::limit_settings::LIMIT;
 use super::prelude::*;
 use crate::bytecode::*;
+use quorate_types::execution::code_entries;
 
 /// The instructions that load code, each with the number of its operands.
 const LOADS: [(u8, usize); 6] =
@@ -110,21 +111,59 @@ fn a_callee_that_exhausts_the_allowance_only_raises_its_callers_costs() {
 }
 
 #[test]
-fn the_allowance_and_the_margin_follow_the_setting() {
+fn the_allowance_must_cover_the_code_that_a_step_calls() {
     let mut world = World::with_large_code();
-    // The allowance covers three of these, and the fourth exceeds it.
-    let largest = [1, 2, 3, 4].map(|byte| world.deploy_large(&vec![byte; LIMIT]));
-    let exhaust = largest.map(size_of_code).concat();
-    let load_further = size_of_code(world.deploy_large(&vec![STOP; 30_000]));
-    assert_eq!(surcharge(&mut world, &[&exhaust]), 0);
-    assert_eq!(surcharge(&mut world, &[&exhaust, &load_further]), 30_000);
+    for bytes in [46_000, 2 * CODE_BYTES_MAX, LIMIT] {
+        let step = call_step(world.deploy_large(&vec![STOP; bytes]), 0, &[]);
+        let needed = (bytes - CODE_BYTES_MAX) as u64;
+        assert_eq!(gas_used(&world.ok(BOB, with_gas(step.clone(), needed))), BASE_GAS);
+        assert_eq!(gas_used(&world.check(BOB, with_gas(step, needed - 1), "halted")), needed - 1);
+    }
+    let of_40_kib = world.deploy_large(&vec![STOP; 40 << 10]);
+    world.ok(BOB, with_gas(call_step(of_40_kib, 0, &[]), BASE_GAS));
+}
 
-    let callee = world.deploy(&load_further);
-    let needed = 3 + 100 + LIMIT as u128;
-    for gas in [needed - 1, needed] {
-        let log_success = vec![CALL, PUSH0, PUSH0, LOG1];
-        let caller =
-            world.deploy(&[exhaust.clone(), vec![PUSH0; 5], push(callee), push(gas), log_success].concat());
-        assert_eq!(logs(&world.ok(BOB, tight_call(caller)))[0].topics[0], word(gas == needed), "{gas} gas");
+#[test]
+fn large_code_that_nobody_pays_for_is_not_loaded() {
+    let mut world = World::with_large_code();
+    let code = vec![STOP; LIMIT];
+    let target = world.deploy_large(&code);
+    let reader = world.deploy(&[size_of_code(target), vec![STOP; 2_000]].concat());
+    // Loading the code would now fail the block.
+    world.entries.remove(&code_entries(Word::keccak(&code), &code)[0].0);
+    for contract in [target, reader] {
+        world.check(BOB, with_gas(call_step(contract, 0, &[]), 23_700), "halted");
+    }
+}
+
+#[test]
+fn large_code_pays_for_the_bytes_that_are_not_free() {
+    let mut world = World::with_large_code();
+    let [first, second, third] = [1, 2, 3].map(|byte| size_of_code(world.deploy_large(&vec![byte; LIMIT])));
+    let medium = size_of_code(world.deploy_large(&vec![STOP; 30_000]));
+    let allowance = TIGHT_GAS as usize + CODE_BYTES_MAX;
+    let beyond = 3 * LIMIT + 4 * first.len() - allowance;
+    assert_eq!(surcharge(&mut world, &[&first, &second, &medium]), 0);
+    assert_eq!(surcharge(&mut world, &[&first, &second, &third, &medium]), beyond + 30_000);
+    assert_eq!(surcharge(&mut world, &[&first, &second, &medium, &third]), LIMIT - CODE_BYTES_MAX);
+}
+
+#[test]
+fn a_raised_limit_does_not_raise_the_margin_for_small_code() {
+    let mut world = World::with_large_code();
+    let exhaust = exhausting(&mut world);
+    let (small, large) = (world.deploy(&[STOP]), world.deploy_large(&vec![STOP; 30_000]));
+    for (target, needed) in [(small, 3 + 100 + 24_576_u128), (large, 3 + 2_600 + 30_000)] {
+        let callee = world.deploy(&size_of_code(target));
+        for gas in [needed - 1, needed] {
+            let log_success = vec![CALL, PUSH0, PUSH0, LOG1];
+            let caller = world
+                .deploy(&[exhaust.clone(), vec![PUSH0; 5], push(callee), push(gas), log_success].concat());
+            assert_eq!(
+                logs(&world.ok(BOB, tight_call(caller)))[0].topics[0],
+                word(gas == needed),
+                "{gas} gas"
+            );
+        }
     }
 }
