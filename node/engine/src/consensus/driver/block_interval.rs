@@ -7,7 +7,7 @@ impl Core {
     /// Updates the core's interval before an input that depends on it, and returns the input to pass to the core.
     ///
     /// The mempool's usual report of a full block counts transactions that are already proposed, and ignores work and gas. A
-    /// primary under an interval gets the exact report instead. A backup does not, because it would stop timing a slow
+    /// primary under an interval is told instead whether a block is due. A backup does not, because it would stop timing a slow
     /// primary as soon as a transaction had waited for an interval (R60).
     pub(super) fn apply_block_interval(&mut self, input: Input) -> Input {
         if !matches!(input, Input::Pending(_) | Input::Tick) {

@@ -3,9 +3,9 @@
 //! A block is due if it is full, or if a transaction that it can hold has already waited for a whole interval. The second case
 //! covers every other limit that can cut a block short, such as a quota, the write throttle or a governance proposal.
 
-use super::MempoolService;
 use super::block_space::BlockSpace;
 use super::jobs::pool_time;
+use super::{MempoolService, OverdueSearch};
 use crate::messages::{BatchRequest, Pacing};
 use quorate_mempool::Chance;
 use quorate_types::state::block_interval_ms;
@@ -13,6 +13,9 @@ use quorate_types::{Block, Nonce, TimestampMs, Transaction, TransactionId};
 
 /// How long the result of a search for a transaction that has waited for a whole interval is kept, in milliseconds.
 const SEARCH_EVERY_MS: u64 = 100;
+/// How long that search pauses after a nearly empty block, in milliseconds, unless the base timeout is shorter. A backlog behind
+/// a quota or the write throttle would otherwise cause a block whenever one of its transactions is covered.
+const SEARCH_PAUSE_MS: u32 = 1_000;
 
 impl MempoolService {
     /// Reads the interval from the committed state. If the read fails, the node is about to stop.
@@ -26,14 +29,25 @@ impl MempoolService {
         Some(BlockSpace::of(rules, transactions))
     }
 
-    /// Counts a transaction that has just entered the mempool. Its account's next nonce is `next`.
+    /// Counts a transaction that has just entered the mempool, and those whose nonce gap it has closed. Its account's next
+    /// nonce is `next`.
+    ///
+    /// A few contract calls can fill a block with their gas limits. They do not count while their account's next transaction is
+    /// invalid, because they would cause early blocks at no cost to their sender.
     pub(super) fn count_arrival(&mut self, id: TransactionId, next: Nonce) {
-        if self.pacing.interval_ms > 0
-            && let Some(transaction) = self.pool.get(id)
-            && let Some(space) = self.paced_space([transaction])
-            && let Some(end) = self.pool.missing_nonce(transaction.body().account)
-        {
-            self.unproposed.add(space, end.0.saturating_sub(next.0));
+        if self.pacing.interval_ms == 0 {
+            return;
+        }
+        let (Some(arrived), Ok(rules)) = (self.pool.get(id), self.tip.rules()) else { return };
+        let account = arrived.body().account;
+        let Some(first) = self.pool.with_nonce(account, next) else { return };
+        if arrived.gas_limit() > 0 && self.admission().check(first).is_err() {
+            return;
+        }
+        let end = self.pool.missing_nonce(account).unwrap_or(next);
+        for nonce in arrived.body().nonce.0..end.0 {
+            let space = BlockSpace::of(rules, self.pool.with_nonce(account, Nonce(nonce)));
+            self.unproposed.add(space, nonce.saturating_sub(next.0) + 1);
         }
     }
 
@@ -63,7 +77,11 @@ impl MempoolService {
         if space.transactions > 0 {
             self.pacing.block_transactions = space.capacity(parameters, usize::MAX);
         }
-        self.delayed = Default::default();
+        let had_room = self.unproposed.is_nearly_empty(space, parameters)
+            && !block.transactions.iter().any(Transaction::is_decision);
+        let pause_ms = if had_room { SEARCH_PAUSE_MS.min(parameters.timeout_base_ms) } else { 0 };
+        let again_at = TimestampMs(pool_time().0 + u64::from(pause_ms));
+        self.delayed = OverdueSearch { found: None, again_at };
     }
 
     /// Decides whether a block is due. It tells the consensus driver at once, which needs that for the next report of pending
@@ -98,7 +116,7 @@ mod tests {
     use super::*;
     use crate::mempool::service::test_pipeline::Pipeline;
     use crate::runtime::clock::now;
-    use crate::test_support::{genesis, transactions};
+    use crate::test_support::{ethereum, genesis, transactions};
     use quorate_ledger::fixture::next_block;
     use quorate_types::execution::system_entries;
     use quorate_types::parameters::Parameters;
@@ -109,8 +127,12 @@ mod tests {
 
     /// Returns a primary whose blocks hold four transactions, and whose mempool has `count` of them.
     fn primary(count: u64) -> Pipeline {
+        primary_with(4, count)
+    }
+
+    fn primary_with(block_transactions_max: u32, count: u64) -> Pipeline {
         let mut genesis = genesis();
-        let parameters = Parameters { block_transactions_max: 4, ..Parameters::default() };
+        let parameters = Parameters { block_transactions_max, ..Parameters::default() };
         genesis.entries.insert(StateKey::Parameters, StateValue::Parameters(parameters));
         genesis.entries.extend(system_entries(&[Setting::BlockIntervalMs(INTERVAL_MS as u32)]));
         let mut node = Pipeline::from(&genesis);
@@ -139,6 +161,39 @@ mod tests {
                 Pacing { interval_ms: INTERVAL_MS, is_block_due: is_second_due, block_transactions: 4 };
             assert_eq!(shown(&node), expected, "the commit does not subtract the block again");
         }
+    }
+
+    #[test]
+    fn r76_transactions_behind_a_nonce_gap_count_only_once_it_is_closed() {
+        let mut node = primary(1);
+        for (nonces, is_due) in [(2..8, false), (1..2, true)] {
+            transactions(nonces, 200).into_iter().for_each(|one| node.mempool.insert_one(one).unwrap());
+            node.mempool.show();
+            assert_eq!(shown(&node).is_block_due, is_due);
+        }
+    }
+
+    #[test]
+    fn r76_calls_do_not_count_while_the_next_one_of_their_account_is_invalid() {
+        let mut node = primary(1);
+        // The wallet has no account, so its calls are as invalid as with an exhausted quota.
+        for call in (0..4).map(|nonce| ethereum(nonce, 6_000_000)) {
+            node.mempool.pool.insert(call.clone(), Nonce::ZERO, pool_time()).unwrap();
+            node.mempool.count_arrival(call.id(), Nonce::ZERO);
+        }
+        node.mempool.show();
+        assert!(!shown(&node).is_block_due);
+    }
+
+    #[test]
+    fn r76_an_old_backlog_does_not_cause_one_nearly_empty_block_after_another() {
+        let (mut node, pause_ms) = (primary_with(100, 2), u64::from(SEARCH_PAUSE_MS));
+        let within_pause = after(pause_ms - 1);
+        node.commit(next_block(&node.executor.ledger, transactions(0..1, 200)));
+        // The remaining transaction has now waited for a whole interval.
+        node.mempool.pacing.interval_ms = 1;
+        assert!(!node.mempool.is_any_delayed(within_pause));
+        assert!(node.mempool.is_any_delayed(after(pause_ms)));
     }
 
     #[test]

@@ -36,6 +36,11 @@ impl Unproposed {
         self.is_any_queue_long = false;
     }
 
+    /// Checks whether a block is less than an eighth full. A larger one may have been too full for a call with a high gas limit.
+    pub(super) fn is_nearly_empty(&self, block: BlockSpace, parameters: &Parameters) -> bool {
+        8 * block.transactions < self.capacity(block, parameters)
+    }
+
     /// Checks whether a longer wait could not make the next block much larger.
     pub(super) fn fills_block(&self, parameters: &Parameters) -> bool {
         self.is_any_queue_long || self.space.transactions >= self.capacity(self.space, parameters)
