@@ -348,9 +348,9 @@ impl Mempool {
         self.committed_with(height, transactions, |_| None);
     }
 
-    /// Processes a block like [`Self::committed`]. If a transaction has used the nonce of another pending one, `claim_of`
-    /// gives the claim that is charged. Otherwise a sender could replace a costly transaction with a cheap one once it
-    /// is proposed.
+    /// Processes a block like [`Self::committed`]. While any transaction is pending, `claim_of` gives the claims of those that
+    /// are not. Otherwise a sender could escape the charge for a proposed transaction, by replacing it with one that is cheap or
+    /// expires at once.
     pub fn committed_with(
         &mut self,
         height: Height,
@@ -359,9 +359,11 @@ impl Mempool {
     ) {
         for transaction in transactions {
             let body = transaction.body();
-            if let Some(&held) = self.accounts.get(&body.account).and_then(|queue| queue.claim(body.nonce)) {
-                let own = if self.contains(transaction.id()) { None } else { claim_of(transaction) };
-                self.fair.charge(&own.unwrap_or(held));
+            let held = self.accounts.get(&body.account).and_then(|queue| queue.claim(body.nonce)).copied();
+            let is_missing = !self.is_empty() && !self.contains(transaction.id());
+            let own = if is_missing { claim_of(transaction) } else { None };
+            if let Some(claim) = own.or(held) {
+                self.fair.charge(&claim);
             }
             let used = self.change(body.account, |queue| queue.advance(body.nonce.next()));
             let used = used.unwrap_or_default();

@@ -1,6 +1,8 @@
 //! Tests of the replacement of native transactions, and of the room that a replacement takes.
 
 use super::*;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, Roles};
 use quorate_types::transaction::replacement_marker;
 
 /// Returns the first payment of account 1, with a memo of this length and, if `time_ms` is given, a replacement marker.
@@ -58,4 +60,18 @@ fn a_replacement_whose_rival_is_evicted_makes_room_for_its_whole_length() {
     pool.defer(&[rival.body().account, other.body().account]);
     assert_eq!(pool.take_in(longer.clone(), Nonce(0), NOW), Ok(vec![rival, other]));
     assert_eq!((pool.len(), pool.bytes()), (1, longer.bytes().len()));
+}
+
+#[test]
+fn a_committed_transaction_is_charged_although_its_replacement_has_left() {
+    let (mut pool, parameters) = (small(), Parameters::default());
+    let (costly, replacement) = (payment(0, None), payment(0, Some(1)));
+    let payer = Account::new(None, Roles::MEMBER);
+    let whole_block = Claim::new(&costly, &payer, parameters.block_work_max, &parameters);
+    for one in [transaction(2, 0, 0), costly.clone(), replacement.clone()] {
+        pool.insert(one, Nonce(0), NOW).unwrap();
+    }
+    pool.remove(replacement.id());
+    pool.committed_with(Height(1), &[costly], |_| Some(whole_block));
+    assert!(!pool.fair.had_room);
 }
