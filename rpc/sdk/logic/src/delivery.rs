@@ -118,6 +118,12 @@ impl Delivery {
         Self { may_exist, may_be_accepted: may_exist, ..self }
     }
 
+    /// Corrects [`Self::may_exist`] for a transaction that only a dishonest node may have, because it was refused for its nonce.
+    #[must_use]
+    pub fn may_be_accepted(self, may_be_accepted: bool) -> Self {
+        Self { may_be_accepted, ..self }
+    }
+
     /// Sets the wall clock's time before the transaction was signed. Without it, every replacement that takes the
     /// transaction's nonce ends the delivery with [`Fate::Replaced`].
     #[must_use]

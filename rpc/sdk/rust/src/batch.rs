@@ -35,6 +35,25 @@ const WORTH_RESUBMITTING: usize = 16;
 /// The result of each payment of a `send_many` call, or `None` while its outcome is undecided.
 type Results = Vec<Option<Result<Receipt, Error>>>;
 
+/// A node's response to one transaction of a batch. Each variant leaves more open than the one before it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Offered {
+    Refused,
+    /// The node has refused the transaction for its nonce, so only its status can decide.
+    NonceRefused,
+    MayBeAccepted,
+}
+
+impl Offered {
+    fn after(error: &RpcError) -> Self {
+        match error.reason() {
+            "nonce_taken" | "wrong_nonce" => Self::NonceRefused,
+            _ if may_be_done(error) || is_nonce_conflict(error) => Self::MayBeAccepted,
+            _ => Self::Refused,
+        }
+    }
+}
+
 #[derive(Deserialize)]
 struct BatchView {
     refused: Vec<Refused>,
@@ -113,17 +132,15 @@ impl Account {
         let signed_at = TimestampMs(client.0.host.unix_ms());
         let transactions = self.sign(bodies, &[]).await?;
         let node = client.preferred_node();
-        let may_exist = client.submit_batch(node, &transactions).await;
+        let mut offered = client.submit_batch(node, &transactions).await;
         let mut answers = HashMap::new();
         let mut resubmissions = 0;
-        if !may_exist.contains(&false) {
+        if !offered.contains(&Offered::Refused) {
             let _ = client.collect_receipts(node, before, &transactions, &mut answers).await;
             resubmissions = RESUBMISSIONS;
         }
         let mut stopped = None;
-        for (position, ((index, reserved), may_exist)) in
-            batch.iter().zip(reserved).zip(may_exist).enumerate()
-        {
+        for (position, (index, reserved)) in batch.iter().zip(reserved).enumerate() {
             let (transaction, rest) = (&transactions[position], &transactions[position + 1..]);
             let is_idempotent = plans[*index].options.idempotency_key.is_some();
             results[*index] = match (answers.remove(&transaction.id()), &stopped) {
@@ -137,13 +154,15 @@ impl Account {
                 }
                 (None, None) => {
                     let delivery =
-                        Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.timeout);
-                    let delivery = delivery.may_exist(may_exist).signed_at(signed_at);
+                        Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.timeout)
+                            .may_exist(offered[position] != Offered::Refused)
+                            .may_be_accepted(offered[position] == Offered::MayBeAccepted)
+                            .signed_at(signed_at);
                     let sent = self.deliver(reserved, transaction, delivery).await;
                     // A node responds again, but a restart may have emptied its mempool.
                     if sent.is_ok() && resubmissions > 0 && rest.len() >= WORTH_RESUBMITTING {
                         resubmissions -= 1;
-                        answers.extend(client.resubmit(before, rest).await);
+                        answers.extend(client.resubmit(before, rest, &mut offered[position + 1..]).await);
                     }
                     sent.transpose().map(|sent| sent.and_then(Sent::receipt))
                 }
@@ -196,8 +215,8 @@ fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
 }
 
 impl Client {
-    /// Submits transactions in one request, and returns for each whether the node may have accepted it.
-    pub(crate) async fn submit_batch(&self, node: usize, transactions: &[Transaction]) -> Vec<bool> {
+    /// Submits transactions in one request, and returns the node's response to each.
+    pub(crate) async fn submit_batch(&self, node: usize, transactions: &[Transaction]) -> Vec<Offered> {
         let (path, content_type) = ("/v1/transactions/batch", "application/octet-stream");
         let request = Request {
             node,
@@ -207,23 +226,29 @@ impl Client {
             timeout: self.0.request_timeout,
         };
         let view = self.post(request).await.and_then(|response| self.decode::<BatchView>(node, &response));
-        let mut may_exist = vec![true; transactions.len()];
+        let mut offered = vec![Offered::MayBeAccepted; transactions.len()];
         for Refused { index, error } in view.map(|view| view.refused).unwrap_or_default() {
-            if let Some(flag) = may_exist.get_mut(index) {
-                *flag = may_be_done(&error) || is_nonce_conflict(&error);
+            if let Some(one) = offered.get_mut(index) {
+                *one = Offered::after(&error);
             }
         }
-        may_exist
+        offered
     }
 
-    /// Submits transactions that a node may already have, and returns the receipts that can be found after `before`.
+    /// Submits transactions that a node may already have, and returns the receipts that can be found after `before`. It adds
+    /// the responses to the earlier ones in `offered`.
     async fn resubmit(
         &self,
         before: Height,
         transactions: &[Transaction],
+        offered: &mut [Offered],
     ) -> HashMap<TransactionId, TransactionAnswer> {
         let (node, mut answers) = (self.preferred_node(), HashMap::new());
-        if !self.submit_batch(node, transactions).await.contains(&false) {
+        let again = self.submit_batch(node, transactions).await;
+        for (earlier, later) in offered.iter_mut().zip(&again) {
+            *earlier = (*earlier).max(*later);
+        }
+        if !again.contains(&Offered::Refused) {
             let _ = self.collect_receipts(node, before, transactions, &mut answers).await;
         }
         answers

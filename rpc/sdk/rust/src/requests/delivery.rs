@@ -1,6 +1,6 @@
 //! Delivers signed transactions with consecutive nonces, without waiting for each commit.
 
-use crate::batch::{BATCH_BYTES, BATCH_TRANSACTIONS};
+use crate::batch::{BATCH_BYTES, BATCH_TRANSACTIONS, Offered};
 use crate::client::Client;
 use crate::error::Error;
 use quorate_rpc_types::state::Account;
@@ -43,9 +43,9 @@ impl Client {
         let largest = transactions.iter().map(|one| one.bytes().len()).max().unwrap_or(1);
         let mut accepted = 0;
         for batch in transactions.chunks((BATCH_BYTES / largest).clamp(1, BATCH_TRANSACTIONS)) {
-            let may_exist = self.submit_batch(self.preferred_node(), batch).await;
-            accepted += may_exist.iter().take_while(|may_exist| **may_exist).count();
-            if may_exist.contains(&false) {
+            let offered = self.submit_batch(self.preferred_node(), batch).await;
+            accepted += offered.iter().take_while(|one| **one != Offered::Refused).count();
+            if offered.contains(&Offered::Refused) {
                 break;
             }
         }
