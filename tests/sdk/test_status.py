@@ -117,6 +117,18 @@ def test_payments_behind_a_gap_are_cancelled_and_replaced_only_on_request(devnet
         account.cancel(2)
 
 
+def test_a_payment_whose_key_is_cancelled_with_it_is_not_made_with_another_nonce(devnet):
+    key = key_file(devnet, devnet.fund())
+    transfer = ["tx", "transfer", "--key", key, "--to", devnet.other.address, "--amount", 5, "--idempotency-key", "INV-7"]
+    devnet.cli(*transfer, "--nonce", 1, "--replace")
+    cancellation = devnet.cli("tx", "cancel", "--key", key, "--nonce", 1, "--idempotency-key", "INV-7").stdout.split()[0]
+    for url in devnet.urls:
+        wait_until_pending(devnet, url, [cancellation])
+    devnet.cli("tx", "skip-nonce", "--key", key)
+    until(lambda: status(devnet, {"id": cancellation}) == ("committed", "success"))
+    assert "was cancelled at height" in devnet.cli(*transfer, check=False).stderr
+
+
 def test_check_tx_gives_the_verdict_of_a_submission(devnet):
     payer = devnet.fund()
     committed, pending = devnet.signed(payer, 0, pay(devnet.other)), devnet.signed(payer, 5, pay(devnet.other))

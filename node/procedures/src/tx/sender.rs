@@ -93,7 +93,8 @@ impl<'a> Sender<'a> {
     }
 
     /// Signs and sends a body. Unless `nonce` is given, it signs again if another transaction has taken the nonce first. A
-    /// body with an idempotency key is always waited for. A transaction that was committed but has failed is an [`Error::Sdk`].
+    /// body with an idempotency key is waited for, unless it is a replacement. A transaction that was committed but has failed
+    /// is an [`Error::Sdk`].
     pub fn send(&self, body: &TransactionBody, nonce: Option<Nonce>, wait: bool) -> Result<Sent, Error> {
         self.check(body)?;
         for mistake in find_mistakes(&body.instructions) {

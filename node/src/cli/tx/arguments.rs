@@ -67,6 +67,10 @@ pub(crate) struct CancelArgs {
     /// The address of the sending account [default: the address of the first --key].
     #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     pub(super) account: Option<AccountId>,
+    /// The pending payment's idempotency key, which is then cancelled for good. No client can make the payment with another
+    /// nonce afterwards. The cancellation fails if the key was already used or cancelled.
+    #[arg(long, value_name = "TEXT")]
+    pub(super) idempotency_key: Option<IdempotencyKey>,
     /// An account whose quota pays for the cancellation instead of the sender's. The sponsor must sign too.
     #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     pub(super) sponsor: Option<AccountId>,
@@ -115,7 +119,8 @@ pub(crate) struct SigningArgs {
     #[arg(long, requires = "nonce")]
     pub(super) replace: bool,
     /// A name for this payment, such as an invoice number, that makes it safe to repeat the command. Of all
-    /// transactions of the account with this key, at most one succeeds. The key is public. It implies --wait.
+    /// transactions of the account with this key, at most one succeeds. The key is public. It implies --wait, except
+    /// with --replace.
     #[arg(long, value_name = "TEXT")]
     pub(super) idempotency_key: Option<IdempotencyKey>,
     /// Reject an ambiguous amount, such as 2500 of an asset with decimals, instead of warning about it.

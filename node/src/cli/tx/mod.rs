@@ -221,7 +221,8 @@ fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> {
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
     let session = args.trust.session(&args.sending.node)?.reporting(Terminal::new(output));
     let sender = Sender::new(&session, account, &keys, None)?;
-    let mut body = sender.body(vec![replacement_marker(now())], None)?;
+    let of_key = args.idempotency_key.iter().flat_map(|key| key.cancellation(account));
+    let mut body = sender.body(of_key.chain([replacement_marker(now())]).collect(), None)?;
     body.sponsor = args.sponsor;
     let nonce = Some(Nonce(args.nonce));
     if let Some(path) = &args.out {

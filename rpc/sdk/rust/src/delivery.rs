@@ -17,7 +17,7 @@ pub struct Sending {
     /// The transaction's nonce. If you set it, the transaction is never signed again with another.
     pub nonce: Option<Nonce>,
     /// Whether to return once a node has accepted the transaction. A payment with an idempotency key that
-    /// [`Account::send_with`] sends is always awaited.
+    /// [`Account::send_with`] sends is always awaited, unless it is a replacement.
     pub no_wait: bool,
     /// Whether the first rejection ends the call even if it is temporary, as suits an interactive program. One node then
     /// waits for the commit, and its `commit_timeout` ends the call too, so choose a longer request timeout. A client
@@ -86,9 +86,9 @@ impl Account {
     ) -> Result<Sent, E> {
         let (client, origin) = (&self.client, origin_of(body));
         let deadline = client.deadline();
-        sending.no_wait &= origin != Origin::Guarded;
+        sending.no_wait &= origin != Origin::Guarded || body.replacement_time().is_some();
         loop {
-            if let Some(receipt) = client.earlier_payment(body).await? {
+            if let Some(receipt) = client.made_before(body, sending.nonce).await? {
                 return Ok(Sent::Committed(Box::new(receipt)));
             }
             let body = client.with_gas(body, &mut inspect).await?;
@@ -162,6 +162,20 @@ impl Client {
         let delivered =
             sending.delivery(Origin::Fixed, self.0.timeout).run(&mut self.route(None), transaction).await;
         self.finish(transaction, delivered, true).await
+    }
+
+    /// Returns the receipt of an earlier payment that makes it needless to send `body`. A replacement is still needed
+    /// unless that payment has used its `nonce`.
+    pub(crate) async fn made_before(
+        &self,
+        body: &TransactionBody,
+        nonce: Option<Nonce>,
+    ) -> Result<Option<Receipt>, Error> {
+        let replaced = nonce.filter(|_| body.replacement_time().is_some());
+        let is_enough = |Receipt { transaction, .. }: &Receipt| {
+            replaced.is_none_or(|nonce| (transaction.account, transaction.nonce) == (body.account, nonce))
+        };
+        Ok(self.earlier_payment(body).await?.filter(is_enough))
     }
 
     /// Concludes a delivery. `is_idempotent` states whether the caller's call can be repeated.

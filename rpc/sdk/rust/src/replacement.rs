@@ -14,6 +14,9 @@ impl Account {
     /// Sends a transaction in place of the pending one with this nonce, and returns its receipt. The receipt proves that
     /// the other transaction can never be committed. The call never uses another nonce.
     ///
+    /// If the other transaction has already made the same payment with the same idempotency key, the call returns its receipt
+    /// as [`Receipt::repeated`].
+    ///
     /// # Errors
     /// Fails as [`Self::send`] does, and with [`ErrorKind::NeverCommitted`] if another transaction, usually the pending
     /// one, was committed first. If an earlier nonce is missing, it fails with [`ErrorKind::OutcomeUnknown`] as soon as a
@@ -22,17 +25,16 @@ impl Account {
         &self,
         nonce: Nonce,
         mut steps: Vec<Step>,
-        options: SendOptions,
+        mut options: SendOptions,
     ) -> Result<Receipt, Error> {
         let client = &self.client;
-        if steps.is_empty() && options.idempotency_key.is_some() {
-            return Err(Error::invalid(
-                "a cancellation cannot have an idempotency key, because the key would then count as paid",
-            ));
+        // Without steps, the usual guard would record the key as paid.
+        if let Some(key) = options.idempotency_key.take_if(|_| steps.is_empty()) {
+            steps.extend(key.cancellation(self.address()));
         }
         steps.push(replacement_marker(TimestampMs(client.0.host.unix_ms())));
         let plan = self.plan(steps, options).await?;
-        if let Some(receipt) = client.earlier_payment(&plan.body).await? {
+        if let Some(receipt) = client.made_before(&plan.body, Some(nonce)).await? {
             return Ok(receipt);
         }
         let body = plan.with_nonce(nonce);
@@ -49,11 +51,14 @@ impl Account {
         }
     }
 
-    /// Cancels the pending transaction with this nonce, by replacing it with one that has no effect.
+    /// Cancels the pending transaction with this nonce, by replacing it with one that pays nothing.
+    ///
+    /// An idempotency key in `options` is cancelled too, for good. No client can then make that payment with another nonce.
     ///
     /// # Errors
-    /// Fails as [`Self::replace`] does. After any error, the pending transaction may be committed, or may still be.
-    pub async fn cancel(&self, nonce: Nonce) -> Result<Receipt, Error> {
-        self.replace(nonce, Vec::new(), SendOptions::default()).await
+    /// Fails as [`Self::replace`] does, and with [`ErrorKind::Failed`] if the key was already used or cancelled. After any
+    /// error, the payment may have been made, or may still be.
+    pub async fn cancel(&self, nonce: Nonce, options: SendOptions) -> Result<Receipt, Error> {
+        self.replace(nonce, Vec::new(), options).await
     }
 }

@@ -239,6 +239,8 @@ export class Account {
   /**
    * Sends a transaction in place of the pending one with this nonce. Its receipt proves that the other is never committed.
    *
+   * If the other has already made the same payment with the same idempotency key, its receipt is returned as `repeated`.
+   *
    * Throws the errors of {@link send}, and `NeverCommitted` if another transaction, usually the pending one, was committed first. If an
    * earlier nonce is missing, it throws `OutcomeUnknown` as soon as a node has accepted the replacement, which then waits.
    */
@@ -247,11 +249,14 @@ export class Account {
   }
 
   /**
-   * Cancels the pending transaction with this nonce, by replacing it with one that has no effect.
+   * Cancels the pending transaction with this nonce, by replacing it with one that pays nothing.
    *
-   * Throws the errors of {@link replace}. After any error, the pending transaction may be committed, or may still be.
+   * The option `idempotencyKey` cancels that key too, for good. No client can then make that payment with another nonce.
+   *
+   * Throws the errors of {@link replace}, and `TransactionFailed` if the key was already used or cancelled. After any error, the payment
+   * may have been made, or may still be.
    */
-  async cancel(nonce: number): Promise<Receipt> {
-    return this.replace(nonce, []);
+  async cancel(nonce: number, options: SendOptions = {}): Promise<Receipt> {
+    return this.replace(nonce, [], options);
   }
 }

@@ -29,6 +29,16 @@ test("a key that WebCrypto does not export pays once for each idempotency key", 
   assert.equal((await me.paymentStatus("INV-7")).status, "committed");
 });
 
+test("a replacement waits behind a gap, and a cancellation uses up a nonce and an idempotency key", async () => {
+  const [me, keyed] = [await funded(), { idempotencyKey: "INV-7" }];
+  await assert.rejects(me.replace(1, [steps.transfer({ to: admin, amount: unit("5") })]), { name: "OutcomeUnknown", nonce: 1 });
+  assert.ok((await me.cancel(0, keyed)).succeeded);
+  await assert.rejects(me.transfer(admin, unit("50"), keyed), { name: "IdempotencyConflict", reason: "cancelled" });
+  await assert.rejects(me.cancel(0), { name: "NeverCommitted" });
+  await me.transfer(admin, unit("1"));
+  assert.equal((await me.balance(client.native)).decimal, "94");
+});
+
 test("errors have their class, reason and retry flags", async () => {
   const me = await funded();
   const [paid, failed] = await me.sendMany(["1", "1000"].map((amount) => ({ steps: [steps.transfer({ to: admin, amount: unit(amount) })] })));

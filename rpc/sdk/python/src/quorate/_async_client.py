@@ -556,15 +556,20 @@ class AsyncAccount:
     ) -> AsyncReceipt:
         """Sends a transaction in place of the pending one with this nonce. Its receipt proves that the other is never committed.
 
+        If the other has already made the same payment with the same idempotency key, its receipt is returned as `repeated`.
+
         Raises the errors of `send`, and `NeverCommitted` if another transaction, usually the pending one, was committed first. If an
         earlier nonce is missing, it raises `OutcomeUnknown` as soon as a node has accepted the replacement, which then waits.
         """
         payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
         return AsyncReceipt(self._client, await self._run("replace", {**vars(payment), "nonce": nonce}, co_signers))
 
-    async def cancel(self, nonce: int) -> AsyncReceipt:
-        """Cancels the pending transaction with this nonce, by replacing it with one that has no effect.
+    async def cancel(self, nonce: int, *, idempotency_key: str | None = None) -> AsyncReceipt:
+        """Cancels the pending transaction with this nonce, by replacing it with one that pays nothing.
 
-        Raises the errors of `replace`. After any error, the pending transaction may be committed, or may still be.
+        The `idempotency_key` is cancelled too, for good. No client can then make that payment with another nonce.
+
+        Raises the errors of `replace`, and `TransactionFailed` if the key was already used or cancelled. After any error, the payment
+        may have been made, or may still be.
         """
-        return await self.replace(nonce, [])
+        return await self.replace(nonce, [], idempotency_key=idempotency_key)

@@ -57,9 +57,32 @@ async fn a_payment_is_signed_again_only_if_the_cancellation_cannot_be_meant_for_
 }
 
 #[tokio::test]
+async fn a_payment_of_a_batch_that_gets_a_cancelled_nonce_is_signed_again() {
+    let node = ScriptedNode::start(Script::Cancelled { time_ms: 1, is_accepted: false });
+    let payment = (vec![steps::require_height_below(Height(99))], SendOptions::default());
+    let mut results = verifying(&node, Duration::from_secs(60)).send_many(vec![payment]).await.unwrap();
+    results.remove(0).unwrap();
+    assert_eq!(node.paid_nonces(), [1]);
+}
+
+#[tokio::test]
+async fn a_replacement_is_sent_although_its_key_was_paid_with_another_nonce() {
+    let node = ScriptedNode::start(Script::Honest);
+    let account = verifying(&node, Duration::from_secs(60));
+    let keyed = || SendOptions::idempotent("INV-7").unwrap();
+    let replace =
+        |nonce| account.replace(Nonce(nonce), vec![steps::require_height_below(Height(99))], keyed());
+    send(account.clone(), keyed()).await.unwrap();
+    assert!(replace(FIRST_NONCE).await.unwrap().repeated);
+    replace(FIRST_NONCE + 1).await.unwrap();
+    assert_eq!(node.paid_nonces(), [0, 1]);
+}
+
+#[tokio::test]
 async fn a_cancellation_that_loses_fails_and_takes_no_other_nonce() {
     let node = ScriptedNode::start(Script::Overtaken);
-    let error = verifying(&node, Duration::from_secs(60)).cancel(Nonce(FIRST_NONCE)).await.unwrap_err();
+    let account = verifying(&node, Duration::from_secs(60));
+    let error = account.cancel(Nonce(FIRST_NONCE), SendOptions::default()).await.unwrap_err();
     assert_eq!(error.kind(), ErrorKind::NeverCommitted, "{error}");
     assert!(node.payments().is_empty());
 }
