@@ -302,6 +302,8 @@ fn recorded_payment(
             reader.tip().height,
         )));
     };
-    // Clients of release 0.5.0 reject the proof of another sender's transaction. Without one, they verify the key's entry.
-    committed(reader, &found, prove && found.transaction.body().account == sender).map(Some)
+    // Clients of release 0.5.0 reject the proof of another sender's transaction, and that of a replacement, whose fingerprint
+    // they compute differently. Without a proof, they verify the key's entry.
+    let body = found.transaction.body();
+    committed(reader, &found, prove && body.account == sender && body.replacement_time().is_none()).map(Some)
 }

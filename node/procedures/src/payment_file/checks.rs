@@ -14,8 +14,9 @@ use quorate_types::state::AccountStatus;
 use quorate_types::{Amount, PublicKey};
 use std::time::{Duration, Instant};
 
-/// How long a run waits for the payer's pending transactions, which an interrupted run may have left.
-const PENDING_PATIENCE: Duration = Duration::from_secs(5);
+/// How long a run waits for the payer's pending transactions, which an interrupted run may have left. It exceeds the longest
+/// block interval.
+const PENDING_PATIENCE: Duration = Duration::from_secs(15);
 const PENDING_PAUSE: Duration = Duration::from_millis(50);
 
 impl PaymentFile {

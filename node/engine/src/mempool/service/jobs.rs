@@ -258,11 +258,12 @@ impl MempoolService {
         if is_replacement {
             self.withdraw_probes_of(account);
             self.links.metrics.pool_replaced.inc();
+        } else {
+            self.count_arrival(id, next);
         }
         if let Some(subject) = subject {
             self.decisions.push(id, subject, &self.pool);
         }
-        self.count_arrival(id, next);
         self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
         transaction_trace::tell(&displaced, "displaced", None);
         // Logged only at powers of two, so that a flood does not fill the log.
