@@ -1,15 +1,24 @@
 //! The operator's explicit changes to the imported state.
 
-use crate::error::{ImportError, Result};
+use crate::error::{ImportError, Result, invalid};
+use crate::kinds::{HIGHEST_NONCE, Kind, is_taken, misfit_of_code};
 use crate::values::{self, HexBytes, Quantity};
 use crate::work::{Account, Work};
 use quorate_input::FileKind;
 use quorate_types::{Address, Word};
 use serde::Deserialize;
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs::File;
 use std::path::Path;
+
+/// The names that stand for all accounts with one kind of misfit. Any member of the source chain can create more of these accounts
+/// than a file can list, even in its last block.
+const GROUPS: [(&str, Kind); 3] = [
+    ("reserved_address", Kind::ReservedAddress),
+    ("code_size", Kind::CodeSize),
+    ("delegation", Kind::Delegation),
+];
 
 /// New values for an account. Its nonce stays, so that its old transactions remain invalid.
 #[derive(Clone, Debug, Deserialize)]
@@ -24,6 +33,7 @@ pub(crate) struct Replacement {
 pub struct Choices {
     /// An account without a replacement is dropped.
     pub(crate) replacements: BTreeMap<Address, Option<Replacement>>,
+    groups: BTreeMap<Kind, Option<Replacement>>,
     pub(crate) allowlist: Option<BTreeSet<Address>>,
 }
 
@@ -32,21 +42,25 @@ fn read(path: &Path) -> Result<String> {
     text.map_err(|error| ImportError::file(path, error))
 }
 
-fn parse_replacements(text: &str) -> Result<BTreeMap<Address, Option<Replacement>>, String> {
+fn parse_replacements(text: &str) -> Result<Choices, String> {
     let fields: BTreeMap<String, Value> =
         quorate_input::json::parse(text, FileKind::GENESIS).map_err(|error| error.to_string())?;
-    let mut replacements = BTreeMap::new();
+    let mut choices = Choices::default();
     for (name, value) in fields {
-        let address = name.parse().map_err(|error| format!("{name:?}: {error}"))?;
         if !value.is_null() && value.as_object().is_none_or(serde_json::Map::is_empty) {
             return Err(format!("{name}: expected null, or an object with `balance` or `code`"));
         }
         let replacement = serde_json::from_value(value).map_err(|error| format!("{name}: {error}"))?;
-        if replacements.insert(address, replacement).is_some() {
+        if let Some((_, kind)) = GROUPS.iter().find(|(group, _)| *group == name) {
+            choices.groups.insert(*kind, replacement);
+            continue;
+        }
+        let address = name.parse().map_err(|error| format!("{name:?}: {error}"))?;
+        if choices.replacements.insert(address, replacement).is_some() {
             return Err(format!("{name} occurs twice. Keep only one"));
         }
     }
-    Ok(replacements)
+    Ok(choices)
 }
 
 fn parse_allowlist(text: &str) -> Result<BTreeSet<Address>, String> {
@@ -63,7 +77,7 @@ fn parse_allowlist(text: &str) -> Result<BTreeSet<Address>, String> {
 }
 
 impl Choices {
-    /// Reads a JSON file of replacements by address, and a Besu permissions file with `accounts-allowlist`.
+    /// Reads a JSON file of replacements by address or group, and a Besu permissions file with `accounts-allowlist`.
     ///
     /// # Errors
     /// Fails if a file cannot be read or is invalid.
@@ -71,12 +85,33 @@ impl Choices {
         fn load<T>(path: &Path, parse: fn(&str) -> Result<T, String>) -> Result<T> {
             parse(&read(path)?).map_err(|cause| ImportError::file(path, quorate_types::text::shown(&cause)))
         }
-        Ok(Self {
-            replacements: replacements
-                .map(|path| load(path, parse_replacements))
-                .transpose()?
-                .unwrap_or_default(),
-            allowlist: allowlist.map(|path| load(path, parse_allowlist)).transpose()?,
+        let replaced = replacements.map(|path| load(path, parse_replacements)).transpose()?;
+        let allowlist = allowlist.map(|path| load(path, parse_allowlist)).transpose()?;
+        Ok(Self { allowlist, ..replaced.unwrap_or_default() })
+    }
+
+    /// Gives a group's replacement to those of its accounts that have none. Fails if a key that has sent transactions is dropped.
+    pub(crate) fn resolve(&mut self, work: &Work) -> Result<()> {
+        let mut misfit_codes = HashMap::new();
+        work.each("SELECT hash, code FROM codes", |row| {
+            if let Some(kind) = misfit_of_code(&row.get::<_, Vec<u8>>(1)?) {
+                misfit_codes.insert(Word(row.get(0)?), kind);
+            }
+            Ok(())
+        })?;
+        work.accounts(|Account { address, nonce, code_hash, .. }| {
+            let of_code = code_hash.and_then(|hash| misfit_codes.get(&hash).copied());
+            let misfit = if is_taken(address) { Some(Kind::ReservedAddress) } else { of_code };
+            if let Some(replacement) = misfit.and_then(|kind| self.groups.get(&kind)).cloned() {
+                self.replacements.entry(address).or_insert(replacement);
+            }
+            let is_key = misfit.map_or(code_hash.is_none(), |kind| kind == Kind::Delegation);
+            if is_key && (1..=HIGHEST_NONCE).contains(&nonce) && self.drops(address) {
+                return invalid(format!(
+                    "--replace drops {address}, so anybody could replay its old transactions. Replace its balance or code instead"
+                ));
+            }
+            Ok(())
         })
     }
 

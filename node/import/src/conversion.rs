@@ -2,9 +2,10 @@
 
 use crate::choices::Choices;
 use crate::error::{ImportError, Result, invalid};
+use crate::kinds::is_taken;
 use crate::progress::Progress;
 use crate::snapshot::Snapshot;
-use crate::survey::{Survey, is_taken};
+use crate::survey::Survey;
 use crate::work::{self, Work};
 use quorate_genesis::{Genesis, Inheritance, Predecessor};
 use quorate_types::codec::{List, Text, encode};

@@ -14,6 +14,7 @@
 mod choices;
 mod conversion;
 mod error;
+mod kinds;
 mod opcodes;
 mod progress;
 mod snapshot;

@@ -19,6 +19,7 @@ pub struct Snapshot {
     pub(crate) source_chain_id: Option<u64>,
     /// The block's time in the source's unit.
     pub(crate) timestamp: u64,
+    pub(crate) has_later_blocks: bool,
     pub(crate) has_private_state: bool,
     pub(crate) work: Work,
 }

@@ -110,6 +110,6 @@ pub(crate) fn verify(work: &Work, expected: Option<Word>, progress: &Progress<'_
     invalid(format!(
         "the state that was read has the state root {root}, but the source block has {expected}. {place}. A dump omits \
          every key that the node has not recorded with --cache.preimages. In that case, use --trace-from. With \
-         --trace-from, check that the file is this chain's genesis file"
+         --trace-from, check that the file is this chain's genesis file. If it is, delete the work file"
     ))
 }

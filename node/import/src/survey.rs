@@ -2,14 +2,11 @@
 
 use crate::choices::Choices;
 use crate::error::{Result, invalid};
-use crate::opcodes::{
-    self, BASEFEE, BLOCKHASH, COINBASE, GASPRICE, NUMBER, PREVRANDAO, SELFDESTRUCT, TIMESTAMP,
-};
+use crate::kinds::{Kind, is_taken, kinds_of_account, kinds_of_code};
 use crate::snapshot::Snapshot;
-use crate::work::Account;
 use alloy_primitives::U256;
-use quorate_types::contracts::{CODE_SETTING_BYTES_MAX, ESCROW, PREINSTALLED, REGISTRY, SERVICE};
-use quorate_types::{Address, Amount, Word};
+use quorate_types::contracts::PREINSTALLED;
+use quorate_types::{Address, Amount};
 use serde::Serialize;
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -18,94 +15,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 pub(crate) const LISTED_MAX: usize = 1_000;
 /// The number of largest balances that are named if the sum of all balances is too large.
 const LARGEST_BALANCES: usize = 10;
-
-/// A kind of finding. Its name is in `--json` output.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "snake_case")]
-enum Kind {
-    Balance,
-    ReservedAddress,
-    CodeSize,
-    Delegation,
-    Nonce,
-    Unverified,
-    PrivateState,
-    ChainId,
-    Replaced,
-    AllKeys,
-    Preinstalled,
-    Precompile,
-    Selfdestruct,
-    Nanoseconds,
-    BlockNumber,
-    BlockHash,
-    BlockEnvironment,
-}
-
-impl Kind {
-    fn is_misfit(self) -> bool {
-        self <= Self::Nonce
-    }
-
-    const fn text(self) -> &'static str {
-        match self {
-            Self::Balance => {
-                "The sum of all native balances must fit in 128 bits (about 3.4e38 wei). Replace these balances"
-            }
-            Self::ReservedAddress => "Quorate reserves these addresses. Drop their accounts",
-            Self::CodeSize => "This code is larger than 131,072 bytes. Replace it, or drop the contract",
-            Self::Delegation => {
-                "These accounts have an EIP-7702 delegation, which would lock out their keys. Replace their code with 0x"
-            }
-            Self::Nonce => "These nonces are above 2^63, and could overflow. Drop their accounts",
-            Self::Unverified => {
-                "The state root was NOT compared with a block. To compare it, add --source URL --block 0"
-            }
-            Self::PrivateState => {
-                "The source is GoQuorum. Only its public state moves, and private contracts stay behind"
-            }
-            Self::ChainId => {
-                "The EVM chain id is not the source's, so wallets need new settings and earlier EIP-712 signatures may be invalid"
-            }
-            Self::Replaced => "--replace changes or drops these accounts",
-            Self::AllKeys => {
-                "Every imported key may send transactions, because allowlists and permissioning contracts do not move. To restrict them, add --accounts-allowlist"
-            }
-            Self::Preinstalled => {
-                "Quorate adds the CREATE2 factory and Multicall3 where the source lacks them"
-            }
-            Self::Precompile => {
-                "These contracts are at the addresses of precompiles, so their code will not run"
-            }
-            Self::Selfdestruct => {
-                "These contracts may use SELFDESTRUCT, which no longer deletes code or storage (EIP-6780)"
-            }
-            Self::Nanoseconds => {
-                "These contracts may read the block time, which was in nanoseconds and is now in seconds"
-            }
-            Self::BlockNumber => {
-                "These contracts may count time in blocks. Block numbers continue, but not at a fixed rate"
-            }
-            Self::BlockHash => {
-                "These contracts may use BLOCKHASH, which does not return the hashes of the source's blocks"
-            }
-            Self::BlockEnvironment => {
-                "These contracts may read the gas price, base fee or coinbase, which are 0, or PREVRANDAO, which is predictable"
-            }
-        }
-    }
-
-    const fn of_opcode(opcode: u8, counts_nanoseconds: bool) -> Option<Self> {
-        match opcode {
-            SELFDESTRUCT => Some(Self::Selfdestruct),
-            TIMESTAMP if counts_nanoseconds => Some(Self::Nanoseconds),
-            NUMBER => Some(Self::BlockNumber),
-            BLOCKHASH => Some(Self::BlockHash),
-            GASPRICE | COINBASE | PREVRANDAO | BASEFEE => Some(Self::BlockEnvironment),
-            _ => None,
-        }
-    }
-}
 
 /// A finding about the source chain, with the accounts that it concerns.
 #[derive(Clone, Debug, Serialize)]
@@ -153,40 +62,13 @@ impl Findings {
     }
 }
 
-/// Returns whether Quorate uses an address for another purpose.
-pub(crate) fn is_taken(address: Address) -> bool {
-    address.is_reserved() || [REGISTRY, ESCROW, SERVICE].contains(&address)
-}
-
-fn kinds_of_account(account: &Account) -> impl Iterator<Item = Kind> {
-    let is_contract = account.code_hash.is_some();
-    let is_empty =
-        account.nonce == 0 && account.balance.is_zero() && !is_contract && account.storage_root.is_none();
-    let is_precompile = matches!(Word::from(account.address).to_u128(), Some(0x01..=0x11 | 0x100));
-    let checks = [
-        (Kind::Balance, account.balance > U256::from(u128::MAX)),
-        (Kind::ReservedAddress, is_taken(account.address) && !is_empty),
-        (Kind::Nonce, account.nonce > 1 << 63),
-        (Kind::Precompile, is_precompile && is_contract),
-    ];
-    checks.into_iter().filter_map(|(kind, applies)| applies.then_some(kind))
-}
-
-fn kinds_of_code(code: &[u8], counts_nanoseconds: bool) -> BTreeSet<Kind> {
-    let opcodes = opcodes::reachable(code).into_iter();
-    let mut kinds: BTreeSet<_> =
-        opcodes.filter_map(|opcode| Kind::of_opcode(opcode, counts_nanoseconds)).collect();
-    kinds.extend((code.len() > CODE_SETTING_BYTES_MAX).then_some(Kind::CodeSize));
-    kinds.extend(code.starts_with(&[0xef, 0x01, 0x00]).then_some(Kind::Delegation));
-    kinds
-}
-
 impl Snapshot {
-    /// Examines the state as it is after the operator's choices.
+    /// Examines the state as it is after the operator's choices, which gain a replacement for each account of a replaced group.
     ///
     /// # Errors
-    /// Fails if the work file cannot be read, or if a replacement names an account that the source does not have.
-    pub fn survey(&self, choices: &Choices) -> Result<Survey> {
+    /// Fails if the work file cannot be read, or if a replacement names an unknown account or would allow a replay.
+    pub fn survey(&self, choices: &mut Choices) -> Result<Survey> {
+        choices.resolve(&self.work)?;
         let mut findings = self.general_findings(choices)?;
         let mut survey = Survey::default();
         let mut supply = U256::ZERO;
@@ -240,6 +122,7 @@ impl Snapshot {
         let mut findings = Findings::default();
         let checks = [
             (Kind::Unverified, self.block_hash.is_none()),
+            (Kind::LaterBlocks, self.has_later_blocks),
             (Kind::PrivateState, self.has_private_state),
             (Kind::ChainId, self.source_chain_id.is_some_and(|id| id != self.evm_chain_id)),
             (Kind::AllKeys, choices.allowlist.is_none()),

@@ -59,7 +59,7 @@ impl TryFrom<Quantity> for Count {
 }
 
 /// A hash, or the key or value of a storage slot.
-#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(try_from = "String")]
 pub(crate) struct HexWord(pub(crate) Word);
 

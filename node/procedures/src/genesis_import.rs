@@ -38,7 +38,7 @@ pub struct Plan {
     pub replacements: Option<PathBuf>,
     /// A Besu permissions file that lists the only keys which may send transactions.
     pub allowlist: Option<PathBuf>,
-    /// The contract mode.
+    /// The contract mode, which must not be `off`.
     pub mode: ContractMode,
     /// The limit on a contract's code in bytes. By default, it is the size of the largest imported code, and at least 24,576.
     pub code_bytes: Option<u32>,
@@ -69,7 +69,8 @@ pub struct Report {
 pub fn describe(notice: &Notice) -> String {
     let addresses = notice.addresses.iter().take(SHOWN_ADDRESSES).map(|address| format!("\n  {address}"));
     let further = notice.count.saturating_sub(SHOWN_ADDRESSES as u64);
-    let further = (further > 0).then(|| format!("\n  and {further} more, which --dry-run --json lists"));
+    let further =
+        (further > 0).then(|| format!("\n  and {further} more. --dry-run --json lists up to 1,000"));
     let end = if notice.count > 0 { ":" } else { "." };
     format!("{}{end}{}", notice.text, addresses.chain(further).collect::<String>())
 }
@@ -94,7 +95,13 @@ impl Plan {
     /// Returns the document of the same chain without the import.
     fn plain(&self, cards: &[Card], evm_chain_id: u64, time: TimestampMs) -> Result<Genesis, Error> {
         let contracts = ContractSettings::new(self.mode, evm_chain_id);
-        let (cards, roles) = (cards.to_vec(), self.roles.clone());
+        if !contracts.is_enabled() {
+            // Enabling them later would overwrite the source's own code at a preinstalled address (C3).
+            return reject("an imported chain must start with contracts. Use --contracts open or deployers");
+        }
+        // The order of the admins is part of the state, and so of the chain id.
+        let (cards, mut roles) = (cards.to_vec(), self.roles.clone());
+        roles.sort_by_key(|account| account.address);
         let plain = match Genesis::merge_with_contracts(
             cards,
             roles,
@@ -115,10 +122,10 @@ impl Plan {
     }
 
     fn examine(&self, source: &Source, user: &dyn User) -> Result<(Snapshot, Choices, Report), Error> {
-        let choices =
+        let mut choices =
             Choices::load(self.replacements.as_deref(), self.allowlist.as_deref()).map_err(Error::other)?;
         let snapshot = source.read(&|line| user.progress(line)).map_err(Error::other)?;
-        let survey = snapshot.survey(&choices).map_err(Error::other)?;
+        let survey = snapshot.survey(&mut choices).map_err(Error::other)?;
         let needed = u32::try_from(survey.largest_code_bytes.max(CODE_BYTES_MAX)).unwrap_or(u32::MAX);
         let code_bytes_max = self.code_bytes.unwrap_or(needed);
         if code_bytes_max < needed && survey.misfits.is_empty() {
@@ -199,4 +206,56 @@ pub fn refuse_misfits(survey: &Survey) -> Result<(), Error> {
          {{\"0x…\": null}} drops it",
         misfits.join("\n")
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::genesis::check;
+    use quorate_types::state::Roles;
+    use quorate_types::{Address, Amount};
+    use tempfile::TempDir;
+
+    /// Creates a validator and an empty source chain in a new directory.
+    fn prepare() -> (TempDir, Source, Plan) {
+        let home = TempDir::new().unwrap();
+        let (keys, state) = (home.path().join("bank"), home.path().join("source.json"));
+        crate::node::create_validator(&keys, "bank", "127.0.0.1:26601", None).unwrap();
+        std::fs::write(&state, r#"{"config": {"chainId": 4242}, "alloc": {}}"#).unwrap();
+        let mut source = Source::default();
+        source.state = Some(state);
+        let cards = vec![keys.join("card.json")];
+        (home, source, Plan { cards, name: "moved".to_owned(), mode: ContractMode::Open, ..Plan::default() })
+    }
+
+    #[test]
+    fn the_order_of_the_roles_does_not_change_the_chain_id() {
+        let (home, source, mut plan) = prepare();
+        for byte in [1, 2] {
+            let member = GenesisAccount::member(Address([byte; 20]).account(), Amount(0));
+            plan.roles.push(GenesisAccount { roles: Roles::ADMIN, ..member });
+        }
+        let (first, _) = plan.import(&source, &home.path().join("first.json"), &()).unwrap();
+        plan.roles.reverse();
+        let (second, _) = plan.import(&source, &home.path().join("second.json"), &()).unwrap();
+        assert_eq!(first.chain_id(), second.chain_id());
+    }
+
+    #[test]
+    fn contracts_cannot_start_off() {
+        let (home, source, mut plan) = prepare();
+        plan.mode = ContractMode::Off;
+        let error = plan.import(&source, &home.path().join("genesis.json"), &()).unwrap_err();
+        assert!(error.to_string().contains("must start with contracts"), "{error}");
+    }
+
+    #[test]
+    fn an_import_does_not_pass_as_a_disaster_recovery() {
+        let (home, source, plan) = prepare();
+        let out = home.path().join("genesis.json");
+        plan.import(&source, &out, &()).unwrap();
+        assert!(check(&out, &plan.cards, None, &()).is_ok());
+        let error = check(&out, &plan.cards, Some(home.path()), &()).err().unwrap();
+        assert!(error.to_string().contains("do not start a node"), "{error}");
+    }
 }

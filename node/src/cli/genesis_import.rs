@@ -44,7 +44,8 @@ pub(crate) struct ImportArgs {
     /// [default: the source's].
     #[arg(long, value_name = "ID", value_parser = chain_id_parser())]
     evm_chain_id: Option<u64>,
-    /// A JSON file that changes or drops accounts, such as {"0x…": {"balance": "1000", "code": "0x"}, "0x…": null}.
+    /// A JSON file that changes or drops accounts, such as {"0x…": {"balance": "1000", "code": "0x"}, "0x…": null}. The names
+    /// reserved_address, code_size and delegation stand for all accounts with that problem.
     #[arg(long, value_name = "FILE")]
     replace: Option<PathBuf>,
     /// Besu's permissions file. Only the keys in its accounts-allowlist may send transactions, and the chain is permissioned.
@@ -54,7 +55,7 @@ pub(crate) struct ImportArgs {
     /// several accounts.
     #[arg(long = "role", value_name = "ADDRESS=ROLE[,ROLE...]", value_parser = parse_roles)]
     roles: Vec<GenesisAccount>,
-    /// The contract mode with which the chain starts.
+    /// The contract mode with which the chain starts. It cannot be off.
     #[arg(long, value_name = "MODE", value_parser = mode_parser(), default_value = "open")]
     contracts: ContractMode,
     /// The limit on the size of a contract's code, up to 131072 bytes [default: the largest imported code, and at least 24576].

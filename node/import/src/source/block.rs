@@ -1,6 +1,6 @@
 //! A block of the source chain, as `eth_getBlockByNumber` returns it.
 
-use super::node::{Node, Reply, decode};
+use super::node::{Node, Reply, accept};
 use crate::error::{ImportError, Result, invalid};
 use crate::values::{Count, HexWord};
 use quorate_input::FileKind;
@@ -41,7 +41,7 @@ impl Block {
     pub(super) fn fetch_all(node: &Node, numbers: RangeInclusive<u64>) -> Result<Vec<Self>> {
         let calls: Vec<_> =
             numbers.clone().map(|number| (METHOD, json!([format!("{number:#x}"), false]))).collect();
-        let block = |(reply, number): (Reply, u64)| match decode::<Option<Self>>(
+        let block = |(reply, number): (Reply<Option<Self>>, u64)| match accept(
             reply,
             METHOD,
             "Check that --source is an Ethereum JSON-RPC port",
@@ -51,7 +51,7 @@ impl Block {
                 "the source node does not have block {number}. Check --block, and that the node is in sync"
             )),
         };
-        node.batch(&calls)?.into_iter().zip(numbers).map(block).collect()
+        node.batch::<Option<Self>>(&calls)?.into_iter().zip(numbers).map(block).collect()
     }
 
     /// Reads a saved block, with or without the JSON-RPC response around it.

@@ -13,6 +13,7 @@ use crate::values::{self, Count, HexBytes, HexWord, Quantity};
 use crate::work::{Account, AccountRow, Work};
 use quorate_input::FileKind;
 use quorate_types::text::shown;
+use quorate_types::{Address, Word};
 use serde::de::{self, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::Value;
 use std::fs::File;
@@ -28,8 +29,6 @@ pub(super) struct Document {
     pub(super) is_genesis: bool,
     /// The `config` of a genesis file.
     pub(super) config: Value,
-    /// The number of a genesis block.
-    pub(super) number: u64,
     /// The time of a genesis block.
     pub(super) timestamp: u64,
     /// The position of the next page of a dump.
@@ -177,6 +176,7 @@ impl Reader<'_> {
         let mut is_account = !is_top;
         let mut account = Account::default();
         let mut code = HexBytes::default();
+        let mut address_hash = None;
         while let Some(field) = map.next_key::<String>()? {
             // Besu ignores the case of field names.
             let field = field.to_ascii_lowercase();
@@ -188,6 +188,7 @@ impl Reader<'_> {
                 "root" => account.claimed_root = Some(map.next_value::<HexWord>()?.0),
                 "storage" => map.next_value_seed(Object { reader: self, kind: Kind::Storage(row) })?,
                 "address" if is_top => name = map.next_value()?,
+                "key" if is_top => address_hash = Some(map.next_value::<HexWord>()?.0),
                 _ if is_top => self.document_field(&field, &mut map)?,
                 _ => map.next_value::<IgnoredAny>().map(drop)?,
             }
@@ -199,8 +200,13 @@ impl Reader<'_> {
         if self.work.next_row().map_err(de::Error::custom)? != row {
             return Err(de::Error::custom("an account contains other accounts"));
         }
-        account.address =
-            name.as_deref().and_then(values::address).ok_or_else(|| de::Error::custom(NO_ADDRESS))?;
+        // GoQuorum and older releases of geth omit the address 0 from its line.
+        let zero = || {
+            Some(Address([0; 20]))
+                .filter(|zero| address_hash.is_none_or(|hash| hash == Word::keccak(&zero.0)))
+        };
+        let address = name.as_deref().map_or_else(zero, values::address);
+        account.address = address.ok_or_else(|| de::Error::custom(NO_ADDRESS))?;
         self.document.has_state = true;
         self.report(row);
         self.work.add_account(&account, &code.0).map_err(de::Error::custom)
@@ -212,7 +218,6 @@ impl Reader<'_> {
             "alloc" | "accounts" => map.next_value_seed(Object { reader: self, kind: Kind::Accounts })?,
             "result" => map.next_value_seed(Object { reader: self, kind: Kind::Top })?,
             "config" => self.document.config = map.next_value()?,
-            "number" => self.document.number = map.next_value::<Option<Count>>()?.unwrap_or_default().0,
             "timestamp" => self.document.timestamp = map.next_value::<Option<Count>>()?.unwrap_or_default().0,
             "next" => self.document.next = map.next_value()?,
             "error" => self.document.error = map.next_value::<Option<Value>>()?.as_ref().map(message_of),

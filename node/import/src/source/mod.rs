@@ -57,7 +57,9 @@ impl Source {
             Some((node, number)) => Some(Block::fetch(node, number)?),
             None => self.header.as_deref().map(Block::load).transpose()?,
         };
-        let chain_id = node.map(|(node, _)| chain_id_of(node)).transpose()?.flatten();
+        // A chain from before EIP-155 has no id.
+        let chain_id = node.map_or(Ok(None), |(node, _)| optional_number(node, "eth_chainId"))?;
+        let latest = node.map_or(Ok(None), |(node, _)| optional_number(node, "eth_blockNumber"))?;
         let version =
             node.and_then(|(node, _)| node.call::<String>("web3_clientVersion", json!([]), "").ok());
         let (work, document) = self.read_state(node.map(|(node, _)| node).zip(block.as_ref()), progress)?;
@@ -80,12 +82,13 @@ impl Source {
         }
         let is_quorum = version.is_some_and(|version| version.to_lowercase().contains("quorum"));
         Ok(Snapshot {
-            block: block.as_ref().map_or(document.number, |block| block.number.0),
+            block: block.as_ref().map_or(0, |block| block.number.0),
             block_hash: block.as_ref().map(|block| block.hash.0),
             state_root: verified?,
             evm_chain_id,
             source_chain_id,
             timestamp: block.map_or(document.timestamp, |block| block.timestamp.0),
+            has_later_blocks: latest > node.map(|(_, number)| number),
             has_private_state: is_quorum || document.setting("isQuorum") == Some(&json!(true)),
             work,
         })
@@ -114,10 +117,10 @@ impl Source {
     }
 }
 
-/// Returns the node's EVM chain id, which a chain from before EIP-155 lacks.
-fn chain_id_of(node: &Node) -> Result<Option<u64>> {
-    match node.call::<Option<Count>>("eth_chainId", json!([]), "") {
+/// Returns the result of a method without parameters, or `None` if the node has none.
+fn optional_number(node: &Node, method: &'static str) -> Result<Option<u64>> {
+    match node.call::<Option<Count>>(method, json!([]), "") {
         Err(ImportError::Refused { .. }) => Ok(None),
-        id => Ok(id?.map(|id| id.0)),
+        number => Ok(number?.map(|number| number.0)),
     }
 }

@@ -2,12 +2,14 @@
 
 use crate::error::{ImportError, Result};
 use quorate_types::text::shown;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::io::{BufReader, Read};
 use std::time::Duration;
 
-/// Maximum size of a response that is held in memory, in bytes. A page of a dump is streamed, and has no limit.
+/// Maximum size of the response to a batch, in bytes. A single call has no limit, because any member of the source chain could
+/// exceed it with one block or contract. Only the needed fields of its result are kept.
 pub(crate) const RESPONSE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The time that one request may take. A node needs minutes to dump a large contract.
@@ -19,7 +21,13 @@ type Transport = Box<dyn Fn(&Value) -> Result<Box<dyn Read>>>;
 pub(crate) struct Node(pub(crate) Transport);
 
 /// The result of a call, or the node's error message.
-pub(crate) type Reply = Result<Value, String>;
+pub(crate) type Reply<T = Value> = Result<T, String>;
+
+#[derive(Deserialize)]
+struct Response<T> {
+    result: Option<T>,
+    error: Option<Value>,
+}
 
 fn request(id: usize, method: &str, params: &Value) -> Value {
     json!({ "jsonrpc": "2.0", "id": id, "method": method, "params": params })
@@ -31,23 +39,26 @@ pub(super) fn message_of(error: &Value) -> String {
     shown(message.trim_end_matches('.')).chars().take(500).collect()
 }
 
-fn reply_of(response: &mut Value) -> Reply {
-    match response.get_mut("result") {
-        Some(result) => Ok(result.take()),
-        None => Err(message_of(&response["error"])),
-    }
+fn unexpected(error: serde_json::Error) -> String {
+    message_of(&json!({ "message": format!("unexpected result: {error}") }))
 }
 
-/// Decodes the result of a call. `advice` is the next step if the call has failed.
+fn typed<T: DeserializeOwned>(result: Value) -> Reply<T> {
+    serde_json::from_value(result).map_err(unexpected)
+}
+
+/// Returns the result of a call. `advice` is the next step if the call has failed.
+pub(super) fn accept<T>(reply: Reply<T>, method: &'static str, advice: &'static str) -> Result<T> {
+    reply.map_err(|message| ImportError::Refused { method, message, advice })
+}
+
+/// Decodes the result of a call in a batch of several methods, and fails like [`accept`].
 pub(super) fn decode<T: DeserializeOwned>(
     reply: Reply,
     method: &'static str,
     advice: &'static str,
 ) -> Result<T> {
-    let unexpected =
-        |error: serde_json::Error| message_of(&json!({ "message": format!("unexpected result: {error}") }));
-    let decoded = reply.and_then(|result| serde_json::from_value(result).map_err(unexpected));
-    decoded.map_err(|message| ImportError::Refused { method, message, advice })
+    accept(reply.and_then(typed), method, advice)
 }
 
 impl Node {
@@ -78,47 +89,45 @@ impl Node {
         (self.0)(&request(0, method, params))
     }
 
-    fn exchange(&self, request: &Value) -> Result<Value> {
-        let mut body = (self.0)(request)?.take(RESPONSE_BYTES_MAX);
-        serde_json::from_reader(BufReader::new(&mut body)).map_err(|error| {
-            ImportError::Node(match body.limit() {
-                0 => format!("a response is longer than {RESPONSE_BYTES_MAX} bytes"),
-                _ => format!("a response is not complete JSON ({error})"),
-            })
-        })
+    fn reply<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<Reply<T>> {
+        match serde_json::from_reader::<_, Response<T>>(BufReader::new(self.stream(method, params)?)) {
+            Ok(Response { result: Some(result), .. }) => Ok(Ok(result)),
+            Ok(Response { error: Some(error), .. }) => Ok(Err(message_of(&error))),
+            Ok(_) => Ok(typed(Value::Null)),
+            Err(error) if error.is_data() => Ok(Err(unexpected(error))),
+            Err(error) => Err(ImportError::Node(format!("a response is not complete JSON ({error})"))),
+        }
     }
 
-    fn reply(&self, method: &str, params: &Value) -> Result<Reply> {
-        Ok(reply_of(&mut self.exchange(&request(0, method, params))?))
-    }
-
-    pub(crate) fn call<T: DeserializeOwned>(
+    pub(super) fn call<T: DeserializeOwned>(
         &self,
         method: &'static str,
         params: Value,
         advice: &'static str,
     ) -> Result<T> {
-        decode(self.reply(method, &params)?, method, advice)
+        accept(self.reply(method, &params)?, method, advice)
+    }
+
+    /// Returns the responses to a batch in any order, or `None` if the batch has failed.
+    fn try_batch(&self, calls: &[(&str, Value)]) -> Option<Vec<Value>> {
+        let requests = calls.iter().enumerate().map(|(id, (method, params))| request(id, method, params));
+        let body = (self.0)(&requests.collect()).ok()?;
+        serde_json::from_reader(BufReader::new(body.take(RESPONSE_BYTES_MAX))).ok()
     }
 
     /// Sends calls as one batch, and returns their replies in order. Nodes limit the size of batches and of their responses, so
     /// a call that fails is repeated alone.
-    pub(super) fn batch(&self, calls: &[(&str, Value)]) -> Result<Vec<Reply>> {
+    pub(crate) fn batch<T: DeserializeOwned>(&self, calls: &[(&str, Value)]) -> Result<Vec<Reply<T>>> {
         let mut results = vec![None; calls.len()];
-        let requests = calls.iter().enumerate().map(|(id, (method, params))| request(id, method, params));
-        if !calls.is_empty()
-            && let Ok(Value::Array(responses)) = self.exchange(&requests.collect())
-        {
-            for mut response in responses {
-                let id = response["id"].as_u64().and_then(|id| usize::try_from(id).ok());
-                if let Some(result) = id.and_then(|id| results.get_mut(id)) {
-                    *result = reply_of(&mut response).ok();
-                }
+        for mut response in self.try_batch(calls).unwrap_or_default() {
+            let id = response["id"].as_u64().and_then(|id| usize::try_from(id).ok());
+            if let Some(result) = id.and_then(|id| results.get_mut(id)) {
+                *result = response.get_mut("result").map(Value::take);
             }
         }
         let complete = |(result, (method, params)): (Option<Value>, &(&str, Value))| match result {
-            Some(result) => Ok(Ok(result)),
-            None => self.reply(method, params),
+            Some(result) => Ok(typed::<T>(result)),
+            None => self.reply::<T>(method, params),
         };
         results.into_iter().zip(calls).map(complete).collect()
     }

@@ -5,14 +5,17 @@
 
 use super::block::Block;
 use super::formats::{self, Document};
-use super::node::{Node, decode};
+use super::node::{Node, accept};
 use crate::error::{ImportError, Result};
 use crate::progress::Progress;
-use crate::values::{self, HexBytes};
+use crate::values::{self, HexBytes, HexWord};
 use crate::work::Work;
 use quorate_types::{Address, Word};
 use rusqlite::params;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The name of the position in the work file. Its value is the number and the hash of the last block that was traced.
@@ -29,6 +32,28 @@ const SYSTEM_SLOTS: [(&str, u128); 4] = [
     ("00000961ef480eb55e80d19ad83579a64c007002", 4),
     ("0000bbddc7ce488642fb579f8b00f3a590007251", 4),
 ];
+
+/// The accounts that a transaction has changed, by their addresses.
+type Changes = BTreeMap<String, Changed>;
+
+#[derive(Deserialize)]
+struct Changed {
+    storage: Option<BTreeMap<HexWord, IgnoredAny>>,
+}
+
+#[derive(Deserialize)]
+struct Prestate {
+    pre: Changes,
+    post: Changes,
+}
+
+/// The trace of one transaction, which has the field of its [`Tracer`] unless tracing has failed.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Trace {
+    state_diff: Option<Changes>,
+    result: Option<Prestate>,
+}
 
 #[derive(Clone, Copy)]
 enum Tracer {
@@ -50,20 +75,22 @@ impl Tracer {
     }
 
     /// Returns the changes of each transaction in these blocks.
-    fn trace(self, node: &Node, blocks: &[&Block]) -> Result<Vec<Value>> {
+    fn trace(self, node: &Node, blocks: &[&Block]) -> Result<Vec<Changes>> {
         let calls: Vec<_> = blocks.iter().map(|block| self.call(block)).collect();
         let mut all = Vec::new();
-        for ((reply, &(method, _)), block) in node.batch(&calls)?.into_iter().zip(&calls).zip(blocks) {
-            let field = if matches!(self, Self::StateDiff) { "stateDiff" } else { "result" };
-            let traces = decode::<Option<Vec<Value>>>(reply, method, ADVICE)?.unwrap_or_default();
-            let changes = traces.into_iter().filter_map(|mut trace| trace.get_mut(field).map(Value::take));
-            let changes: Vec<_> = changes.filter(Value::is_object).collect();
+        let replies = node.batch::<Option<Vec<Trace>>>(&calls)?;
+        for ((reply, &(method, _)), block) in replies.into_iter().zip(&calls).zip(blocks) {
+            let mut traces = accept(reply, method, ADVICE)?.unwrap_or_default();
+            traces.retain(|trace| trace.state_diff.is_some() || trace.result.is_some());
             // Besu returns nothing for a block whose state it no longer has.
-            if changes.len() < block.transactions.len() {
+            if traces.len() < block.transactions.len() {
                 let message = format!("transactions of block {} are missing", block.number.0);
                 return Err(ImportError::Refused { method, message, advice: ADVICE });
             }
-            all.extend(changes);
+            for Trace { state_diff, result } in traces {
+                all.extend(state_diff);
+                all.extend(result.into_iter().flat_map(|Prestate { pre, post }| [pre, post]));
+            }
         }
         Ok(all)
     }
@@ -92,17 +119,23 @@ fn add(work: &Work, address: Address, key: &[u8]) -> Result<()> {
     Ok(insert.execute(params![address.0, key]).map(drop)?)
 }
 
-/// Records every address in a JSON value, and the keys in the `storage` of those that name a field.
+fn add_changes(work: &Work, changes: &Changes) -> Result<()> {
+    for (name, changed) in changes {
+        let Some(address) = values::address(name) else { continue };
+        add(work, address, &[])?;
+        for HexWord(key) in changed.storage.iter().flat_map(BTreeMap::keys) {
+            add(work, address, &key.0)?;
+        }
+    }
+    Ok(())
+}
+
+/// Records every string in a JSON value that is an address.
 fn add_all(work: &Work, value: &Value) -> Result<()> {
     match value {
         Value::String(text) => values::address(text).map_or(Ok(()), |address| add(work, address, &[])),
         Value::Array(items) => items.iter().try_for_each(|item| add_all(work, item)),
-        Value::Object(fields) => fields.iter().try_for_each(|(name, field)| {
-            let Some(address) = values::address(name) else { return add_all(work, field) };
-            add(work, address, &[])?;
-            let slots = field["storage"].as_object().into_iter().flatten();
-            slots.filter_map(|(key, _)| values::word(key)).try_for_each(|key| add(work, address, &key.0))
-        }),
+        Value::Object(fields) => fields.values().try_for_each(|field| add_all(work, field)),
         _ => Ok(()),
     }
 }
@@ -152,7 +185,7 @@ pub(super) fn find(
     let document = add_genesis(genesis, work, progress)?;
     add_system_slots(node, last, work)?;
     let last = last.number.0;
-    let mut traced = last_traced(node, work)?.unwrap_or(document.number);
+    let mut traced = last_traced(node, work)?.unwrap_or(0);
     progress.show(&format!("tracing {} blocks, up to block {last}", last.saturating_sub(traced)));
     let mut known_tracer = None;
     while traced < last {
@@ -161,7 +194,7 @@ pub(super) fn find(
         for some in used.chunks(TRACES_PER_BATCH) {
             let tracer = known_tracer.map_or_else(|| Tracer::of(node, some[0]), Ok)?;
             known_tracer = Some(tracer);
-            tracer.trace(node, some)?.iter().try_for_each(|changes| add_all(work, changes))?;
+            tracer.trace(node, some)?.iter().try_for_each(|changes| add_changes(work, changes))?;
             progress.update(|| format!("tracing: block {} of {last}", some[0].number.0));
         }
         for block in &blocks {

@@ -94,7 +94,7 @@ pub(super) fn read(node: &Node, block: &Block, work: &Work, progress: &Progress<
         let keys = keys_after(work, &position)?;
         let Some(last) = keys.last() else { return Ok(()) };
         let calls: Vec<_> = keys.iter().flat_map(|key| calls(*key, block)).collect();
-        let mut replies = node.batch(&calls)?.into_iter();
+        let mut replies = node.batch::<Value>(&calls)?.into_iter();
         let mut reply = || replies.next().unwrap_or(Ok(Value::Null));
         for &Key { address, slot } in &keys {
             let Some(slot) = slot else {

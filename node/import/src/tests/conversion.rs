@@ -61,9 +61,10 @@ fn import(snapshot: Snapshot, choices: &Choices, admin: Address) -> Result<(Stat
     let plain =
         Genesis::merge_with_contracts(cards.clone(), roles, Parameters::default(), contracts, "moved", time)
             .unwrap();
-    let (survey, mut file) = (snapshot.survey(choices)?, Vec::new());
+    let mut choices = choices.clone();
+    let (survey, mut file) = (snapshot.survey(&mut choices)?, Vec::new());
     let source =
-        snapshot.write((choices, &survey), &plain, &[Setting::CodeBytesMax(50_000)], &mut file, &|_| {})?;
+        snapshot.write((&choices, &survey), &plain, &[Setting::CodeBytesMax(50_000)], &mut file, &|_| {})?;
     assert!(source.is_import());
     let inheritance = Inheritance::read(&source, &file[..]).unwrap();
     let genesis = Genesis::succeed(cards, source, Parameters::default(), "moved", time).unwrap();
@@ -121,7 +122,7 @@ fn every_misfit_is_listed_and_needs_an_explicit_replacement() {
         ("delegation", vec![delegated]),
         ("nonce", vec![old]),
     ];
-    let misfits = found(&snapshot.survey(&Choices::default()).unwrap().misfits);
+    let misfits = found(&snapshot.survey(&mut Choices::default()).unwrap().misfits);
     assert_eq!(misfits, expected.map(|(kind, addresses)| (kind.to_owned(), addresses)));
 
     let replacements = json!({
@@ -133,6 +134,39 @@ fn every_misfit_is_listed_and_needs_an_explicit_replacement() {
     assert_eq!((state.of(delegated), state.code_at(delegated)), (Some((3, 0, Roles::MEMBER)), None));
     assert_eq!([large, old, reserved, touched].map(|address| state.of(address)), [None; 4]);
     assert_eq!((state.storage(large, Word::from(1)), survey.slots), (Ok(Word::ZERO), 2));
+}
+
+#[test]
+fn one_replacement_covers_all_accounts_of_a_group() {
+    let [large, kept, delegated] = [1, 2, 3].map(|byte| Address([byte; 20]));
+    let (reserved, oversized) = (Address([0xff; 20]), json!({ "nonce": 1, "code": "00".repeat(131_073) }));
+    let snapshot = with_accounts([
+        (large, oversized.clone()),
+        (kept, oversized),
+        (delegated, json!({ "nonce": 3, "code": format!("0xef0100{}", "cc".repeat(20)) })),
+        (reserved, json!({ "balance": "1" })),
+        (REGISTRY, json!({ "balance": "1" })),
+    ]);
+    let mut replaying = choices(&json!({ "delegation": null }), None).unwrap();
+    assert!(failure(snapshot.survey(&mut replaying)).contains("replay"));
+
+    let replacements = json!({
+        "reserved_address": null, "code_size": null, "delegation": { "code": "0x" }, kept.to_string(): { "code": "0x00" },
+    });
+    let (state, _) = import(snapshot, &choices(&replacements, None).unwrap(), BANK).unwrap();
+    assert_eq!([large, reserved].map(|address| state.of(address)), [None; 2]);
+    assert_eq!([kept, delegated].map(|address| state.code_at(address)), [Some(vec![0]), None]);
+    assert_eq!(state.of(delegated), Some((3, 0, Roles::MEMBER)));
+    assert_eq!(state.of(REGISTRY), Some((1, 0, Roles::NONE)));
+}
+
+#[test]
+fn a_key_that_has_sent_transactions_cannot_be_dropped() {
+    let dropping = |address: Address| {
+        with_accounts([]).survey(&mut choices(&json!({ address.to_string(): null }), None).unwrap())
+    };
+    assert!(failure(dropping(BANK)).contains("replay"));
+    assert_eq!([CUSTOMER, CONTRACT].map(|address| dropping(address).unwrap().accounts), [2, 2]);
 }
 
 #[test]
@@ -172,15 +206,15 @@ fn a_mistake_in_the_choices_is_rejected() {
         assert!(choices(&wrong, None).is_err(), "{wrong}");
     }
     assert!(failure(choices(&json!({}), Some("nodes-allowlist = []"))).contains("accounts-allowlist"));
-    let absent = choices(&json!({ Address([1; 20]).to_string(): null }), None).unwrap();
-    assert!(failure(with_accounts([]).survey(&absent)).contains("no such account"));
+    let mut absent = choices(&json!({ Address([1; 20]).to_string(): null }), None).unwrap();
+    assert!(failure(with_accounts([]).survey(&mut absent)).contains("no such account"));
     assert!(failure(import(with_accounts([]), &Choices::default(), CONTRACT)).contains("is a contract"));
 }
 
 #[test]
 fn a_notice_counts_all_accounts_and_lists_the_first() {
     let contract = |index| (Address::from_word(Word::from(1_000 + index as u128)), json!({ "code": "0x40" }));
-    let survey = with_accounts((0..=LISTED_MAX).map(contract)).survey(&Choices::default()).unwrap();
+    let survey = with_accounts((0..=LISTED_MAX).map(contract)).survey(&mut Choices::default()).unwrap();
     let notice = survey.notices.last().unwrap();
     assert_eq!((notice.count, notice.addresses.len()), (LISTED_MAX as u64 + 1, LISTED_MAX));
 }

@@ -30,6 +30,19 @@ fn only_a_genesis_file_needs_no_block() {
 }
 
 #[test]
+fn a_line_without_an_address_is_the_account_of_address_0() {
+    let zero = Address([0; 20]);
+    let genesis = json!({ "config": { "chainId": 1 }, "alloc": { zero.to_string(): { "balance": "1" } } });
+    let root = read(genesis.to_string(), false).unwrap().state_root;
+    for line in
+        [json!({ "balance": "1" }), json!({ "balance": "1", "key": quorate_types::Word::keccak(&zero.0) })]
+    {
+        let message = failure(read(line.to_string(), true));
+        assert!(message.contains(&format!("was read has the state root {root}")), "{message}");
+    }
+}
+
+#[test]
 fn a_changed_missing_or_added_slot_is_found_in_its_contract() {
     let first = format!("{:#066x}", 0);
     let edits: [&dyn Fn(&mut Value); 3] = [

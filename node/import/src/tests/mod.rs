@@ -1,4 +1,5 @@
-//! `genesis.json` is written as Besu's manual shows it. `dump.jsonl` is what geth 1.17 dumps after `geth init` with that state.
+//! `genesis.json` is written as Besu's manual shows it, with a `number` that Besu ignores. `dump.jsonl` is what geth 1.17 dumps after
+//! `geth init` with that state.
 
 mod conversion;
 mod files;

@@ -1,9 +1,9 @@
 //! Reads from scripted nodes that respond in the documented formats of Besu and of geth 1.10, on which GoQuorum is based.
 
 use super::*;
-use crate::ImportError;
 use crate::progress::Progress;
 use crate::source::{Node, RESPONSE_BYTES_MAX};
+use crate::{Choices, ImportError};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use std::cell::{Cell, RefCell};
@@ -25,11 +25,14 @@ fn block(tag: &Value) -> Value {
 }
 
 fn besu(method: &str, params: &Value) -> Result<Value, &'static str> {
+    if method == "eth_getBlockByNumber" {
+        return Ok(block(&params[0]));
+    }
     let account = dumped().into_iter().find(|account| account["address"] == params[0]);
     let field = |name: &str| account.as_ref().and_then(|account| account.get(name).cloned());
     Ok(match method {
         "eth_chainId" => json!("0x1092"),
-        "eth_getBlockByNumber" => block(&params[0]),
+        "eth_blockNumber" => json!(format!("{LAST:#x}")),
         "trace_replayBlockTransactions" => {
             let mut storage = dumped()[2]["storage"].clone();
             // A later transaction has cleared this slot again.
@@ -151,6 +154,16 @@ fn an_import_that_is_cut_off_at_any_request_continues() {
 }
 
 #[test]
+fn a_block_that_is_not_the_last_is_noticed() {
+    let is_noticed = |block| {
+        let survey =
+            Scripted::new(goquorum, false).read(block).unwrap().survey(&mut Choices::default()).unwrap();
+        survey.notices.iter().any(|notice| notice.text.contains("later blocks"))
+    };
+    assert_eq!([LAST - 1, LAST].map(is_noticed), [true, false]);
+}
+
+#[test]
 fn goquorums_private_state_is_noticed() {
     assert!(Scripted::new(goquorum, false).read(LAST).unwrap().has_private_state);
 }
@@ -183,9 +196,12 @@ fn another_file_is_never_used_as_the_work_file() {
     assert_eq!(std::fs::read_to_string(&node.source.work).unwrap(), GENESIS);
 }
 
+/// The batch is cut off, and its call is repeated alone, where the size of a block's trace cannot prevent the import.
 #[test]
 fn an_endless_response_is_cut_off() {
-    let node = Node(Box::new(|_| Ok(Box::new(Cursor::new("[").chain(std::io::repeat(b' '))))));
-    let message = failure(node.call::<Value>("eth_chainId", json!([]), ""));
-    assert!(message.contains(&format!("longer than {RESPONSE_BYTES_MAX} bytes")), "{message}");
+    let node = Node(Box::new(|request| {
+        let padding = if request.is_array() { u64::MAX } else { RESPONSE_BYTES_MAX };
+        Ok(Box::new(std::io::repeat(b' ').take(padding).chain(Cursor::new(r#"{"result": 7}"#))))
+    }));
+    assert_eq!(node.batch::<u8>(&[("trace_replayBlockTransactions", json!([]))]).unwrap(), [Ok(7)]);
 }
