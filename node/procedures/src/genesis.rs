@@ -321,9 +321,15 @@ pub fn check(
             let found = imported.map(|state| Found::of(&genesis, state, false, false)).transpose()?;
             return Ok((genesis, found));
         }
+        (None, ..) if genesis.predecessor().is_some() => {
+            return reject(
+                "this genesis document claims to import an Ethereum chain, so no old ledger can confirm its state. If you \
+                 expected a disaster recovery, do not start a node from it",
+            );
+        }
         (None, ..) => {
             return reject(
-                "this genesis document is not for a successor chain after disaster recovery, so it can be checked only against \
+                "this genesis document is not for a successor chain, so it can be checked only against \
                  validator descriptors. Leave out --old and all other files",
             );
         }
