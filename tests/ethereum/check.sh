@@ -58,7 +58,7 @@ install_packages() {
 install_packages "$work"
 case $task in third-party | move | ponder) install_packages "$work/$task" ;; esac
 if [ "$task:${3:-}" = move:geth ]; then
-    version=$(awk '$2 == "github.com/ethereum/go-ethereum" { print $3 }' "$work/clients/go.mod")
+    version=$(awk '$1 == "github.com/ethereum/go-ethereum" { print $2 }' "$work/clients/go.mod")
     prefix=$target/tools/geth-${version#v}
     if [ ! -x "$prefix/geth" ]; then
         echo "== building geth $version"

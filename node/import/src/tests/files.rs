@@ -112,7 +112,8 @@ fn a_damaged_dump_is_rejected_or_has_the_same_state() {
     };
     let expected = slots(&read(DUMP, true).unwrap());
     let mut rejected = 0;
-    for _ in 0..300 {
+    let runs = std::env::var("QUORATE_FUZZ_RUNS").map_or(300, |runs| runs.parse().unwrap());
+    for _ in 0..runs {
         let mut dump = Vec::from(DUMP);
         let alphabet = b"{}[]\":,0123456789abcdefx \n\0\xff";
         dump[random(DUMP.len())] = alphabet[random(alphabet.len())];
@@ -121,5 +122,5 @@ fn a_damaged_dump_is_rejected_or_has_the_same_state() {
             Err(_) => rejected += 1,
         }
     }
-    assert!(rejected > 100, "{rejected}");
+    assert!(rejected > runs / 3, "{rejected}");
 }

@@ -808,6 +808,10 @@ export interface RegistrySettingsViewAnswer {
   explicit_consent: boolean;
   /** The name and version of the service that the chain runs, or `null`. */
   service: ServiceId | null;
+  /** The maximum size of a contract's code, in bytes. Init code may have twice that size. */
+  code_bytes_max: number;
+  /** The minimum time between two blocks that are not full, in milliseconds. */
+  block_interval_ms: number;
   /** The height of the block whose resulting state was read. */
   height: Height;
   /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
@@ -1694,17 +1698,19 @@ export interface TxStatusView {
   stuck_nonce: Nonce | null;
   /** The id of the transaction that used the nonce instead. */
   replaced_by: TransactionId | null;
+  /** The time by the sender's clock at which it made the replacement, if the reason is `replaced`. */
+  replaced_at_ms?: TimestampMs | null;
   /** The binary encoding of the transaction in hexadecimal, if `proof` is about another transaction or the account. */
   tx?: string | null;
   /** The proof of the transaction that used the nonce or, after an expiry, of the sender's account. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
 
-/** The status of a transaction. Only `committed` and `never` are final. - `committed`: The transaction is in a block. Its receipt states whether it succeeded. - `pending`: The transaction is in this node's mempool. - `never`: The transaction can never be committed. It is safe to make the payment with a new one, unless `replaced_by` has made it. - `unknown`: This node cannot tell. Another node may have the transaction, and it may still be committed. */
+/** The status of a transaction. Only `committed` and `never` are final. - `committed`: The transaction is in a block. Its receipt states whether it succeeded. - `pending`: The transaction is in this node's mempool. - `never`: The transaction can never be committed. It is safe to make the payment with a new one, unless `replaced_by` has made or cancelled it. - `unknown`: This node cannot tell. Another node may have the transaction, and it may still be committed. */
 export type TxState = "committed" | "pending" | "never" | "unknown";
 
-/** The cause of a transaction's status. Later releases may add causes. - `success`: The transaction is committed, and all its steps took effect. - `failed`: The transaction is committed, but one of its steps failed, so none took effect. - `queued`: The transaction is pending, and nothing is known to delay it. - `missing_nonce`: The transaction is pending, because an earlier nonce of its account has not been submitted. - `quota`: The transaction is pending, because the account's next transaction waits for its work quota. - `blocked`: The transaction is pending, because the account's next transaction is not valid in the current state. - `no_progress`: The transaction is pending, and the node has no quorum or is not up to date. - `expired`: The transaction can never be committed, because the chain has passed its `valid_until` height. - `nonce_used`: The transaction can never be committed, because another transaction has used its nonce. - `not_seen`: The status is unknown, because the transaction is neither in this node's ledger nor in its mempool. - `no_history`: The status is unknown. The nonce is used, but this node lacks the block or the index to tell by which transaction. - `same_content`: The status is unknown. A transaction with the same content and other signatures has used the nonce, and it may be the same payment. - `other`: A cause that this release does not know. */
-export type StatusReason = "success" | "failed" | "queued" | "missing_nonce" | "quota" | "blocked" | "no_progress" | "expired" | "nonce_used" | "not_seen" | "no_history" | "same_content" | "other";
+/** The cause of a transaction's status. Later releases may add causes. - `success`: The transaction is committed, and all its steps took effect. - `failed`: The transaction is committed, but one of its steps failed, so none took effect. - `queued`: The transaction is pending, and nothing is known to delay it. - `missing_nonce`: The transaction is pending, because an earlier nonce of its account has not been submitted. - `quota`: The transaction is pending, because the account's next transaction waits for its work quota. - `blocked`: The transaction is pending, because the account's next transaction is not valid in the current state. - `no_progress`: The transaction is pending, and the node has no quorum or is not up to date. - `expired`: The transaction can never be committed, because the chain has passed its `valid_until` height. - `nonce_used`: The transaction can never be committed, because another transaction has used its nonce. - `not_seen`: The status is unknown, because the transaction is neither in this node's ledger nor in its mempool. - `no_history`: The status is unknown. The nonce is used, but this node lacks the block or the index to tell by which transaction. - `same_content`: The status is unknown. A transaction with the same content and other signatures has used the nonce, and it may be the same payment. - `replaced`: The transaction can never be committed, because its sender has used the nonce for a replacement or a cancellation. - `other`: A cause that this release does not know. */
+export type StatusReason = "success" | "failed" | "queued" | "missing_nonce" | "quota" | "blocked" | "no_progress" | "expired" | "nonce_used" | "not_seen" | "no_history" | "same_content" | "replaced" | "other";
 
 /** The position and receipt of a committed transaction, as returned by `broadcast_tx_commit`. */
 export interface CommittedView {
@@ -2873,7 +2879,7 @@ export interface ContractReadRequest {
   from?: string | null;
   /** The native units that the call sends. */
   value?: string;
-  /** The gas limit. The default and the maximum are those of `eth_call`. */
+  /** The gas limit. The default and the maximum are 16,777,216. */
   gas?: number | null;
   /** The height of the block in whose resulting state the call runs. The default is the latest block. */
   height?: number | "latest";

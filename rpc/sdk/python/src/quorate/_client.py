@@ -421,7 +421,7 @@ class Account:
         - `Unavailable`: no node gave a valid response, or other processes used each nonce first until the timeout.
         - `Unverified`: a response could not be verified against the genesis document.
         - `TransactionFailed`: the transaction was committed, but a step failed, so none took effect. `reason` gives the cause.
-        - `NeverCommitted`: the transaction has expired.
+        - `NeverCommitted`: the transaction has expired or, with the reason `replaced`, its sender has replaced or cancelled it.
         - `OutcomeUnknown`: the transaction may have been committed, or may still be. Pass the error's `transaction` to `Client.status`.
         - `IdempotencyConflict`: the idempotency key was already used for other steps or, with the reason `cancelled`, was cancelled.
         - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
@@ -544,3 +544,33 @@ class Account:
         also fail with `InvalidInput`, `SignerFailed`, `NotFound`, `Rejected`, `Unavailable` or `Unverified`, as `send` does.
         """
         return cast("bool", self._run("skip_nonce", {"nonce": nonce}))
+
+    def replace(
+        self,
+        nonce: int,
+        steps: Sequence[api.StepInput],
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+        sponsor: AddressLike | None = None,
+        co_signers: Sequence[Signer] = (),
+    ) -> Receipt:
+        """Sends a transaction in place of the pending one with this nonce. Its receipt proves that the other is never committed.
+
+        If the other has already made the same payment with the same idempotency key, its receipt is returned as `repeated`.
+
+        Raises the errors of `send`, and `NeverCommitted` if another transaction, usually the pending one, was committed first. If an
+        earlier nonce is missing, it raises `OutcomeUnknown` as soon as a node has accepted the replacement, which then waits.
+        """
+        payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
+        return Receipt(self._client, self._run("replace", {**vars(payment), "nonce": nonce}, co_signers))
+
+    def cancel(self, nonce: int, *, idempotency_key: str | None = None) -> Receipt:
+        """Cancels the pending transaction with this nonce, by replacing it with one that pays nothing.
+
+        The `idempotency_key` is cancelled too, for good. No client can then make that payment with another nonce.
+
+        Raises the errors of `replace`, and `TransactionFailed` if the key was already used or cancelled. After any error, the payment
+        may have been made, or may still be.
+        """
+        return self.replace(nonce, [], idempotency_key=idempotency_key)

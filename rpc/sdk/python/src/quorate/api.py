@@ -895,6 +895,10 @@ class RegistrySettingsViewAnswer(TypedDict):
     """Whether an account consents to its organisation only explicitly, and not by its first transaction."""
     service: ServiceId | None
     """The name and version of the service that the chain runs, or `null`."""
+    code_bytes_max: int
+    """The maximum size of a contract's code, in bytes. Init code may have twice that size."""
+    block_interval_ms: int
+    """The minimum time between two blocks that are not full, in milliseconds."""
     height: Height
     """The height of the block whose resulting state was read."""
     timestamp_ms: TimestampMs
@@ -2619,7 +2623,7 @@ class TransactionAnswerAnswer(TypedDict):
 TxState: TypeAlias = Literal["committed", "pending", "never", "unknown"]
 
 
-StatusReason: TypeAlias = Literal["success", "failed", "queued", "missing_nonce", "quota", "blocked", "no_progress", "expired", "nonce_used", "not_seen", "no_history", "same_content", "other"]
+StatusReason: TypeAlias = Literal["success", "failed", "queued", "missing_nonce", "quota", "blocked", "no_progress", "expired", "nonce_used", "not_seen", "no_history", "same_content", "replaced", "other"]
 
 
 class CommittedView(TypedDict):
@@ -2655,6 +2659,8 @@ class TxStatusView(TypedDict):
     """The missing or blocked nonce that must be used before this transaction can be committed."""
     replaced_by: TransactionId | None
     """The id of the transaction that used the nonce instead."""
+    replaced_at_ms: NotRequired[TimestampMs | None]
+    """The time by the sender's clock at which it made the replacement, if the reason is `replaced`."""
     tx: NotRequired[str | None]
     """The binary encoding of the transaction in hexadecimal, if `proof` is about another transaction or the account."""
     proof: NotRequired[Proof | None]
