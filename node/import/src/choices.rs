@@ -2,7 +2,7 @@
 
 use crate::error::{ImportError, Result, invalid};
 use crate::kinds::{HIGHEST_NONCE, Kind, is_taken, misfit_of_code};
-use crate::values::{self, HexBytes, Quantity};
+use crate::values::{HexBytes, Quantity};
 use crate::work::{Account, Work};
 use quorate_input::FileKind;
 use quorate_types::{Address, Word};
@@ -35,6 +35,8 @@ pub struct Choices {
     pub(crate) replacements: BTreeMap<Address, Option<Replacement>>,
     groups: BTreeMap<Kind, Option<Replacement>>,
     pub(crate) allowlist: Option<BTreeSet<Address>>,
+    /// The wallets that get roles, which may also send.
+    pub(crate) with_roles: BTreeSet<Address>,
 }
 
 fn read(path: &Path) -> Result<String> {
@@ -55,7 +57,9 @@ fn parse_replacements(text: &str) -> Result<Choices, String> {
             choices.groups.insert(*kind, replacement);
             continue;
         }
-        let address = name.parse().map_err(|error| format!("{name:?}: {error}"))?;
+        let address = name.parse().map_err(|error| {
+            format!("{name:?}: {error}. Use an address, reserved_address, code_size or delegation")
+        })?;
         if choices.replacements.insert(address, replacement).is_some() {
             return Err(format!("{name} occurs twice. Keep only one"));
         }
@@ -69,11 +73,10 @@ fn parse_allowlist(text: &str) -> Result<BTreeSet<Address>, String> {
         #[serde(rename = "accounts-allowlist", alias = "accounts-whitelist")]
         accounts: Vec<String>,
     }
-    let Permissions { accounts } = toml::from_str(text).map_err(|error| error.message().to_owned())?;
-    accounts
-        .iter()
-        .map(|text| values::address(text).ok_or_else(|| format!("{text:?} is not an address")))
-        .collect()
+    let Permissions { accounts } = toml::from_str(text).map_err(|error| {
+        format!("expected TOML such as accounts-allowlist = [\"0x…\"]: {}", error.message())
+    })?;
+    accounts.iter().map(|text| text.parse().map_err(|error| format!("{text:?}: {error}"))).collect()
 }
 
 impl Choices {
@@ -88,6 +91,17 @@ impl Choices {
         let replaced = replacements.map(|path| load(path, parse_replacements)).transpose()?;
         let allowlist = allowlist.map(|path| load(path, parse_allowlist)).transpose()?;
         Ok(Self { allowlist, ..replaced.unwrap_or_default() })
+    }
+
+    /// Names the wallets that get roles, so that the survey can point out a mistyped one.
+    #[must_use]
+    pub fn with_roles(self, wallets: impl IntoIterator<Item = Address>) -> Self {
+        Self { with_roles: wallets.into_iter().collect(), ..self }
+    }
+
+    /// Returns whether the key of this address may send transactions.
+    pub(crate) fn admits(&self, address: Address) -> bool {
+        self.with_roles.contains(&address) || self.allowlist.as_ref().is_none_or(|all| all.contains(&address))
     }
 
     /// Gives a group's replacement to those of its accounts that have none. Fails if a key that has sent transactions is dropped.

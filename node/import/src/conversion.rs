@@ -63,9 +63,7 @@ impl Entries<'_> {
                 let entries = code_entries(hash, &choices.code(self.work, address, hash)?);
                 entries.iter().try_for_each(|(key, value)| self.add(key, value))?;
             }
-        } else if !is_preinstalled(address)
-            && choices.allowlist.as_ref().is_none_or(|all| all.contains(&address))
-        {
+        } else if !is_preinstalled(address) && choices.admits(address) {
             account.roles = account.roles | Roles::MEMBER;
         }
         if code_hash.is_some() || !is_preinstalled(address) {

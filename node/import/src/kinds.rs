@@ -28,6 +28,8 @@ pub(crate) enum Kind {
     ChainId,
     Replaced,
     AllKeys,
+    ExcludedKeys,
+    NewKeys,
     Preinstalled,
     Precompile,
     Selfdestruct,
@@ -72,6 +74,12 @@ impl Kind {
             Self::Replaced => "--replace changes or drops these accounts",
             Self::AllKeys => {
                 "Every imported key may send transactions, because allowlists and permissioning contracts do not move. To restrict them, add --accounts-allowlist"
+            }
+            Self::ExcludedKeys => {
+                "These keys have sent transactions, but are not on the allowlist, so they can no longer send"
+            }
+            Self::NewKeys => {
+                "These addresses get roles, but have no account on the source. Check that they are not mistyped"
             }
             Self::Preinstalled => {
                 "Quorate adds the CREATE2 factory and Multicall3 where the source lacks them"

@@ -87,7 +87,12 @@ impl Snapshot {
                     largest.pop_first();
                 }
             }
-            let Some(hash) = account.code_hash else { return Ok(()) };
+            let Some(hash) = account.code_hash else {
+                if account.nonce > 0 && !choices.admits(address) {
+                    findings.add(Kind::ExcludedKeys, Some(address));
+                }
+                return Ok(());
+            };
             survey.contracts += 1;
             missing.remove(&address);
             let kinds = match kinds_by_code.entry(hash) {
@@ -136,10 +141,16 @@ impl Snapshot {
             }
             findings.add(Kind::Replaced, Some(address));
         }
-        if let Some(address) = choices.allowlist.iter().flatten().find(|address| is_taken(**address)) {
-            return invalid(format!(
-                "Quorate reserves the address {address}. Remove it from --accounts-allowlist"
-            ));
+        let named: BTreeSet<_> = choices.allowlist.iter().flatten().chain(&choices.with_roles).collect();
+        for &address in named {
+            if is_taken(address) {
+                return invalid(format!(
+                    "Quorate reserves the address {address}. Remove it from --accounts-allowlist and --role"
+                ));
+            }
+            if self.work.row_of(address)?.is_none() {
+                findings.add(Kind::NewKeys, Some(address));
+            }
         }
         Ok(findings)
     }

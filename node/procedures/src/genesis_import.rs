@@ -59,7 +59,8 @@ pub struct Report {
     /// The new chain's EVM chain id.
     pub evm_chain_id: u64,
     /// The new chain's limit on a contract's code, in bytes.
-    pub code_bytes_max: u32,
+    #[serde(rename = "code_bytes_max")]
+    pub code_bytes: u32,
     /// The size of the state, and the findings about it.
     #[serde(flatten)]
     pub survey: Survey,
@@ -122,23 +123,21 @@ impl Plan {
     }
 
     fn examine(&self, source: &Source, user: &dyn User) -> Result<(Snapshot, Choices, Report), Error> {
-        let mut choices =
+        let choices =
             Choices::load(self.replacements.as_deref(), self.allowlist.as_deref()).map_err(Error::other)?;
+        let mut choices =
+            choices.with_roles(self.roles.iter().filter_map(|role| role.address.wallet_address()));
         let snapshot = source.read(&|line| user.progress(line)).map_err(Error::other)?;
         let survey = snapshot.survey(&mut choices).map_err(Error::other)?;
         let needed = u32::try_from(survey.largest_code_bytes.max(CODE_BYTES_MAX)).unwrap_or(u32::MAX);
-        let code_bytes_max = self.code_bytes.unwrap_or(needed);
-        if code_bytes_max < needed && survey.misfits.is_empty() {
+        let code_bytes = self.code_bytes.unwrap_or(needed);
+        if code_bytes < needed && survey.misfits.is_empty() {
             return reject(format!(
                 "the largest contract has {needed} bytes of code. Raise or omit --code-bytes-max"
             ));
         }
         let Snapshot { block, block_hash, state_root, evm_chain_id, .. } = snapshot;
-        Ok((
-            snapshot,
-            choices,
-            Report { block, block_hash, state_root, evm_chain_id, code_bytes_max, survey },
-        ))
+        Ok((snapshot, choices, Report { block, block_hash, state_root, evm_chain_id, code_bytes, survey }))
     }
 
     /// Reads and verifies the source, and reports on it without creating a chain. The report may have misfits.
@@ -168,7 +167,7 @@ impl Plan {
         let plain = self.plain(&cards, report.evm_chain_id, time)?;
         let settings = [
             Setting::ExplicitConsent(true),
-            Setting::CodeBytesMax(report.code_bytes_max),
+            Setting::CodeBytesMax(report.code_bytes),
             Setting::BlockIntervalMs(self.block_interval_ms),
         ];
         let show = |line: &str| user.progress(line);

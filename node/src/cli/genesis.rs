@@ -316,7 +316,14 @@ fn summary(genesis: &Genesis, accounts: usize, supply: u128, path: &Path) -> (Ro
         rows.push(("", format!("{} at {}, identity key {}", &*seat.name, &*card.address, seat.identity)));
     }
     let unit = Unit::native();
-    rows.push(("accounts", format!("{accounts}, holding {} in total", unit.count(Amount(supply)))));
+    let is_import = genesis.predecessor().is_some_and(Predecessor::is_import);
+    let total = unit.count(Amount(supply));
+    // An import adds system accounts, so their number would not be the source's.
+    rows.push(if is_import {
+        ("supply", total)
+    } else {
+        ("accounts", format!("{accounts}, holding {total} in total"))
+    });
     for account in genesis.accounts() {
         let (owner, balance) = (name(account.address), unit.count(account.balance));
         rows.push(("", format!("{owner} holds {balance}: {}", account.roles)));
@@ -328,7 +335,7 @@ fn summary(genesis: &Genesis, accounts: usize, supply: u128, path: &Path) -> (Ro
     };
     rows.push(("open", open.to_owned()));
     // No document names version 4, with which an imported chain starts (V3).
-    let version = if genesis.predecessor().is_some_and(Predecessor::is_import) { 4 } else { genesis.rules() };
+    let version = if is_import { 4 } else { genesis.rules() };
     rows.push(("protocol", format!("version {version}")));
     if let Some(settings) = genesis.contracts() {
         rows.push(("contracts", settings.mode.to_string()));

@@ -26,8 +26,8 @@ pub(crate) struct ImportArgs {
     /// --trace-from, it must be geth or GoQuorum, and supplies the state with debug_accountRange.
     #[arg(long, value_name = "URL", requires = "block")]
     source: Option<String>,
-    /// The number of the source's last block. The new chain continues with the next number.
-    #[arg(long, value_name = "NUMBER", requires = "source")]
+    /// The number of the source's last block, in decimal or with 0x. The new chain continues with the next number.
+    #[arg(long, value_name = "NUMBER", requires = "source", value_parser = parse_block)]
     block: Option<u64>,
     /// The source's genesis file. The command finds all addresses and storage keys in it and by tracing every block. Besu needs
     /// this, and so does geth without preimages.
@@ -80,6 +80,12 @@ pub(crate) struct ImportArgs {
     /// never overwritten.
     #[arg(long, value_name = "FILE", required_unless_present = "dry_run")]
     out: Option<PathBuf>,
+}
+
+fn parse_block(text: &str) -> Result<u64, &'static str> {
+    let number =
+        text.strip_prefix("0x").map_or_else(|| text.parse(), |digits| u64::from_str_radix(digits, 16));
+    number.map_err(|_| "expected a number, because all members must import the same block. eth_blockNumber returns the latest")
 }
 
 fn parse_roles(text: &str) -> Result<GenesisAccount, String> {
@@ -137,7 +143,7 @@ pub(super) fn rows(report: &Report, plan: &Plan) -> Rows {
             format!("{} accounts, {} contracts, {} slots", survey.accounts, survey.contracts, survey.slots),
         ),
         ("EVM chain id", report.evm_chain_id.to_string()),
-        ("contracts", format!("{}, with up to {} bytes of code", plan.mode, report.code_bytes_max)),
+        ("contracts", format!("{}, with up to {} bytes of code", plan.mode, report.code_bytes)),
         ("interval", format!("{} ms", plan.block_interval_ms)),
     ];
     rows.extend(

@@ -60,7 +60,7 @@ pub(crate) struct NodeArgs {
     #[arg(long, env = "QUORATE_ETHEREUM_LISTEN", value_name = "ADDRESS:PORT")]
     ethereum_listen: Option<SocketAddr>,
     /// The default and maximum gas of eth_call and debug_traceCall, from 21000 to 134217728 [default: the gas that one
-    /// transaction may have].
+    /// transaction may have, which is at most 16777216].
     #[arg(long, env = "QUORATE_ETHEREUM_CALL_GAS", value_name = "GAS")]
     ethereum_call_gas: Option<u64>,
     /// Host names that clients may use for the node, in addition to localhost and its IP addresses.

@@ -50,7 +50,9 @@ fn page(node: &Node, block: &Block, start: Word, work: &Work, progress: &Progres
             node.stream(METHOD, &json!([block.tag(), start, PAGE_ACCOUNTS, false, false, true]))?;
         formats::read(response, work, progress).map_err(|error| {
             let message = shown(&error.to_string()).into_owned();
-            if error.is_data() { ImportError::Invalid(message) } else { ImportError::Node(message) }
+            // A position in a response helps nobody.
+            let cause = message.rsplit_once(" at line ").map_or(&*message, |(cause, _)| cause).to_owned();
+            if error.is_data() { ImportError::Invalid(cause) } else { ImportError::Node(cause) }
         })
     };
     let page = read(start.to_string())?;

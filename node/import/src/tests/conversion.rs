@@ -218,3 +218,14 @@ fn a_notice_counts_all_accounts_and_lists_the_first() {
     let notice = survey.notices.last().unwrap();
     assert_eq!((notice.count, notice.addresses.len()), (LISTED_MAX as u64 + 1, LISTED_MAX));
 }
+
+#[test]
+fn a_mistyped_key_is_rejected_or_pointed_out() {
+    let list = |address: &str| choices(&json!({}), Some(&format!("accounts-allowlist = [\"{address}\"]")));
+    assert!(failure(list(&BANK.checksummed().replacen('a', "b", 1))).contains("checksum"));
+    let (unknown, admin) = (Address([1; 20]), Address([2; 20]));
+    let mut choices = list(&unknown.to_string()).unwrap().with_roles([admin]);
+    let notices = found(&with_accounts([]).survey(&mut choices).unwrap().notices);
+    assert!(notices.contains(&("excluded_keys".to_owned(), vec![BANK])), "{notices:?}");
+    assert!(notices.contains(&("new_keys".to_owned(), vec![unknown, admin])), "{notices:?}");
+}

@@ -47,7 +47,7 @@ pub(crate) enum SystemQuery {
         #[command(flatten)]
         source: Source,
     },
-    /// Show the settings of protocol version 4, such as explicit consent and the limit on code.
+    /// Show the settings of protocol version 4, such as explicit consent.
     Settings {
         #[command(flatten)]
         moment: Moment,
