@@ -144,7 +144,9 @@ impl Api {
         let search_end = Instant::now() + SEARCH_TIME_MAX;
         let mut notices = Vec::new();
         let mut bytes = 0;
-        while notices.len() < POLLED_NOTICES_MAX && bytes <= PAGE_BYTES_MAX {
+        let is_full =
+            |notices: &[Notice], bytes| notices.len() >= POLLED_NOTICES_MAX || bytes > PAGE_BYTES_MAX;
+        while !is_full(&notices, bytes) {
             let is_behind = follower.at.index.is_some() || follower.at.height < self.height();
             let end = match (is_behind, notices.is_empty()) {
                 (true, true) => search_end.max(deadline),
@@ -157,18 +159,18 @@ impl Api {
             }
             let Ok(found) = timeout_at(end, follower.next_block()).await else { break };
             for notice in found?.ok_or(ApiError::Stopping)? {
+                if is_full(&notices, bytes)
+                    && let Some(cursor) = notices.last().map(Notice::cursor)
+                {
+                    return Ok(EventsView::new(notices, cursor));
+                }
                 if let Notice::Transaction { transaction, .. } = &notice {
                     bytes += page_bytes(transaction);
                 }
                 notices.push(notice);
             }
         }
-        let cut = notices
-            .get(POLLED_NOTICES_MAX - 1)
-            .filter(|_| notices.len() > POLLED_NOTICES_MAX)
-            .map(Notice::cursor);
-        notices.truncate(POLLED_NOTICES_MAX);
-        Ok(EventsView::new(notices, cut.unwrap_or(follower.at)))
+        Ok(EventsView::new(notices, follower.at))
     }
 }
 

@@ -27,6 +27,9 @@ pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
 /// A page of transactions ends early once their encoded instructions and events exceed this size. One
 /// contract call can log 2 MiB.
 pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
+/// What a log counts for in addition to its encoding, because its JSON takes far more of a client's memory than its few bytes.
+#[cfg(feature = "v0_5")]
+const LOG_BYTES: usize = 100;
 /// The number of an account's transaction positions that are read from the index at once.
 const HISTORY_STEP: usize = 128;
 
@@ -153,7 +156,11 @@ impl<'a> Places<'a> {
 
 /// Returns the size that a transaction counts for against [`PAGE_BYTES_MAX`].
 pub(crate) fn page_bytes(answer: &TransactionAnswer) -> usize {
-    encode(&(&answer.transaction.instructions, &answer.committed.receipt.events)).len()
+    let events = &answer.committed.receipt.events;
+    let bytes = encode(&(&answer.transaction.instructions, events)).len();
+    #[cfg(feature = "v0_5")]
+    let bytes = bytes + LOG_BYTES * events.iter().map(|event| event.logs().len()).sum::<usize>();
+    bytes
 }
 
 fn one(block: &CommittedBlock, index: u32) -> Option<(&Transaction, &Receipt)> {

@@ -196,7 +196,18 @@ impl Chain {
 
     /// Signs a transaction of [`wallet`].
     pub(crate) fn ethereum(&self, to: Option<Address>, value: u128, input: &[u8]) -> Transaction {
-        let nonce = self.nonce(wallet().address().account()).0;
+        self.later_ethereum(0, to, value, input)
+    }
+
+    /// Signs a transaction of [`wallet`] that follows `earlier` others which are not committed yet.
+    pub(crate) fn later_ethereum(
+        &self,
+        earlier: u64,
+        to: Option<Address>,
+        value: u128,
+        input: &[u8],
+    ) -> Transaction {
+        let nonce = self.nonce(wallet().address().account()).0 + earlier;
         let raw = sign_ethereum_transaction(&wallet(), 1_337, nonce, 16_000_000, to, value, input);
         Transaction::wrap_ethereum(CHAIN, wallet().address(), &raw).unwrap()
     }

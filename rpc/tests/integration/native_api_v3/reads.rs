@@ -131,3 +131,17 @@ fn pages_with_large_logs_end_early_and_continue() {
     let counts = [first, rest].map(|page| page["notices"].as_array().unwrap().len());
     assert!(counts[0] <= 3 && counts[1] > 0, "{counts:?}");
 }
+
+#[test]
+fn a_page_with_many_empty_logs_ends_inside_its_block() {
+    let (mut chain, _) = Chain::with_payer();
+    let since = chain.height();
+    // This init code emits 20,000 empty logs in a loop.
+    let init = hex::decode("614e205b5f5fa06001900380600357").unwrap();
+    let receipt =
+        chain.commit_all((0..3).map(|earlier| chain.later_ethereum(earlier, None, 0, &init)).collect());
+    assert_eq!(receipt.events[0].logs().len(), 20_000);
+    let first = chain.ask("poll_events", &json!({ "query": "", "since": since.to_string() }));
+    let rest = chain.ask("poll_events", &json!({ "query": "", "since": first["cursor"] }));
+    assert_eq!([first, rest].map(|page| page["notices"].as_array().unwrap().len()), [2, 1]);
+}
