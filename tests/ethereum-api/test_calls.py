@@ -117,7 +117,8 @@ class Calls(NodeTest):
         self.addCleanup(self.node.start)
         self.assertEqual(when_indexed("eth_call", {"to": receiver}, numbers[0], {receiver: {"code": "0x47" + RETURN}}), word(before + 1))
         # Each later block changes the balance again, so the index must not serve a cached version for it.
+        # A request waits for an index that is only a few blocks behind.
         for _ in range(2):
-            balances = [int(when_indexed("eth_getBalance", receiver, number), 16) - before for number in numbers]
+            balances = [int(call("eth_getBalance", receiver, number), 16) - before for number in numbers]
             self.assertEqual(balances, list(range(1, len(numbers) + 1)))
             numbers += [transact(wallet, receiver, value=1)["blockNumber"] for _ in range(4)]

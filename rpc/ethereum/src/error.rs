@@ -110,6 +110,11 @@ impl Error {
         self.native.map_or(ApiError::Internal, |native| *native)
     }
 
+    /// Returns the height that the history index has yet to reach, if that caused this error.
+    pub(crate) fn awaited_height(&self) -> Option<Height> {
+        if let Some(ApiError::Behind { wanted, .. }) = self.native.as_deref() { Some(*wanted) } else { None }
+    }
+
     pub(crate) const fn is_pruned(&self) -> bool {
         self.code == PRUNED
     }

@@ -113,7 +113,7 @@ pub(crate) async fn call(
         context.metrics.count("unknown", false);
         return Err(unsupported(method));
     };
-    let run = async {
+    let run = || async {
         let params = &Params::parse(params, count)?;
         limit.map_or(Ok(()), |limit| narrow.check(&context.chain, limit, params))?;
         let result = match group {
@@ -136,7 +136,12 @@ pub(crate) async fn call(
             None => Ok(result),
         }
     };
-    let result = run.await;
+    let mut result = run().await;
+    // On a busy chain, a state can leave the ledger's memory before the index has it. Tools such as anvil do not retry.
+    if let Some(height) = result.as_ref().err().and_then(Error::awaited_height) {
+        Box::pin(context.chain.wait_for_state(height)).await;
+        result = run().await;
+    }
     context.metrics.count(method, result.is_ok());
     result
 }

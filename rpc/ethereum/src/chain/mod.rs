@@ -30,6 +30,8 @@ const LATEST_ATTEMPTS: usize = 4;
 
 /// The time for which a lookup waits for the history index to reach the latest block.
 const INDEX_WAIT: Duration = Duration::from_millis(100);
+/// The time for which a request waits for the history index to reach the state that it needs.
+const STATE_WAIT: Duration = Duration::from_secs(3);
 
 /// The committed chain.
 #[derive(Debug)]
@@ -226,6 +228,13 @@ impl Chain {
             if history.height() == Some(indexed) {
                 self.index_stalled_at.store(indexed.0, Ordering::Relaxed);
             }
+        }
+    }
+
+    /// Waits for the history index to reach `height`, unless it is not open or is far behind.
+    pub(crate) async fn wait_for_state(&self, height: Height) {
+        if let Some(history) = self.history.as_ref().filter(|history| history.height().is_some()) {
+            history.wait_for(height, STATE_WAIT).await;
         }
     }
 
