@@ -8,7 +8,7 @@
 use clap::Parser;
 use quorate_consensus::{Message, Unsigned};
 use quorate_genesis::{Genesis, HotKeys};
-use quorate_p2p::{Config, Network, NetworkKey, PeerAddress};
+use quorate_p2p::{Config, Event, Network, NetworkKey, PeerAddress};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::state::Validators;
 use quorate_types::certificate::{CommitVote, PrepareVote, ValidatorSignature};
@@ -18,6 +18,7 @@ use quorate_types::{BlockHash, CommitCertificate, ValidatorIndex, ValidatorSet};
 use std::error::Error;
 use std::path::PathBuf;
 use std::time::Duration;
+use tokio::sync::watch;
 
 /// The first byte of a frame for the consensus core.
 const CONSENSUS: u8 = 1;
@@ -38,7 +39,13 @@ impl Arguments {
         HotKeys::found(&self.loot.join(seat.to_string())).ok()?.pop()
     }
 
-    fn lie(&self, network: &Network, genesis: &Genesis, node: &Client) -> Result<(), Box<dyn Error>> {
+    /// Sends false messages, and returns the frames of the two conflicting votes.
+    fn lie(
+        &self,
+        network: &Network,
+        genesis: &Genesis,
+        node: &Client,
+    ) -> Result<[Vec<u8>; 2], Box<dyn Error>> {
         let (now, chain, own) = (node.status()?, genesis.chain_id(), self.keys(self.seat).ok_or("no keys")?);
         let seats = node.ask(&Validators::default())?.value.validators;
         let set = ValidatorSet::new(seats.into_iter().map(|seat| seat.validator).collect())?;
@@ -52,11 +59,14 @@ impl Arguments {
             address: Some(card.address.to_string()),
         });
         network.set_peers(peers.collect());
-        let send = |message: Message| network.broadcast(encode(&(CONSENSUS, message)).into());
+        let frame = |message: Message| encode(&(CONSENSUS, message));
         let (epoch, view, block) = (now.epoch, now.view, BlockHash([1; 32]));
-        for block in [block, BlockHash([2; 32])] {
+        let votes = [block, BlockHash([2; 32])].map(|block| {
             let vote = PrepareVote { epoch, view, height: now.height.next().next(), block };
-            send(Unsigned::Prepare(vote).sign(chain, ValidatorIndex(self.seat), own.consensus().secret()));
+            frame(Unsigned::Prepare(vote).sign(chain, ValidatorIndex(self.seat), own.consensus().secret()))
+        });
+        for vote in &votes {
+            network.broadcast(vote.clone().into());
         }
         let vote = CommitVote { epoch, view, height: now.height, block, result: now.result_hash };
         let signed = set.seats().filter_map(|(validator, _)| {
@@ -69,9 +79,9 @@ impl Arguments {
             (forged.verify(&set, chain).is_ok(), set.index_of(own.consensus().public()).is_none());
         println!("{{\"epoch\": {epoch}, \"peers\": {}, \"fork\": {holds}}}", network.connected().len());
         if holds || is_over {
-            send(Message::Certificate(forged.into()));
+            network.broadcast(frame(Message::Certificate(forged.into())).into());
         }
-        Ok(())
+        Ok(votes)
     }
 }
 
@@ -85,10 +95,23 @@ fn main() -> Result<(), Box<dyn Error>> {
         peers: Vec::new(),
     };
     let (network, mut events) = runtime.block_on(quorate_p2p::start(config))?;
-    runtime.spawn(async move { while events.recv().await.is_some() {} });
+    let (latest, votes) = watch::channel(Vec::<Vec<u8>>::new());
+    let sender = network.clone();
+    // The key's owner takes each connection back within milliseconds, so the votes must leave as soon as one opens.
+    runtime.spawn(async move {
+        while let Some(event) = events.recv().await {
+            if let Event::Connected(peer) = event {
+                votes.borrow().iter().for_each(|vote| sender.send(peer, vote.clone().into()));
+            }
+        }
+    });
     for port in arguments.ports.iter().cycle() {
         // That node may be restarting.
-        let _ = arguments.lie(&network, &genesis, &Client::new(&format!("http://127.0.0.1:{port}"))?);
+        if let Ok(votes) =
+            arguments.lie(&network, &genesis, &Client::new(&format!("http://127.0.0.1:{port}"))?)
+        {
+            latest.send_replace(votes.into());
+        }
         std::thread::sleep(Duration::from_millis(200));
     }
     Ok(())
