@@ -40,6 +40,8 @@ pub(crate) struct Chain {
     history: Option<History>,
     /// The height of the history index at which a lookup last waited for it in vain.
     index_stalled_at: AtomicU64,
+    /// The same for a request that needs a state, which waits longer.
+    states_stalled_at: AtomicU64,
     genesis_time: TimestampMs,
     summaries: Summaries,
     computed_hashes: ComputedHashes,
@@ -93,6 +95,7 @@ impl Chain {
             reader,
             history,
             index_stalled_at: AtomicU64::new(u64::MAX),
+            states_stalled_at: AtomicU64::new(u64::MAX),
             genesis_time,
             summaries: Summaries::default(),
             computed_hashes: ComputedHashes::default(),
@@ -219,22 +222,25 @@ impl Chain {
         }))
     }
 
-    /// Waits briefly for the history index to reach the latest block, unless it is not open or has stalled.
+    /// Waits briefly for the history index to reach the latest block.
     pub(crate) async fn wait_for_index(&self) {
-        let Some(history) = &self.history else { return };
-        let (Some(indexed), tip) = (history.height(), self.reader.tip().height) else { return };
-        if indexed < tip && indexed.0 != self.index_stalled_at.load(Ordering::Relaxed) {
-            history.wait_for(tip, INDEX_WAIT).await;
-            if history.height() == Some(indexed) {
-                self.index_stalled_at.store(indexed.0, Ordering::Relaxed);
-            }
-        }
+        self.wait_for(self.reader.tip().height, INDEX_WAIT, &self.index_stalled_at).await;
     }
 
-    /// Waits for the history index to reach `height`, unless it is not open or is far behind.
+    /// Waits for the history index to reach the state at `height`.
     pub(crate) async fn wait_for_state(&self, height: Height) {
-        if let Some(history) = self.history.as_ref().filter(|history| history.height().is_some()) {
-            history.wait_for(height, STATE_WAIT).await;
+        self.wait_for(height, STATE_WAIT, &self.states_stalled_at).await;
+    }
+
+    /// Waits for the history index, unless it is not open or has not moved since a wait that `stalled_at` has recorded.
+    async fn wait_for(&self, height: Height, time: Duration, stalled_at: &AtomicU64) {
+        let Some(history) = &self.history else { return };
+        let Some(indexed) = history.height() else { return };
+        if indexed < height && indexed.0 != stalled_at.load(Ordering::Relaxed) {
+            history.wait_for(height, time).await;
+            if history.height() == Some(indexed) {
+                stalled_at.store(indexed.0, Ordering::Relaxed);
+            }
         }
     }
 
