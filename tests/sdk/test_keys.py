@@ -1,5 +1,6 @@
 """Encrypted keys, imported keys, HSMs and external commands, in the command line and in the SDKs."""
 
+import errno
 import json
 
 import pytest
@@ -30,6 +31,25 @@ def test_an_imported_and_encrypted_key_signs_everywhere(devnet, node_project, tm
     assert "--decrypt" in devnet.cli(*decrypt, check=False, QUORATE_PASSPHRASE="a").stderr
     devnet.cli(*decrypt, "--decrypt", QUORATE_PASSPHRASE="a")
     assert "already exists" in devnet.cli("keys", "import", pem, "--out", own, check=False).stderr
+
+
+def test_a_key_file_that_cannot_be_written_is_removed(node_project, tmp_path, monkeypatch):
+    path = tmp_path / "key.json"
+    (script := node_project / "full-disk.js").write_text("""
+        import fs from "node:fs";
+        import { Signer } from "quorate";
+        fs.fsyncSync = () => { throw new Error("no space"); };
+        try { Signer.generate().save(process.argv[2]); } catch (error) { console.log(error.message); }
+    """)
+    assert "no space" in run("node", script, path).stdout
+
+    def fail(_):
+        raise OSError(errno.ENOSPC, "no space")
+
+    monkeypatch.setattr("os.fsync", fail)
+    with pytest.raises(errors.InvalidInput, match="no space"):
+        Signer.generate().save(path)
+    assert not path.exists()
 
 
 def test_an_external_command_signs_everywhere(devnet, node_project, tmp_path):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from pathlib import Path
 
 from .errors import InvalidInput
@@ -25,16 +26,28 @@ def read(path: PathLike, limit: int) -> bytes:
     return content
 
 
+def create(path: PathLike, content: bytes, mode: int) -> None:
+    """Writes a new file, and removes it again if that fails. It raises `OSError`."""
+    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0), mode)
+    try:
+        with open(descriptor, "wb") as file:
+            file.write(content)
+            file.flush()
+            os.fsync(file.fileno())
+    except OSError:
+        with suppress(OSError):
+            os.unlink(path)
+        raise
+
+
 def replace(path: PathLike, content: bytes, mode: int = 0o666) -> None:
     """Writes a file so that a crash leaves either the old or the new content."""
     target = Path(path).resolve()
     temporary = target.with_name(f".quorate-{os.urandom(8).hex()}")
     try:
-        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
-            file.write(content)
-            file.flush()
-            os.fsync(file.fileno())
+        create(temporary, content, mode)
         os.replace(temporary, target)
     except OSError as error:
-        temporary.unlink(missing_ok=True)
+        with suppress(OSError):
+            temporary.unlink()
         raise InvalidInput(f"cannot write {target}: {error.strerror}") from error

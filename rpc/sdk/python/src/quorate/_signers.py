@@ -140,10 +140,7 @@ class LocalSigner(Signer):
         """Creates a key file that only its owner can read, and encrypts it if there is a passphrase. It never overwrites."""
         text = Core().run("write_key_file", kind=self.kind, seed=self._seed, passphrase=passphrase, random=os.urandom(40).hex())
         try:
-            with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-                file.write(text.encode())
-                file.flush()
-                os.fsync(file.fileno())
+            _files.create(path, text.encode(), 0o600)
         except OSError as error:
             raise InvalidInput(f"cannot create {os.fspath(path)}: {error.strerror}") from error
 

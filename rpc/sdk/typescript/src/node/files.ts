@@ -30,8 +30,13 @@ function read(path: string, limit: number): Uint8Array {
 
 function create(path: string, content: string | Uint8Array, mode: number): void {
   withFile(path, "wx", mode, (file) => {
-    fs.writeFileSync(file, content);
-    fs.fsyncSync(file);
+    try {
+      fs.writeFileSync(file, content);
+      fs.fsyncSync(file);
+    } catch (error) {
+      fs.rmSync(path, { force: true });
+      throw error;
+    }
   });
 }
 

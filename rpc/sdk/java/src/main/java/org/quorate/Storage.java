@@ -35,14 +35,14 @@ final class Storage {
     static void write(Path path, byte[] content, boolean secret, boolean replace) {
         try {
             Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath();
-            Path temporary = target.resolveSibling(".quorate-" + Json.plain(Core.random(8)));
-            Path created = replace ? temporary : path;
+            Path created = replace ? target.resolveSibling(".quorate-" + Json.plain(Core.random(8))) : path;
             var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+            Path file = secret && isPosix(path) ? Files.createFile(created, ownerOnly) : Files.createFile(created);
             try {
-                Path file = secret && isPosix(path) ? Files.createFile(created, ownerOnly) : Files.createFile(created);
                 Files.move(Files.write(file, content, StandardOpenOption.SYNC), target, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(temporary);
+            } catch (IOException e) {
+                Files.deleteIfExists(file);
+                throw e;
             }
             if (isPosix(path)) {
                 // A FileChannel would fail on an interrupted thread, although the file has been written.
