@@ -215,6 +215,8 @@ def test_the_guide_runs(devnet, node_project, language, expected):
         command = [*interpreter, node_project / f"private-guide.{language}"]
     variables = devnet.environment(COLLECTION=devnet.private["collection"], TOKEN=devnet.token)
     assert run(*command, cwd=devnet.directory, env=variables).stdout.split() == expected.split()
+    if language == "rust":
+        assert (devnet.directory / "amount.json").stat().st_mode & 0o077 == 0
 
 
 def test_the_port_of_the_private_data_sample_reaches_its_results(devnet, capsys):

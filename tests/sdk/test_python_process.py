@@ -71,8 +71,8 @@ def test_a_child_does_not_wait_for_a_nonce_that_a_thread_of_its_parent_holds(dev
 
 @linux_only
 def test_memory_is_given_back_after_a_worthless_proof_from_a_file_or_a_node(devnet: Devnet, me: Account) -> None:
-    def hook(_: Any, forward: Any) -> Any:
-        return {"result": {"proof": WORTHLESS}} if is_lying else forward()
+    def hook(request: Any, forward: Any) -> Any:
+        return {"result": {"proof": WORTHLESS}} if is_lying and request["method"] == "account" else forward()
 
     is_lying, file = False, Proof(b"[" + b'{"a":0},' * len(WORTHLESS) + b"0]")
     with Proxy(devnet.urls[0], hook) as proxy, devnet.client([proxy.url]) as client:

@@ -130,7 +130,11 @@ impl Serialize for Amount {
 impl<'de> Deserialize<'de> for Amount {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = <String as Deserialize>::deserialize(deserializer)?;
-        text.parse().map(Self).map_err(serde::de::Error::custom)
+        text.parse().map(Self).map_err(|_| {
+            serde::de::Error::custom(
+                "an amount must be a whole number of units from 0 to 2^128 - 1, in decimal digits",
+            )
+        })
     }
 }
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from adapters import fails
-from network import Proxy
+from network import Proxy, free_ports
 
 PROOFS = Path(__file__).with_name("proofs")
 
@@ -45,9 +45,30 @@ def test_a_list_has_all_its_pages_or_ends_with_an_error(sdk, devnet, client, pay
     page = client.api.list_transactions(limit=1)
     for change, kind in [({"next": None, "first_block": 5}, "rejected"), ({}, "unavailable")]:
         response = {"jsonrpc": "2.0", "id": 1, "result": page | change}
-        with Proxy(devnet.urls[0], lambda *_, response=response: response) as proxy, fails(kind):
+
+        def answer(request, forward, response=response):
+            return response if request["method"] == "list_transactions" else forward()
+
+        with Proxy(devnet.urls[0], answer) as proxy, fails(kind):
             sdk.use(devnet, proxy.url)
             sdk.transactions(sender=payer)
+
+
+def test_a_node_of_another_chain_and_a_wrong_path_are_skipped(sdk, devnet, payer, receipts):
+    def of_another_chain(request, forward):
+        assert request["method"] == "status"
+        response = forward()
+        return response | {"result": response["result"] | {"chain_id": "ab" * 32}}
+
+    with Proxy(devnet.urls[0], of_another_chain) as stranger:
+        sdk.use(devnet, stranger.url)
+        with fails("unverified"):
+            sdk.transactions(sender=payer)
+        sdk.use(devnet, stranger.url, f"http://127.0.0.1:{free_ports()}")
+        with fails("unavailable"):
+            sdk.transactions(sender=payer)
+        sdk.use(devnet, stranger.url, devnet.urls[0] + "/explorer", devnet.urls[0])
+        assert sdk.transactions(sender=payer) == [receipt["id"] for receipt in receipts]
 
 
 def test_events_resume_from_a_checkpoint_on_another_node(sdk, devnet, payer, receipts, tmp_path):

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"quorate.invalid/sdk/go/api"
 )
@@ -79,7 +78,6 @@ func sending[S any](operation string, steps []S, options []SendOption) *call {
 		c.signers = append(c.signers, option.coSigners...)
 	}
 	c.arguments["co_signers"] = convert(c.signers, (*Signer).Address)
-	c.canPayTwice = c.arguments["idempotency_key"] == nil
 	return c
 }
 
@@ -106,7 +104,6 @@ func (a *Account) SendMany(ctx context.Context, payments []Payment) ([]Result, e
 		one := sending("send", payment.Steps, payment.Options)
 		transactions[index] = one.arguments
 		batch.signers = append(batch.signers, one.signers...)
-		batch.canPayTwice = batch.canPayTwice || one.canPayTwice
 	}
 	type outcome struct {
 		*Receipt
@@ -127,7 +124,6 @@ func (a *Account) SendMany(ctx context.Context, payments []Payment) ([]Result, e
 func (a *Account) Replace(ctx context.Context, nonce uint64, steps []Step, options ...SendOption) (*Receipt, error) {
 	c := sending("replace", steps, options)
 	c.arguments["nonce"] = nonce
-	c.canPayTwice = c.canPayTwice && len(steps) > 0
 	return act[*Receipt](ctx, a, c)
 }
 
@@ -164,9 +160,5 @@ func (a *Account) CallService(ctx context.Context, operation []byte, gas uint64,
 // EthereumRequest answers one Ethereum JSON-RPC request. It turns eth_sendTransaction into a contract call of this
 // account, which has no idempotency key, and passes reads to the client's Ethereum node.
 func (a *Account) EthereumRequest(ctx context.Context, request json.RawMessage) (json.RawMessage, error) {
-	var head struct{ Method string }
-	_ = json.Unmarshal(request, &head) // The core reports an invalid request.
-	isSigned := strings.HasPrefix(head.Method, "eth_sendRawTransaction")
-	c := &call{operation: "ethereum_request", arguments: object{"request": string(request)}, signed: isSigned, canPayTwice: !isSigned}
-	return act[json.RawMessage](ctx, a, c)
+	return act[json.RawMessage](ctx, a, &call{operation: "ethereum_request", arguments: object{"request": string(request)}})
 }

@@ -14,13 +14,6 @@ import (
 
 type object = map[string]any
 
-// submitters lists the operations that submit something. The value is true if one can do so before a signer has signed.
-var submitters = map[string]bool{
-	"send": false, "send_call": false, "send_many": false, "replace": false, "skip_nonce": false, "ethereum_request": false,
-	"request_payments": false, "request_cancellation": false, "request_withdraw": false, "request_withdraw_all": false,
-	"submit": true, "request_submit": true, "private_erase": true,
-}
-
 // driver performs the effects of a core's tasks.
 type driver struct {
 	core     *core.Core
@@ -34,10 +27,8 @@ type call struct {
 	operation   string
 	arguments   object
 	signers     []*Signer
-	canPayTwice bool // Whether the call has a transaction without an idempotency key.
-
-	signed, submitted bool
-	signerError       error
+	stake       *core.Stake // It is nil until the call may have submitted something.
+	signerError error
 }
 
 // run runs an operation that is safe to repeat.
@@ -107,12 +98,9 @@ func interrupted(ctx context.Context, cause error) *Error {
 
 // abandoned turns an error that the core has not judged into an unknown outcome, if a node may have a submission.
 func (c *call) abandoned(failure *Error) *Error {
-	if c.submitted {
-		failure.Kind, failure.RetrySafe = ErrOutcomeUnknown, !c.canPayTwice
-		failure.Message += ". Its submission may have taken effect, or may still do so"
-		if c.canPayTwice {
-			failure.Message += ". Do not repeat the call, because that could pay twice"
-		}
+	if c.stake != nil {
+		failure.Kind, failure.RetrySafe = ErrOutcomeUnknown, c.stake.RetrySafe
+		failure.Message += ". " + c.stake.Message
 	}
 	return failure
 }
@@ -149,14 +137,13 @@ func (d *driver) finish(ctx context.Context, c *call) (frame core.Frame, err err
 func (d *driver) perform(ctx context.Context, c *call, effect core.Frame) (object, []byte, error) {
 	switch {
 	case effect.HTTP != nil:
-		isPresigned, submits := submitters[c.operation]
-		c.submitted = submits && (isPresigned || c.signed)
+		c.stake = cmp.Or(effect.Stake, c.stake)
 		status, body, err := d.nodes[effect.HTTP.Node].post(ctx, effect.HTTP, effect.Body)
 		return object{"status": status}, body, err
 	case effect.Sign != nil:
 		index := slices.IndexFunc(c.signers, func(signer *Signer) bool { return signer.Address().Hex() == effect.Sign.Key })
 		signatures, err := c.signers[index].signAll(ctx, effect.Sign.Messages)
-		c.signed, c.signerError = true, err
+		c.signerError = err
 		return object{"signatures": signatures}, nil, err
 	}
 	select {

@@ -4,7 +4,7 @@ use quorate_rpc_types::RpcError;
 use quorate_types::proof::ProofError;
 
 /// The reasons of API errors that describe one node's condition.
-const NODE_REASONS: [&str; 21] = [
+const NODE_REASONS: [&str; 22] = [
     "behind",
     "busy",
     "commit_timeout",
@@ -12,6 +12,7 @@ const NODE_REASONS: [&str; 21] = [
     "forbidden",
     "host_refused",
     "internal",
+    "method_not_allowed",
     "not_found",
     "not_indexed",
     "not_provable",

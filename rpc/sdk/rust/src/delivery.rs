@@ -94,7 +94,7 @@ impl Account {
             let body = client.with_gas(body, &mut inspect).await?;
             if let Some(nonce) = sending.nonce {
                 let transaction = sign(TransactionBody { nonce, ..body }).await?;
-                return Ok(client.send_signed(&transaction, sending).await?);
+                return Ok(client.send_fixed(&transaction, sending, origin == Origin::Guarded).await?);
             }
             if self.nonces.is_stale(client.0.host.elapsed()) {
                 self.pending_nonces().await?;

@@ -156,6 +156,14 @@ impl Error {
         error
     }
 
+    /// Creates the error for a node that reports another chain id than the genesis document has.
+    pub(crate) fn wrong_chain(url: &str) -> Self {
+        let message = format!("the node at {url} belongs to another chain than the genesis document");
+        let mut error = Self::refused("wrong_chain", message);
+        error.0.kind = ErrorKind::Unverified;
+        error
+    }
+
     /// Creates the error for an idempotency key that its account has cancelled.
     pub(crate) fn cancelled(message: String) -> Self {
         let mut error = Self::refused("cancelled", message);

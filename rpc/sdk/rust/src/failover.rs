@@ -50,7 +50,7 @@ impl Client {
         if let Some(steps) = claiming_steps(method, params) {
             Box::pin(self.check_claims(&steps)).await?;
         }
-        self.on_any_node(|node| self.call_node(node, method, params)).await
+        self.on_any_node(|node| self.ask_node(node, method, params)).await
     }
 
     /// Runs a read on the nodes in turn, until one succeeds or a further attempt is useless.
@@ -166,7 +166,11 @@ impl<'a> Attempts<'a> {
             client.leave(self.node)
         };
         self.failures += 1;
-        let rank = |error: &Error| (error.kind() != ErrorKind::Unavailable, error.is_temporary());
+        let rank = |error: &Error| {
+            // A wrong URL must not turn a short outage of the other nodes into a permanent error.
+            let is_wrong_url = matches!(error.reason(), Some("wrong_chain" | "method_not_allowed"));
+            (!is_wrong_url, error.kind() != ErrorKind::Unavailable, error.is_temporary())
+        };
         let error = self.error.take().filter(|earlier| rank(earlier) >= rank(&error)).unwrap_or(error);
         if !self.failures.is_multiple_of(client.0.urls.len()) {
             self.error = Some(error);

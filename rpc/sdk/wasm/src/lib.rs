@@ -18,6 +18,9 @@
 //!
 //! An output frame has one of the fields `done`, `error`, `http`, `sleep_ms` and `sign`. It can also have `warnings`, a list
 //! of texts that the host logs first.
+//!
+//! The first `http` frame of a task that may submit something also has `stake`. If the host abandons the task from then on, it
+//! reports an unknown outcome with the stake's `message` and `retry_safe`.
 
 mod accounts;
 mod amounts;
@@ -35,6 +38,7 @@ mod private;
 mod provider;
 mod rehearsal;
 mod requests;
+mod stakes;
 mod tasks;
 mod trust;
 mod vectors;

@@ -148,7 +148,10 @@ fn decode_transaction(arguments: &Value) -> Outcome {
 
 fn verify_proof(arguments: &Value) -> Outcome {
     let (saved, trusted) = proof_file(arguments)?;
-    let verified = saved.verify(trusted).map_err(|error| Error::new(ErrorKind::Unverified, error))?;
+    let verified = saved.verify(trusted).map_err(|error| {
+        let advice = "Check that the genesis document is this chain's, and that the file is unchanged";
+        Error::new(ErrorKind::Unverified, format_args!("{error}. {advice}"))
+    })?;
     Ok(
         json!({ "method": saved.method, "params": saved.params, "value": verified.value, "height": verified.height, "timestamp_ms": verified.timestamp_ms }),
     )

@@ -5,7 +5,8 @@
 
 use crate::ethereum_port::{self, Reply, data, quantity};
 use crate::rehearsal;
-use crate::tasks::{EffectHost, Outcome, argument};
+use crate::stakes::Stake;
+use crate::tasks::{EffectHost, Outcome, argument, set_stake};
 use quorate_sdk::api::block::ReceiptView;
 use quorate_sdk::api::contract_calls::{
     ESTIMATED_GAS, contract_address, deployment, revert_data, revert_details, revert_reason,
@@ -82,6 +83,9 @@ impl Provider<'_> {
             && let Err(error) = self.client.check_claims(&[call.into()]).await
         {
             return rejection(error);
+        }
+        if method.starts_with("eth_sendRawTransaction") {
+            set_stake(Stake::PRESIGNED);
         }
         ethereum_port::request(method, params).await
     }

@@ -1,6 +1,7 @@
 //! Runs the SDK's futures step by step, and turns their I/O into effects: requests that the host language
 //! performs.
 
+use crate::stakes::Stake;
 use quorate_sdk::api::building::KeySignature;
 use quorate_sdk::api::key_signature::plain_signature;
 use quorate_sdk::types::crypto::{KeyKind, SignatureCheck};
@@ -46,7 +47,9 @@ struct EffectResult {
 }
 
 thread_local! {
-    static TASKS: RefCell<BTreeMap<u64, Task>> = const { RefCell::new(BTreeMap::new()) };
+    static TASKS: RefCell<BTreeMap<u64, (Task, Option<Stake>)>> = const { RefCell::new(BTreeMap::new()) };
+    /// The stake of the running task, until the host has been told.
+    static STAKE: RefCell<Option<Stake>> = const { RefCell::new(None) };
     /// The encoded message with which the running task asks the host language for an HTTP request, a pause or
     /// a signature.
     static EFFECT: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
@@ -73,22 +76,24 @@ pub(crate) fn advance(frame: &[u8], start: fn(String, Value) -> Task) -> Vec<u8>
         }
     };
     CLOCKS.set((input.elapsed_ms, input.unix_ms));
-    let mut task =
+    let (mut task, stake) =
         match (input.operation, TASKS.with_borrow_mut(|tasks| tasks.remove(&input.task)), input.result) {
             (Some(operation), ..) => {
                 RANDOM.set(*blake3::keyed_hash(&RANDOM.get(), input.random.as_bytes()).as_bytes());
-                start(operation, input.arguments)
+                let stake = Stake::of(&operation, &input.arguments);
+                (start(operation, input.arguments), stake)
             }
-            (None, Some(task), Some(result)) => {
+            (None, Some(waiting), Some(result)) => {
                 RESULT.set(Some(EffectResult { body: body.get(1..).unwrap_or_default().to_vec(), ..result }));
-                task
+                waiting
             }
             _ => return finished(Ok(Value::Null)),
         };
+    STAKE.set(stake);
     match task.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(outcome) => finished(outcome),
         Poll::Pending => {
-            TASKS.with_borrow_mut(|tasks| tasks.insert(input.task, task));
+            TASKS.with_borrow_mut(|tasks| tasks.insert(input.task, (task, STAKE.take())));
             EFFECT.take()
         }
     }
@@ -97,6 +102,11 @@ pub(crate) fn advance(frame: &[u8], start: fn(String, Value) -> Task) -> Vec<u8>
 fn finished(outcome: Outcome) -> Vec<u8> {
     let (name, value) = outcome.map_or_else(|error| ("error", error_json(&error)), |value| ("done", value));
     encode_header(Value::from_iter([(name, value)]))
+}
+
+/// Replaces the stake of the running task.
+pub(crate) fn set_stake(stake: Stake) {
+    STAKE.set(Some(stake));
 }
 
 /// Has the host log a warning.
@@ -151,7 +161,11 @@ pub(crate) async fn post(
 ) -> Result<Response, String> {
     let http =
         json!({ "node": node, "path": path, "content_type": content_type, "timeout_ms": millis(timeout) });
-    let result = perform(json!({ "http": http }), body).await;
+    let mut header = json!({ "http": http });
+    if let Some(stake) = STAKE.with_borrow_mut(|stake| stake.take_if(|stake| !stake.awaits_signature)) {
+        header["stake"] = stake.to_json();
+    }
+    let result = perform(header, body).await;
     result.failure.map_or_else(|| Ok(Response::new(result.status, result.body)), Err)
 }
 
@@ -200,6 +214,7 @@ impl Signer for EffectSigner {
 
     fn witnesses(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<KeyWitness>, Error>> {
         Box::pin(async move {
+            STAKE.set(STAKE.take().map(Stake::signed));
             let digits: Vec<_> = messages.iter().map(hex::encode).collect();
             let result = perform(json!({ "sign": { "key": self.0, "messages": digits } }), Vec::new()).await;
             let failed = |cause: &str| {

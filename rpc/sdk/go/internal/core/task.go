@@ -26,8 +26,15 @@ type Frame struct {
 		Key      string
 		Messages []string // The messages to sign, in hexadecimal.
 	}
+	Stake    *Stake
 	Warnings []string
 	Body     []byte `json:"-"`
+}
+
+// Stake comes with the first request that may submit something. It is the outcome of a task that is abandoned from then on.
+type Stake struct {
+	Message   string
+	RetrySafe bool `json:"retry_safe"`
 }
 
 // Request is the effect that posts a frame's body to a node.

@@ -62,12 +62,18 @@ impl Signer for BlockingSigner {
     }
 }
 
-fn replace(path: &Path, text: &str) -> Result<(), Error> {
+fn replace(path: &Path, text: &str, is_private: bool) -> Result<(), Error> {
     let write = || -> io::Result<()> {
         let directory =
             path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let mut file =
-            tempfile::Builder::new().prefix(".quorate-").make_in(directory, |path| File::create_new(path))?;
+        let mut builder = tempfile::Builder::new();
+        builder.prefix(".quorate-");
+        // By default, only the owner can read a temporary file.
+        let mut file = if is_private {
+            builder.tempfile_in(directory)?
+        } else {
+            builder.make_in(directory, |path| File::create_new(path))?
+        };
         file.write_all(text.as_bytes())?;
         file.as_file().sync_all()?;
         file.persist(path).map(drop).map_err(Into::into)
@@ -75,12 +81,13 @@ fn replace(path: &Path, text: &str) -> Result<(), Error> {
     write().map_err(|error| Error::invalid(format_args!("cannot write {}: {error}", path.display())))
 }
 
-/// Atomically writes a proof to a file for `quorate proof verify`. An existing file is replaced.
+/// Atomically writes a proof to a file for `quorate proof verify`. An existing file is replaced. Only the owner can read a
+/// saved disclosure.
 ///
 /// # Errors
 /// Fails if the file cannot be written.
 pub fn save_proof(proof: &SavedProof, path: impl AsRef<Path>) -> Result<(), Error> {
-    replace(path.as_ref(), &format!("{:#}\n", serde_json::json!(proof)))
+    replace(path.as_ref(), &format!("{:#}\n", serde_json::json!(proof)), proof.disclosure().is_some())
 }
 
 /// A [`Checkpoint`] in a text file, which is replaced atomically. Use one file for each stream.
@@ -106,6 +113,6 @@ impl Checkpoint for FileCheckpoint {
     }
 
     fn save(&mut self, cursor: Cursor) -> Result<(), Error> {
-        replace(&self.0, &format!("{cursor}\n"))
+        replace(&self.0, &format!("{cursor}\n"), false)
     }
 }

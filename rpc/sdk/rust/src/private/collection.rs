@@ -10,6 +10,7 @@ use quorate_rpc_types::private::{
     CollectionStatus, Fields, PrivateErase, PrivateEraseView, PrivateGet, PrivateList, PrivatePut,
     PrivatePutView, PrivateRecord, PrivateStatus,
 };
+use quorate_sdk_logic::Failure;
 use quorate_types::private::commitment;
 use quorate_types::{AccountId, CollectionId, Commitment, Height, Instruction, Step, TimestampMs};
 use serde_json::json;
@@ -195,10 +196,17 @@ impl Collection {
     /// have agreed, the result has the transaction step that erases it, which any account can send.
     ///
     /// # Errors
-    /// Fails if the record is not committed, or if the vault returns any other step than the requested one.
+    /// Fails if the record is not committed, or if the vault returns any other step than the requested one. After
+    /// [`ErrorKind::Unavailable`], the vault may have recorded the consent.
     pub async fn erase(&self, commitment: Commitment) -> Result<PrivateEraseView, Error> {
         let call = PrivateErase::new(self.id, commitment);
-        let erasure = self.ask(&call).await?;
+        let erasure = self.ask(&call).await.map_err(|error| {
+            if error.may_have_arrived() {
+                error.with_note("The vault may have recorded the consent. Repeat the call to find out")
+            } else {
+                error
+            }
+        })?;
         if !call.is_answered_by(&erasure) {
             return Err(self.vault.mismatch("a step that does not erase the requested record"));
         }

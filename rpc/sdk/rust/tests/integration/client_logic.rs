@@ -4,6 +4,7 @@ use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
 use quorate_sdk::api::status::StatusReason;
 use quorate_sdk::types::{Height, Nonce, Transaction};
 use quorate_sdk::{Account, Client, Error, ErrorKind, Receipt, SendOptions, Sending, Sent, steps};
+use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -24,6 +25,23 @@ async fn pay(script: Script) -> Vec<u64> {
     let receipt = send(verifying(&node, Duration::from_secs(60)), SendOptions::default()).await.unwrap();
     assert_eq!(node.payments().last().map(|payment| payment.id()), Some(receipt.committed.id));
     node.paid_nonces()
+}
+
+#[tokio::test]
+async fn a_response_without_a_proof_is_accepted_only_from_a_node_of_the_right_chain() {
+    let node = ScriptedNode::start(Script::Honest);
+    let own = genesis().to_json().unwrap();
+    let connect = |genesis| Client::builder([&node.url]).genesis_json(genesis).build().unwrap();
+    let ask = async |client: &Client| client.ask_json::<Value>("account", &json!({})).await;
+    let error = ask(&connect(own.replace("scripted", "another"))).await.unwrap_err();
+    assert!(error.to_string().contains("belongs to another chain"), "{error}");
+    assert_eq!(node.take_calls(), ["status"]);
+
+    let client = connect(own);
+    for _ in 0..2 {
+        ask(&client).await.unwrap();
+    }
+    assert_eq!(node.take_calls(), ["status", "account", "account"]);
 }
 
 #[tokio::test]
@@ -123,6 +141,20 @@ async fn an_accepted_payment_that_an_old_node_cannot_find_is_not_signed_again() 
 }
 
 #[tokio::test]
+async fn a_payment_that_each_call_signs_for_a_given_nonce_is_not_safe_to_repeat() {
+    let node = ScriptedNode::start(Script::OldAndPruned("commit_timeout"));
+    let client = Client::builder([&node.url]).timeout(Duration::from_secs(5)).build().unwrap();
+    let (account, chain) = (client.account(Arc::new(payer())), client.chain_id().await.unwrap());
+    let mut sending = Sending::default();
+    sending.nonce = Some(Nonce(FIRST_NONCE));
+    let sign =
+        |body| std::future::ready(Ok::<_, Error>(Transaction::sign(body, chain, &[&payer()]).unwrap()));
+    let body = account.empty_body().await.unwrap();
+    let error = account.send_with(&body, sending, |_| Ok(()), sign).await.unwrap_err();
+    assert_eq!((error.kind(), error.is_retry_safe()), (ErrorKind::OutcomeUnknown, false), "{error}");
+}
+
+#[tokio::test]
 async fn the_receipt_of_a_trusted_node_needs_no_status() {
     for script in [Script::HidesStatus, Script::OldAndOtherId] {
         let node = ScriptedNode::start(script);
@@ -165,6 +197,6 @@ async fn a_repeated_payment_reads_its_record_once() {
     drop(node.take_calls());
     assert!(pay().await.unwrap().repeated);
     let mut calls = node.take_calls();
-    calls.retain(|method| method != "account");
+    calls.retain(|method| method != "account" && method != "status");
     assert_eq!(calls, ["payment_status"]);
 }

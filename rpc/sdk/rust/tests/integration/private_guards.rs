@@ -6,7 +6,7 @@ use quorate_sdk::private::{sign_terms, sign_vaults};
 use quorate_sdk::types::codec::{List, Text};
 use quorate_sdk::types::crypto::SecretKey;
 use quorate_sdk::types::private::{Member, Terms, VaultAddress, VaultDescriptor};
-use quorate_sdk::types::{ChainId, CollectionId, Instruction, OrganisationId, TimestampMs};
+use quorate_sdk::types::{ChainId, CollectionId, Commitment, Instruction, OrganisationId, TimestampMs};
 use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, steps};
 use std::time::Duration;
 
@@ -71,6 +71,14 @@ async fn a_client_refuses_a_private_call_that_its_vault_sends() {
     assert_eq!(client.ask(&call).await.unwrap_err().kind(), ErrorKind::InvalidInput);
     let vault = client.vault(client.clone()).unwrap();
     assert_eq!(vault.ask(&call).await.unwrap_err().kind(), ErrorKind::Unavailable);
+}
+
+#[tokio::test]
+async fn an_erasure_without_a_response_warns_of_its_consent() {
+    let client = client(&["https://node.example"]);
+    let collection = client.vault(client.clone()).unwrap().collection(CollectionId([1; 32]));
+    let error = collection.erase(Commitment([2; 32])).await.unwrap_err();
+    assert!(error.is_retry_safe() && error.to_string().contains("may have recorded the consent"), "{error}");
 }
 
 /// Returns two identity keys in descending order.

@@ -58,6 +58,7 @@ public final class Account {
     /**
      * Sends a transaction in place of the pending one with this nonce. A payment without steps cancels that one, and also cancels
      * its own idempotency key for good. After any error, the pending transaction may have been committed, or may still be.
+     * After {@code NEVER_COMMITTED}, the winner can also be an earlier attempt at this replacement, so check that before you pay again.
      */
     public Receipt replace(long nonce, Payment payment) {
         return run("replace", payment.json.with("nonce", nonce), payment.coSigners).get("done", Receipt.class);

@@ -8,13 +8,6 @@ import java.util.stream.Stream;
 
 /** Runs operations of the core, and performs their requests, pauses and signatures on the calling thread. */
 final class Driver {
-    /** The operations that can submit a transaction or a consent, and that take effect at most once however often they are repeated. */
-    private static final Set<String> REPEATABLE =
-            Set.of("submit", "skip_nonce", "request_submit", "request_withdraw", "request_withdraw_all", "private_erase");
-    /** The other operations that can submit a transaction. */
-    private static final Set<String> SENDING =
-            Set.of("send", "send_many", "send_call", "replace", "ethereum_request", "request_payments", "request_cancellation");
-
     private final Core core;
     private final List<Connections> nodes;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -31,20 +24,20 @@ final class Driver {
     /** Returns the last frame of an operation, whose field {@code done} is the result. */
     JsonObject run(String operation, JsonObject arguments, Signer... signers) {
         Core.Task task = core.new Task();
-        boolean contacted = false;
+        JsonObject stake = null;
         try (task) {
             checkRunning();
             task.start(operation, arguments);
             while (task.isWaiting()) {
                 checkRunning();
-                contacted |= task.header.has("http");
+                stake = task.header.find("stake", JsonObject.class).orElse(stake);
                 perform(task, signers);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw abandoned(operation, arguments, contacted, e);
+            throw abandoned(stake, e);
         } catch (RuntimeException | VirtualMachineError e) {
-            throw abandoned(operation, arguments, contacted, e);
+            throw abandoned(stake, e);
         }
         return QuorateException.check(task.header);
     }
@@ -92,17 +85,13 @@ final class Driver {
         }
     }
 
-    private static QuorateException abandoned(String operation, JsonObject arguments, boolean contacted, Throwable cause) {
+    /** The core's {@code stake} is null if the call has submitted nothing. */
+    private static QuorateException abandoned(JsonObject stake, Throwable cause) {
         String message = "the call was abandoned: " + Objects.toString(cause.getMessage(), cause.toString());
-        QuorateException error = new QuorateException(QuorateException.Kind.INTERRUPTED, message);
-        if (contacted && (SENDING.contains(operation) || REPEATABLE.contains(operation))) {
-            var payments = arguments.has("transactions") ? arguments.list("transactions", JsonObject.class) : List.of(arguments);
-            boolean cancels = operation.equals("replace") && arguments.list("steps", JsonObject.class).isEmpty();
-            boolean safe = REPEATABLE.contains(operation) || cancels || payments.stream().allMatch(one -> one.has("idempotency_key"));
-            message += operation.equals("private_erase")
-                    ? ". The vault may have recorded the consent" : ". Its transaction may have been committed, or may still be";
-            error = new QuorateException(QuorateException.Kind.OUTCOME_UNKNOWN, message, "retry_safe", safe);
-        }
+        QuorateException error = stake == null
+                ? new QuorateException(QuorateException.Kind.INTERRUPTED, message)
+                : new QuorateException(QuorateException.Kind.OUTCOME_UNKNOWN, message + ". " + stake.string("message"),
+                        "retry_safe", stake.get("retry_safe", Boolean.class));
         error.initCause(cause);
         return error;
     }
