@@ -28,6 +28,14 @@ PATTERNS = {"^([0-9a-fA-F]{2})*$": "Bytes", "^[0-9]{1,39}$": "Amount"}
 ZERO_IS_DEFAULT = {"gas", "limit", "min_height", "offset", "page", "per_page", "points", "wait_ms"}
 ARGUMENTS = {"amount": "quorate.Amount", "units": "api.Amount", "bytes": "string", "time": "time.Time"}
 
+SET_OPTIONAL = """func setOptional[T comparable](fields map[string]any, name string, value T) {
+\tvar zero T
+\tif value != zero {
+\t\tfields[name] = value
+\t}
+}
+"""
+
 
 def _exported(name: str) -> str:
     return "".join(INITIALISMS.get(word, word.capitalize()) for word in name.split("_"))
@@ -78,7 +86,8 @@ def _type(schema: Schema, prefix: str = "") -> str:
 def _parameter_type(method: Method, field: Field) -> str:
     # This method distinguishes an Ethereum address from the wallet account that has it.
     if "quorate1" in field.schema.get("pattern", "") and method.name != "ethereum_address":
-        return "AccountID"
+        # A pointer keeps an address that was never set from removing a filter.
+        return "AccountID" if field.required else "*AccountID"
     if field.name in ZERO_IS_DEFAULT:
         return "uint64"
     kind = _type(field.schema)
@@ -175,10 +184,7 @@ def _assignment(argument: Argument, value: str) -> str:
         return f"{target} = {value}.UnixMilli()"
     if kind.startswith("[]") or kind == "api.Roles":
         return f"{target} = append({kind}{{}}, {value}...)"
-    if argument.field.required:
-        return f"{target} = {value}"
-    zero = "nil" if kind.startswith("*") else {"api.AccountID": "(api.AccountID{})", "uint64": "0"}.get(kind, '""')
-    return f"if {value} != {zero} {{\n\t\t{target} = {value}\n\t}}"
+    return f"{target} = {value}" if argument.field.required else f'setOptional(fields, "{argument.field.name}", {value})'
 
 
 def _step(instruction: Instruction) -> str:
@@ -208,4 +214,4 @@ def steps(api: Api) -> str:
         "Package steps has a type for each instruction, for [quorate.Account.Send]. A step acts for the sender, unless its Actor "
         "is another account. Memos, keys, values, metadata and operations are strings that can hold any bytes."
     )
-    return "\n".join([f"{HEAD}{purpose}package steps\n", imports, *map(_step, api.instructions)])
+    return "\n".join([f"{HEAD}{purpose}package steps\n", imports, SET_OPTIONAL, *map(_step, api.instructions)])

@@ -5469,7 +5469,7 @@ type AssetControlsParams struct {
 	ID string `json:"id"`
 
 	// An account whose approval as a holder is to be read too.
-	Holder AccountID `json:"holder,omitzero"`
+	Holder *AccountID `json:"holder,omitzero"`
 
 	// The height of the block whose resulting state is read. The default is the latest block. A node keeps only the most
 	// recent states, unless it has `history` turned on.
@@ -6025,13 +6025,13 @@ type ListPublishersParams struct {
 // ListTransactionsParams has the parameters of the method list_transactions.
 type ListTransactionsParams struct {
 	// An account that is involved in any way.
-	Account AccountID `json:"account,omitzero"`
+	Account *AccountID `json:"account,omitzero"`
 
 	// An account that sent the transaction, or from which it transferred or burned an amount.
-	Sender AccountID `json:"sender,omitzero"`
+	Sender *AccountID `json:"sender,omitzero"`
 
 	// An account to which the transaction transferred or minted an amount.
-	Receiver AccountID `json:"receiver,omitzero"`
+	Receiver *AccountID `json:"receiver,omitzero"`
 
 	// An asset that an event of the transaction concerns.
 	Asset string `json:"asset,omitzero"`
@@ -6181,7 +6181,7 @@ type PrepareTxParams struct {
 	ValidUntil *uint64 `json:"valid_until,omitzero"`
 
 	// An account whose quota pays for the transaction. It must sign too.
-	Sponsor AccountID `json:"sponsor,omitzero"`
+	Sponsor *AccountID `json:"sponsor,omitzero"`
 
 	// A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one
 	// succeeds.

@@ -24,6 +24,9 @@ func (a AccountID) Hex() string { return a.hex }
 // String returns the form quorate1…, which has a checksum.
 func (a AccountID) String() string { return a.form("bech32m") }
 
+// LogValue returns the same form as String.
+func (a AccountID) LogValue() slog.Value { return slog.StringValue(a.String()) }
+
 // EVM returns the Ethereum address under which contracts see the account.
 func (a AccountID) EVM() Address { return a.form("evm") }
 

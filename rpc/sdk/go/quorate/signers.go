@@ -45,6 +45,9 @@ type secretKey struct {
 
 // NewSigner uses an Ed25519 or P-256 key of the standard library, an HSM or a key service. It must be safe for concurrent use.
 func NewSigner(key crypto.Signer) (*Signer, error) {
+	if key == nil {
+		return nil, newError(ErrInvalidInput, nilSigner)
+	}
 	public := key.Public()
 	encoded, err := x509.MarshalPKIXPublicKey(public)
 	if err != nil {

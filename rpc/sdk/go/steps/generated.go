@@ -12,6 +12,13 @@ import (
 	"quorate.invalid/sdk/go/quorate"
 )
 
+func setOptional[T comparable](fields map[string]any, name string, value T) {
+	var zero T
+	if value != zero {
+		fields[name] = value
+	}
+}
+
 // RegisterOrganisation creates an organisation. The actor must be a chain admin.
 type RegisterOrganisation struct {
 	// The new organisation's id, which is its public identity key.
@@ -30,9 +37,7 @@ func (s RegisterOrganisation) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "register_organisation"}
 	fields["organisation"] = s.Organisation
 	fields["name"] = s.Name
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -55,9 +60,7 @@ func (s SetOrganisationStatus) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "set_organisation_status"}
 	fields["organisation"] = s.Organisation
 	fields["status"] = s.Status
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -83,12 +86,8 @@ func (s RegisterAccount) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "register_account"}
 	fields["account"] = s.Account
 	fields["roles"] = append(api.Roles{}, s.Roles...)
-	if s.Organisation != nil {
-		fields["organisation"] = s.Organisation
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "organisation", s.Organisation)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -116,9 +115,7 @@ func (s SetAccountKeys) MarshalJSON() ([]byte, error) {
 	fields["account"] = s.Account
 	fields["keys"] = append([]api.AccountKey{}, s.Keys...)
 	fields["threshold"] = s.Threshold
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -141,9 +138,7 @@ func (s SetAccountRoles) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "set_account_roles"}
 	fields["account"] = s.Account
 	fields["roles"] = append(api.Roles{}, s.Roles...)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -166,9 +161,7 @@ func (s SetAccountStatus) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "set_account_status"}
 	fields["account"] = s.Account
 	fields["status"] = s.Status
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -191,9 +184,7 @@ func (s SetAccountOrganisation) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "set_account_organisation"}
 	fields["account"] = s.Account
 	fields["organisation"] = s.Organisation
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -219,9 +210,7 @@ func (s Transfer) MarshalJSON() ([]byte, error) {
 	fields["to"] = s.To
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
 	fields["memo"] = api.Bytes(s.Memo)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -254,15 +243,9 @@ func (s CreateAsset) MarshalJSON() ([]byte, error) {
 	fields["symbol"] = s.Symbol
 	fields["decimals"] = s.Decimals
 	fields["supply"] = s.Supply
-	if s.Rules != nil {
-		fields["rules"] = s.Rules
-	}
-	if s.SupplyMax != "" {
-		fields["supply_max"] = s.SupplyMax
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "rules", s.Rules)
+	setOptional(fields, "supply_max", s.SupplyMax)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -284,9 +267,7 @@ func (s Mint) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "mint"}
 	fields["to"] = s.To
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -304,9 +285,7 @@ type Burn struct {
 func (s Burn) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "burn"}
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -333,9 +312,7 @@ func (s FreezeHolder) MarshalJSON() ([]byte, error) {
 	fields["asset"] = s.Asset
 	fields["holder"] = s.Holder
 	fields["frozen"] = s.Frozen
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -362,9 +339,7 @@ func (s PutData) MarshalJSON() ([]byte, error) {
 	fields["namespace"] = s.Namespace
 	fields["key"] = api.Bytes(s.Key)
 	fields["value"] = api.Bytes(s.Value)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -387,9 +362,7 @@ func (s DeleteData) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "delete_data"}
 	fields["namespace"] = s.Namespace
 	fields["key"] = api.Bytes(s.Key)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -416,9 +389,7 @@ func (s TransferData) MarshalJSON() ([]byte, error) {
 	fields["namespace"] = s.Namespace
 	fields["key"] = api.Bytes(s.Key)
 	fields["to"] = s.To
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -445,9 +416,7 @@ func (s AnchorDocument) MarshalJSON() ([]byte, error) {
 	fields["digest"] = s.Digest
 	fields["size"] = s.Size
 	fields["metadata"] = api.Bytes(s.Metadata)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -469,9 +438,7 @@ func (s RequireBalance) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "require_balance"}
 	fields["account"] = s.Account
 	fields["asset"], fields["at_least"] = s.AtLeast.Asset.ID, s.AtLeast.Units.String()
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -496,12 +463,8 @@ func (s RequireData) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "require_data"}
 	fields["namespace"] = s.Namespace
 	fields["key"] = api.Bytes(s.Key)
-	if s.Digest != nil {
-		fields["digest"] = s.Digest
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "digest", s.Digest)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -519,9 +482,7 @@ type RequireHeightBelow struct {
 func (s RequireHeightBelow) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "require_height_below"}
 	fields["height"] = s.Height
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -544,9 +505,7 @@ func (s RequirePrivate) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "require_private"}
 	fields["collection"] = s.Collection
 	fields["commitment"] = s.Commitment
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -564,9 +523,7 @@ type RequireTimeBefore struct {
 func (s RequireTimeBefore) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "require_time_before"}
 	fields["time_ms"] = s.Time.UnixMilli()
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -584,9 +541,7 @@ type RequireTimeFrom struct {
 func (s RequireTimeFrom) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "require_time_from"}
 	fields["time_ms"] = s.Time.UnixMilli()
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -617,18 +572,10 @@ type ChangeSeat struct {
 func (s ChangeSeat) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "change_seat"}
 	fields["approvals"] = append([]api.Approval{}, s.Approvals...)
-	if s.Leaves != nil {
-		fields["leaves"] = s.Leaves
-	}
-	if s.Card != nil {
-		fields["card"] = s.Card
-	}
-	if s.Presence != nil {
-		fields["presence"] = s.Presence
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "leaves", s.Leaves)
+	setOptional(fields, "card", s.Card)
+	setOptional(fields, "presence", s.Presence)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -655,9 +602,7 @@ func (s SetParameters) MarshalJSON() ([]byte, error) {
 	fields["parameters"] = s.Parameters
 	fields["rules"] = s.Rules
 	fields["approvals"] = append([]api.Approval{}, s.Approvals...)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -681,9 +626,7 @@ func (s NameAdmin) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "name_admin"}
 	fields["account"] = s.Account
 	fields["approvals"] = append([]api.Approval{}, s.Approvals...)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -706,9 +649,7 @@ func (s SetContracts) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "set_contracts"}
 	fields["settings"] = s.Settings
 	fields["approvals"] = append([]api.Approval{}, s.Approvals...)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -731,9 +672,7 @@ func (s Ethereum) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "ethereum"}
 	fields["gas"] = s.Gas
 	fields["raw"] = api.Bytes(s.Raw)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -760,16 +699,10 @@ type CallContract struct {
 func (s CallContract) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "call_contract"}
 	fields["address"] = s.Address
-	if s.Value != "" {
-		fields["value"] = s.Value
-	}
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
+	setOptional(fields, "value", s.Value)
+	setOptional(fields, "gas", s.Gas)
 	fields["input"] = api.Bytes(s.Input)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -792,9 +725,7 @@ func (s LinkAddress) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "link_address"}
 	fields["kind"] = s.Kind
 	fields["id"] = s.ID
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -817,9 +748,7 @@ func (s SetVaults) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "set_vaults"}
 	fields["descriptor"] = s.Descriptor
 	fields["signature"] = s.Signature
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -845,9 +774,7 @@ func (s SetCollection) MarshalJSON() ([]byte, error) {
 	fields["collection"] = s.Collection
 	fields["terms"] = s.Terms
 	fields["signatures"] = append([]api.TermsSignature{}, s.Signatures...)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -885,12 +812,8 @@ func (s PutPrivate) MarshalJSON() ([]byte, error) {
 	fields["digest"] = s.Digest
 	fields["until_ms"] = s.Until
 	fields["receipts"] = append([]api.VaultSignature{}, s.Receipts...)
-	if s.Replaces != nil {
-		fields["replaces"] = s.Replaces
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "replaces", s.Replaces)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -917,9 +840,7 @@ func (s ErasePrivate) MarshalJSON() ([]byte, error) {
 	fields["collection"] = s.Collection
 	fields["commitment"] = s.Commitment
 	fields["signatures"] = append([]api.VaultSignature{}, s.Signatures...)
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -941,12 +862,8 @@ type AdmitWallet struct {
 func (s AdmitWallet) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "admit_wallet"}
 	fields["wallet"] = s.Wallet
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -968,12 +885,8 @@ type Consent struct {
 func (s Consent) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "consent"}
 	fields["organisation"] = s.Organisation
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -998,15 +911,9 @@ type MoveAccount struct {
 func (s MoveAccount) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "move_account"}
 	fields["account"] = s.Account
-	if s.Organisation != nil {
-		fields["organisation"] = s.Organisation
-	}
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "organisation", s.Organisation)
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1027,12 +934,8 @@ type DismissAccount struct {
 func (s DismissAccount) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "dismiss_account"}
 	fields["account"] = s.Account
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1058,12 +961,8 @@ func (s ControlAsset) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "control_asset"}
 	fields["asset"] = s.Asset
 	fields["powers"] = append([]api.Power{}, s.Powers...)
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1093,12 +992,8 @@ func (s ApproveHolder) MarshalJSON() ([]byte, error) {
 	fields["asset"] = s.Asset
 	fields["holder"] = s.Holder
 	fields["approved"] = s.Approved
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1123,12 +1018,8 @@ func (s PauseAsset) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "pause_asset"}
 	fields["asset"] = s.Asset
 	fields["paused"] = s.Paused
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1161,12 +1052,8 @@ func (s ForceTransfer) MarshalJSON() ([]byte, error) {
 	fields["to"] = s.To
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
 	fields["reason"] = s.Reason
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1199,12 +1086,8 @@ func (s ForceTransferFromHold) MarshalJSON() ([]byte, error) {
 	fields["to"] = s.To
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
 	fields["reason"] = s.Reason
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1237,15 +1120,9 @@ func (s SetDelegate) MarshalJSON() ([]byte, error) {
 	fields["asset"] = s.Asset
 	fields["delegate"] = s.Delegate
 	fields["powers"] = append([]api.Power{}, s.Powers...)
-	if s.MintLimit != "" {
-		fields["mint_limit"] = s.MintLimit
-	}
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "mint_limit", s.MintLimit)
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1270,12 +1147,8 @@ func (s RenouncePowers) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "renounce_powers"}
 	fields["asset"] = s.Asset
 	fields["powers"] = append([]api.Power{}, s.Powers...)
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1300,15 +1173,9 @@ type OfferOffice struct {
 func (s OfferOffice) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "offer_office"}
 	fields["asset"] = s.Asset
-	if s.To != nil {
-		fields["to"] = s.To
-	}
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "to", s.To)
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1330,12 +1197,8 @@ type AcceptOffice struct {
 func (s AcceptOffice) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "accept_office"}
 	fields["asset"] = s.Asset
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1357,12 +1220,8 @@ type ApproveEscrow struct {
 func (s ApproveEscrow) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "approve_escrow"}
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1401,21 +1260,11 @@ func (s CreateHold) MarshalJSON() ([]byte, error) {
 	fields["asset"], fields["amount"] = s.Amount.Asset.ID, s.Amount.Units.String()
 	fields["beneficiary"] = s.Beneficiary
 	fields["deadline_ms"] = s.Deadline.UnixMilli()
-	if s.Digest != nil {
-		fields["digest"] = s.Digest
-	}
-	if s.Arbiter != nil {
-		fields["arbiter"] = s.Arbiter
-	}
-	if s.Salt != nil {
-		fields["salt"] = s.Salt
-	}
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "digest", s.Digest)
+	setOptional(fields, "arbiter", s.Arbiter)
+	setOptional(fields, "salt", s.Salt)
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1441,12 +1290,8 @@ func (s ClaimHold) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "claim_hold"}
 	fields["hold"] = s.Hold
 	fields["preimage"] = s.Preimage
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1467,12 +1312,8 @@ type ReleaseHold struct {
 func (s ReleaseHold) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "release_hold"}
 	fields["hold"] = s.Hold
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1494,12 +1335,8 @@ type RefundHold struct {
 func (s RefundHold) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "refund_hold"}
 	fields["hold"] = s.Hold
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1520,12 +1357,8 @@ type PayHold struct {
 func (s PayHold) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "pay_hold"}
 	fields["hold"] = s.Hold
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1546,12 +1379,8 @@ type ForgetHold struct {
 func (s ForgetHold) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "forget_hold"}
 	fields["hold"] = s.Hold
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }
 
@@ -1573,11 +1402,7 @@ type CallService struct {
 func (s CallService) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{"type": "call_service"}
 	fields["operation"] = api.Bytes(s.Operation)
-	if s.Gas != 0 {
-		fields["gas"] = s.Gas
-	}
-	if s.Actor != (api.AccountID{}) {
-		fields["actor"] = s.Actor
-	}
+	setOptional(fields, "gas", s.Gas)
+	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }

@@ -45,7 +45,8 @@ var operations = map[string]func(r request) any{
 		return must(client.API.Account(ctx, api.AccountParams{Address: address(r.Address), MinHeight: r.MinHeight}))
 	},
 	"transactions": func(r request) any {
-		rows := client.API.IterTransactions(ctx, api.ListTransactionsParams{Sender: address(r.Sender), Order: "asc", Limit: 1})
+		sender := address(r.Sender)
+		rows := client.API.IterTransactions(ctx, api.ListTransactionsParams{Sender: &sender, Order: "asc", Limit: 1})
 		return each(collect(rows, 0), func(row api.TransactionRow) string { return row.ID })
 	},
 	"transfer": func(r request) any {
@@ -109,7 +110,8 @@ var operations = map[string]func(r request) any{
 		return each(collect(proofs, 0), func(proof quorate.Proof) object { return statementOf(proof.VerifyStatement(r.trust())) })
 	},
 	"events": func(r request) any {
-		stream := quorate.Stream{Account: address(r.Address), Since: r.Since}
+		account := address(r.Address)
+		stream := quorate.Stream{Account: &account, Since: r.Since}
 		if r.Checkpoint != "" {
 			stream.Checkpoint = quorate.FileCheckpoint(r.Checkpoint)
 		}
