@@ -2,7 +2,7 @@ package org.quorate;
 
 import java.math.*;
 
-/** An exact amount of one asset, in its smallest unit. It is displayed as {@code 5.25 EUR}. */
+/** An exact amount of one asset, in its smallest unit. Its text is for display, and names the symbol and the issuer. */
 public record Amount(Asset asset, BigInteger units) {
     /** Returns the amount in whole coins. */
     public BigDecimal decimal() {

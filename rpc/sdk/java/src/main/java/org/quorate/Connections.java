@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.stream.IntStream;
 import javax.net.ssl.*;
 import org.apache.hc.core5.http.*;
 import org.apache.hc.core5.http.config.Http1Config;
@@ -75,8 +74,7 @@ final class Connections {
             ClassicHttpResponse response = connection.send(head(request, body.length), body);
             connection.parser.receiveResponseEntity(response);
             byte[] content = response.getEntity().getContent().readNBytes(RESPONSE_BYTES_MAX + 1);
-            long values = IntStream.range(0, content.length).filter(index -> "{[,".indexOf(content[index]) >= 0).count();
-            if (content.length > RESPONSE_BYTES_MAX || values > RESPONSE_VALUES_MAX) {
+            if (content.length > RESPONSE_BYTES_MAX || content.length > RESPONSE_VALUES_MAX && values(content) > RESPONSE_VALUES_MAX) {
                 throw new IOException("the response exceeds 64 MiB, or is too large for this JVM's maximum heap, which -Xmx sets");
             }
             reusable = DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, response, null);
@@ -90,6 +88,17 @@ final class Connections {
                 connection.close();
             }
         }
+    }
+
+    /** Counts the values of a JSON text. Users' texts count as one, whatever they contain. */
+    private static long values(byte[] json) {
+        long count = 0;
+        boolean inText = false;
+        for (int index = 0; index < json.length; index += json[index] == '\\' ? 2 : 1) {
+            inText ^= json[index] == '"';
+            count += !inText && "{[,".indexOf(json[index]) >= 0 ? 1 : 0;
+        }
+        return count;
     }
 
     private String head(JsonObject request, int length) {

@@ -15,6 +15,7 @@ final class Core {
     /** The instances for operations that keep no state. */
     private static final Queue<Core> SHARED = new ConcurrentLinkedQueue<>();
     private static final Semaphore SHARED_MAX = new Semaphore(4);
+    private static final Semaphore LARGE_MAX = new Semaphore(2);
     /** Longer arguments, such as a large proof, would delay the signatures of all clients and grow a memory that cannot shrink. */
     private static final int SHARED_CHARS_MAX = 128 << 10;
 
@@ -28,7 +29,12 @@ final class Core {
     /** Runs an operation that needs neither a client nor I/O. Only a large one gets its own instance, which takes milliseconds to load. */
     static JsonObject offline(String operation, JsonObject arguments) {
         if (arguments.toJson().length() > SHARED_CHARS_MAX) {
-            return new Core().run(operation, arguments);
+            LARGE_MAX.acquireUninterruptibly();
+            try {
+                return new Core().run(operation, arguments);
+            } finally {
+                LARGE_MAX.release();
+            }
         }
         Core core = null;
         SHARED_MAX.acquireUninterruptibly();

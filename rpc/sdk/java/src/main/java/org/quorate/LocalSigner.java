@@ -5,7 +5,8 @@ import java.util.List;
 
 /** A key in this process's memory. */
 public final class LocalSigner extends Signer {
-    private final JsonObject secret;
+    /** Libraries such as Gson read private fields, but skip transient ones. */
+    private final transient JsonObject secret;
 
     LocalSigner(JsonObject secret) {
         super(Core.offline(Address.class, "public_key", secret));

@@ -22,7 +22,7 @@ class SmallHeapTest {
     @Test
     void aResponseJustWithinBothLimitsIsRead() throws Exception {
         String nested = "{\"\":".repeat(10) + "0" + "}".repeat(10) + ",";
-        String printed = call("{\"items\":[" + nested.repeat(11_000) + "\"" + "a".repeat(7_000_000) + "\"]}");
+        String printed = call("{\"items\":[" + nested.repeat(11_000) + "\"" + "\\\",".repeat(2_300_000) + "\"]}");
         assertTrue(printed.startsWith("[items]"), printed);
     }
 
