@@ -65,8 +65,15 @@ func TestZeroValuesAndInvalidTextAreRejected(t *testing.T) {
 	expectError(t, err, ErrInvalidInput)
 	_, err = me.PaymentStatus(t.Context(), "a\xff")
 	expectError(t, err, ErrInvalidInput)
+	_, err = NewSigner(nil)
+	expectError(t, err, ErrInvalidInput)
 	_, err = NewClient(Config{URLs: []string{"http://node.invalid"}})
 	expectError(t, err, ErrInvalidInput)
+}
+
+// A node rejects the empty address. Leaving it out would list all accounts.
+func TestAnUnsetAddressDoesNotRemoveAFilter(t *testing.T) {
+	expectEqual(t, string(Must(json.Marshal(api.ListTransactionsParams{Account: new(Address)}))), `{"account":""}`)
 }
 
 // An errgroup cancels its context with the error of the first call that fails.

@@ -76,6 +76,11 @@ class ValuesTest {
     }
 
     @Test
+    void serialisersThatReadFieldsSkipTheSecretKey() throws Exception {
+        assertTrue(java.lang.reflect.Modifier.isTransient(LocalSigner.class.getDeclaredField("secret").getModifiers()));
+    }
+
+    @Test
     void theCoreAcceptsEachKindOfArgument() {
         Address me = signer.address();
         List<Api.Step> steps = Encoding.encode(CHAIN, me, 0, Payment.of(
