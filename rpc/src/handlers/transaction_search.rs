@@ -27,7 +27,8 @@ pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
 /// A page of transactions ends early once their encoded instructions and events exceed this size. One
 /// contract call can log 2 MiB.
 pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// What a log counts for in addition to its encoding, because its JSON takes far more of a client's memory than its few bytes.
+/// The extra bytes that each contract log adds to a page's size. An empty log has a short encoding, but a client needs much
+/// more memory to parse its JSON.
 #[cfg(feature = "v0_5")]
 const LOG_BYTES: usize = 100;
 /// The number of an account's transaction positions that are read from the index at once.
