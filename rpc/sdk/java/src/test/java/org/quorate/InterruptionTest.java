@@ -20,6 +20,10 @@ class InterruptionTest {
                 "mempool_transactions":0}""".formatted("ab".repeat(32)),
             "pending_nonce", """
                 {"nonce":0,"pending_nonce":0,"pending":0,"missing":[],"height":1,"trust":"node"}""",
+            "payment_status", """
+                {"status":"unknown","reason":"not_seen","message":"","height":1}""",
+            "data_many", """
+                {"entries":[null],"height":1,"timestamp_ms":0,"age_ms":0}""",
             "rules", """
                 {"version":4,"decided_ms":0,"height":1,"timestamp_ms":0,"age_ms":0}""",
             "account", """
@@ -43,6 +47,13 @@ class InterruptionTest {
     void aPaymentThatIsNotSignedYetHasAKnownOutcome() throws Exception {
         QuorateException error = closeDuring(Map.of(), (client, node) -> client.account(signer).send(payment));
         assertEquals(QuorateException.Kind.INTERRUPTED, error.kind());
+    }
+
+    @Test
+    void aPaymentWithAKeyIsSafeToRepeat() throws Exception {
+        QuorateException error = closeDuring(reads, (client, node) -> client.account(signer).send(payment.withIdempotencyKey("a")));
+        assertEquals(QuorateException.Kind.OUTCOME_UNKNOWN, error.kind());
+        assertTrue(error.retrySafe());
     }
 
     @Test
