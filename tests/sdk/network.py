@@ -171,7 +171,7 @@ class Devnet:
 
 
 class Proxy(ThreadingHTTPServer):
-    """Stands before a node. `hook(request, forward)` returns the JSON-RPC response, or `None` to close the connection.
+    """Stands before a node. `hook(request, forward)` returns the JSON-RPC response, an `HTTPStatus`, or `None` to close the connection.
 
     Requests that are not JSON reach the hook with the method `batch`. A `handler` class replaces the node and the hook.
     """
@@ -221,6 +221,9 @@ class _Handler(BaseHTTPRequestHandler):
         response = self.server.hook(json.loads(body) if self.path == "/" else {"method": "batch"}, forward)
         if response is None:
             self.close_connection = True
+            return
+        if isinstance(response, http.HTTPStatus):
+            self.send_error(response)
             return
         content = json.dumps(response).encode()
         self.send_response(200)

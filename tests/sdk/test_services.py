@@ -6,7 +6,7 @@ import pytest
 from quorate import Client, errors, steps
 
 from guides import blocks
-from network import EXAMPLES, ROOT, Devnet, run
+from network import EXAMPLES, ROOT, Devnet, Proxy, free_ports, run
 
 
 @pytest.fixture(scope="module")
@@ -65,3 +65,12 @@ def test_a_verified_query_needs_a_quorum(devnet, client):
         assert trusting.query_service("get missing") == b""
     with devnet.paused(0), devnet.client(request_timeout=2) as patient:
         assert patient.query_service("get q") == b"1"
+
+
+def test_a_node_of_another_chain_does_not_make_an_outage_look_permanent(devnet):
+    with (
+        Proxy(devnet.urls[0], lambda *_: {"result": {"chain_id": "ab" * 32}}) as stranger,
+        devnet.client([f"http://127.0.0.1:{free_ports()}", stranger.url]) as client,
+        pytest.raises(errors.Unavailable),
+    ):
+        client.query_service("get q")

@@ -93,6 +93,9 @@ def test_reads_come_from_the_proof_and_never_go_back_in_time(sdk, devnet, payer,
         response["result"]["proof"]["block"]["header"]["timestamp_ms"] += 1
         return response
 
+    def about_accounts(lie):
+        return lambda request, forward: forward() if request["method"] == "status" else lie(request, forward)
+
     lies = [
         alter_proof,
         lambda *_: error("not_found"),
@@ -100,7 +103,7 @@ def test_reads_come_from_the_proof_and_never_go_back_in_time(sdk, devnet, payer,
         lambda _, forward: forward(call("account", address=devnet.other.public_key, prove=True)),
         lambda _, forward: forward(call("account", address=address, height=before, prove=True)),
     ]
-    with Proxy(devnet.urls[0], inflate) as liar:
+    with Proxy(devnet.urls[0], about_accounts(inflate)) as liar:
         sdk.use(devnet, liar.url)
         assert sdk.balance(address=payer) == "999"
         for liar.hook in lies:
@@ -110,7 +113,7 @@ def test_reads_come_from_the_proof_and_never_go_back_in_time(sdk, devnet, payer,
         with fails("rejected") as rejected:
             sdk.balance(address=payer)
         assert "\x1b" not in rejected["message"]
-        for liar.hook in lies:
+        for liar.hook in map(about_accounts, lies):
             sdk.use(devnet, liar.url, devnet.urls[1])
             assert sdk.account(address=payer, min_height=after)["nonce"] == 1
 

@@ -3,6 +3,7 @@
 import itertools
 import lzma
 from datetime import datetime, timedelta, timezone
+from http import HTTPStatus
 from pathlib import Path
 
 import pytest
@@ -64,11 +65,34 @@ def test_a_node_of_another_chain_and_a_wrong_path_are_skipped(sdk, devnet, payer
         sdk.use(devnet, stranger.url)
         with fails("unverified"):
             sdk.transactions(sender=payer)
-        sdk.use(devnet, stranger.url, f"http://127.0.0.1:{free_ports()}")
+        sdk.use(devnet, stranger.url, devnet.urls[0] + "/typo", devnet.ethereum, f"http://127.0.0.1:{free_ports()}")
         with fails("unavailable"):
             sdk.transactions(sender=payer)
-        sdk.use(devnet, stranger.url, devnet.urls[0] + "/explorer", devnet.urls[0])
+        sdk.use(devnet, stranger.url, devnet.urls[0] + "/explorer", devnet.ethereum, devnet.urls[0])
         assert sdk.transactions(sender=payer) == [receipt["id"] for receipt in receipts]
+
+
+@pytest.mark.parametrize("refusal", [{"error": {"code": -32601, "message": "Method not found"}}, HTTPStatus.FORBIDDEN])
+def test_a_gateway_need_not_allow_the_status(sdk, devnet, payer, refusal):
+    methods = []
+
+    def refuse(request, forward):
+        methods.append(request["method"])
+        return refusal if request["method"] == "status" else forward()
+
+    with Proxy(devnet.urls[0], refuse) as gateway:
+        sdk.use(devnet, gateway.url)
+        assert sdk.account(address=payer)["nonce"] == 0
+        assert sdk.transactions(sender=payer) == []
+    assert methods.count("status") == 1
+
+
+def test_a_failure_of_the_status_does_not_skip_the_check_of_the_chain(sdk, devnet, payer):
+    failure = {"error": {"code": -32603, "message": "Internal error"}}
+    with Proxy(devnet.urls[0], lambda request, forward: failure if request["method"] == "status" else forward()) as proxy:
+        sdk.use(devnet, proxy.url)
+        with fails("rejected"):
+            sdk.transactions(sender=payer)
 
 
 def test_events_resume_from_a_checkpoint_on_another_node(sdk, devnet, payer, receipts, tmp_path):

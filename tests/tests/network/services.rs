@@ -198,7 +198,9 @@ fn a_query_is_current_and_no_single_node_can_falsify_it() {
     let old = receipt.committed.height;
     let liars = [0, 1, 2].map(|index| {
         proxy(shell.0.spare_port(index), &urls[usize::from(index)], move |mut request, ask| {
-            request["params"]["height"] = json!(old);
+            if request["method"] == "service_query" {
+                request["params"]["height"] = json!(old);
+            }
             ask(&request)
         })
     });

@@ -29,6 +29,9 @@ const NODE_REASONS: [&str; 22] = [
     "wrong_chain",
 ];
 
+/// The JSON-RPC code for a method that the server lacks.
+const METHOD_NOT_FOUND: i32 = -32601;
+
 /// The error type of a client.
 pub trait Failure: From<ProofError> + Send {
     /// Creates the temporary error for a transaction that a node does not report as committed.
@@ -47,7 +50,20 @@ pub trait Failure: From<ProofError> + Send {
 /// Checks whether another node might give a different result.
 #[must_use]
 pub fn is_of_node(error: &RpcError) -> bool {
-    NODE_REASONS.contains(&error.reason())
+    NODE_REASONS.contains(&error.reason()) || is_wrong_url(error)
+}
+
+/// Checks whether the URL leads to something other than the native API of the client's chain.
+#[must_use]
+pub fn is_wrong_url(error: &RpcError) -> bool {
+    match error.reason() {
+        "wrong_chain" | "method_not_allowed" => true,
+        // An old node gives the same reason for a method that it lacks.
+        "unknown_method" => error.message.contains("API path"),
+        // Other JSON-RPC servers, such as a node's Ethereum API, give no reason.
+        "unknown" => error.code == METHOD_NOT_FOUND,
+        _ => false,
+    }
 }
 
 /// Checks whether a submission failed for a cause that an earlier copy of the same transaction would explain.

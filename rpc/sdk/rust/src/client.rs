@@ -6,13 +6,10 @@ use crate::host::Host;
 use crate::lock::lock;
 use crate::trust::Trust;
 use quorate_genesis::Genesis;
-use quorate_rpc_types::Call;
 use quorate_rpc_types::node::StatusOf;
 use quorate_sdk_logic::Nonces;
 use quorate_types::proof::{LightClient, Pin};
 use quorate_types::{AccountId, ChainId, Height};
-use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicU16, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -83,8 +80,8 @@ pub(crate) struct Shared {
     pub(crate) allow_seized_holds: bool,
     /// The accounts whose next signature needs no further check of consent.
     pub(crate) consent_checked: Mutex<HashSet<AccountId>>,
-    /// The positions of the nodes that have not yet reported the chain id of the genesis document.
-    unconfirmed: Mutex<HashSet<usize>>,
+    /// The positions of the nodes whose chain id must still be compared with the genesis document.
+    pub(crate) unchecked: Mutex<HashSet<usize>>,
     /// The position of the node that is tried first.
     pub(crate) preferred: AtomicUsize,
     /// The light client, if responses are verified.
@@ -92,7 +89,7 @@ pub(crate) struct Shared {
     pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Nonces>>>,
     /// The highest protocol version that a node has reported, or 0. The version never falls.
     pub(crate) version: AtomicU16,
-    chain: OnceLock<ChainId>,
+    pub(crate) chain: OnceLock<ChainId>,
     /// The highest height that a state query or a proof has shown. Later queries of the latest state never
     /// return an older one.
     seen: AtomicU64,
@@ -131,7 +128,7 @@ impl Client {
         let genesis = genesis.map(|text| Genesis::from_json(&text)).transpose();
         let genesis = genesis
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
-        let unconfirmed = Mutex::new((0..urls.len()).filter(|_| genesis.is_some()).collect());
+        let unchecked = Mutex::new((0..urls.len()).filter(|_| genesis.is_some()).collect());
         let light = settings.light_client.or_else(|| genesis.map(|genesis| genesis.to_light_client()));
         let light = match (light, trusted_checkpoint) {
             (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
@@ -150,7 +147,7 @@ impl Client {
             allow_short_deadlines: settings.allow_short_deadlines,
             allow_seized_holds: settings.allow_seized_holds,
             consent_checked: Mutex::default(),
-            unconfirmed,
+            unchecked,
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
@@ -176,25 +173,6 @@ impl Client {
         }
         let chain = self.ask(&StatusOf {}).await?.chain_id;
         Ok(*self.0.chain.get_or_init(|| chain))
-    }
-
-    /// Calls a method on one node, whose response may have no proof. With a genesis document, it first checks once that the node
-    /// reports that chain. This detects a wrong URL, but not a dishonest node.
-    pub(crate) async fn ask_node<T: DeserializeOwned>(
-        &self,
-        node: usize,
-        method: &str,
-        params: &Value,
-    ) -> Result<T, Error> {
-        // A token that may only submit cannot read the status, and a node rejects what is signed for another chain.
-        if lock(&self.0.unconfirmed).contains(&node) && !method.starts_with("broadcast_") {
-            let status: Value = self.call_node(node, StatusOf::METHOD, &json!({})).await?;
-            if status["chain_id"] != json!(self.0.chain.get()) {
-                return Err(Error::wrong_chain(&self.0.urls[node]));
-            }
-            lock(&self.0.unconfirmed).remove(&node);
-        }
-        self.call_node(node, method, params).await
     }
 
     /// Returns the nonces of an account, which all its [`Account`](crate::Account) values share.

@@ -7,7 +7,7 @@ use quorate_rpc_types::contract_calls::{revert_data, revert_details};
 use quorate_rpc_types::contracts::ContractReadView;
 use quorate_rpc_types::operations::{explain_service_failure, explain_system_failure};
 use quorate_rpc_types::status::TxStatusView;
-use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, may_be_done};
+use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, is_wrong_url, may_be_done};
 use quorate_types::codec::DecodeError;
 use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY};
 use quorate_types::ids::ParseIdError;
@@ -162,6 +162,12 @@ impl Error {
         let mut error = Self::refused("wrong_chain", message);
         error.0.kind = ErrorKind::Unverified;
         error
+    }
+
+    /// Checks whether the URL leads to no node of this chain. Such an error must not replace another node's, because a
+    /// short outage of the other nodes would then look permanent.
+    pub(crate) fn is_wrong_url(&self) -> bool {
+        self.rpc().is_some_and(is_wrong_url)
     }
 
     /// Creates the error for an idempotency key that its account has cancelled.

@@ -90,7 +90,7 @@ impl Client {
     }
 
     async fn page_at_node(&self, node: usize, call: &PollEvents) -> Result<EventsView, Error> {
-        let mut page: EventsView = self.ask_node(node, PollEvents::METHOD, &json!(call)).await?;
+        let mut page: EventsView = self.call_node(node, PollEvents::METHOD, &json!(call)).await?;
         let cursors = || call.since.into_iter().chain(page.notices.iter().map(Notice::cursor)).map(order);
         if !cursors().is_sorted_by(|a, b| a < b) || cursors().any(|cursor| cursor > order(page.cursor)) {
             return Err(Error::unverified("its events are not in order"));

@@ -4,6 +4,8 @@ use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::holds::claiming_steps;
 use crate::host::{Request, Response};
+use crate::lock::lock;
+use quorate_rpc_types::node::StatusOf;
 use quorate_rpc_types::statement::StatementOf;
 use quorate_rpc_types::{Call, RpcError, fits};
 use quorate_sdk_logic::PAUSE;
@@ -19,6 +21,8 @@ const ROUNDS: usize = 3;
 pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(2);
 /// The time for which a node collects the proof of a statement before it says where to split the period.
 const STATEMENT_PROOF_TIME: Duration = Duration::from_secs(15);
+/// The JSON-RPC code of an internal error.
+const INTERNAL_ERROR: i32 = -32603;
 
 /// A JSON-RPC response.
 #[derive(Deserialize)]
@@ -30,6 +34,14 @@ pub(crate) struct Envelope<T> {
 /// Returns the result or the error in a response, or `None` if it has neither.
 pub(crate) fn result_of<T>(envelope: Envelope<T>) -> Option<Result<T, Error>> {
     envelope.error.map(|error| Err(error.into())).or(envelope.result.map(Ok))
+}
+
+/// Checks whether a server has declined a request, as opposed to failing to answer it.
+fn is_refusal(response: &Response, error: &Error) -> bool {
+    match response.status {
+        200 => !error.is_temporary() && error.rpc().is_some_and(|rpc| rpc.code != INTERNAL_ERROR),
+        status => (400..=405).contains(&status),
+    }
 }
 
 impl Client {
@@ -50,7 +62,7 @@ impl Client {
         if let Some(steps) = claiming_steps(method, params) {
             Box::pin(self.check_claims(&steps)).await?;
         }
-        self.on_any_node(|node| self.ask_node(node, method, params)).await
+        self.on_any_node(|node| self.call_node(node, method, params)).await
     }
 
     /// Runs a read on the nodes in turn, until one succeeds or a further attempt is useless.
@@ -68,7 +80,8 @@ impl Client {
         }
     }
 
-    /// Calls a method on one node.
+    /// Calls a method on one node. With a genesis document, it first checks once that the node reports that chain.
+    /// This detects a wrong URL, but not a dishonest node.
     pub(crate) async fn call_node<T: DeserializeOwned>(
         &self,
         node: usize,
@@ -80,6 +93,11 @@ impl Client {
                 "a client does not send {method}, because its nodes may belong to other organisations. Use client.vault"
             )));
         }
+        // A token that may only submit cannot read the status, and a node rejects a transaction of another chain.
+        let needs_check = lock(&self.0.unchecked).contains(&node) && !method.starts_with("broadcast_");
+        if needs_check {
+            self.check_chain_id(node).await?;
+        }
         let wait = if method == StatementOf::METHOD && params["prove"] == true {
             STATEMENT_PROOF_TIME
         } else {
@@ -87,7 +105,31 @@ impl Client {
         };
         let timeout = self.0.request_timeout.saturating_add(wait);
         let response = self.post_call(node, method, params, timeout).await?;
-        result_of(self.decode(node, &response)?)
+        let result = self.decode_result(node, &response)?;
+        if needs_check {
+            // A gateway that allows this method but has refused the status would refuse it again.
+            lock(&self.0.unchecked).remove(&node);
+        }
+        Ok(result)
+    }
+
+    /// Checks that a node reports the chain id of the genesis document. A refusal of the request is no error, because a
+    /// gateway may allow only the methods that its applications call.
+    async fn check_chain_id(&self, node: usize) -> Result<(), Error> {
+        let response = self.post_call(node, StatusOf::METHOD, &json!({}), self.0.request_timeout).await?;
+        match self.decode_result::<Value>(node, &response) {
+            Ok(status) if status["chain_id"] == json!(self.0.chain.get()) => {
+                lock(&self.0.unchecked).remove(&node);
+                Ok(())
+            }
+            Ok(_) => Err(Error::wrong_chain(&self.0.urls[node])),
+            Err(error) if is_refusal(&response, &error) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+
+    fn decode_result<T: DeserializeOwned>(&self, node: usize, response: &Response) -> Result<T, Error> {
+        result_of(self.decode(node, response)?)
             .unwrap_or_else(|| Err(self.unavailable(node, "it sent neither a result nor an error")))
     }
 
@@ -167,9 +209,7 @@ impl<'a> Attempts<'a> {
         };
         self.failures += 1;
         let rank = |error: &Error| {
-            // A wrong URL must not turn a short outage of the other nodes into a permanent error.
-            let is_wrong_url = matches!(error.reason(), Some("wrong_chain" | "method_not_allowed"));
-            (!is_wrong_url, error.kind() != ErrorKind::Unavailable, error.is_temporary())
+            (!error.is_wrong_url(), error.kind() != ErrorKind::Unavailable, error.is_temporary())
         };
         let error = self.error.take().filter(|earlier| rank(earlier) >= rank(&error)).unwrap_or(error);
         if !self.failures.is_multiple_of(client.0.urls.len()) {

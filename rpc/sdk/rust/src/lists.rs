@@ -160,7 +160,7 @@ impl Client {
         params: &Value,
         min_height: Height,
     ) -> Result<T, Error> {
-        let page: Value = self.ask_node(node, method, params).await?;
+        let page: Value = self.call_node(node, method, params).await?;
         // A statement has no `height`. Its cursor names the closing block, which the node checks itself.
         if let Some(height) = page["height"].as_u64().filter(|height| *height < min_height.0) {
             let cause = format!(

@@ -154,7 +154,7 @@ impl Client {
         node: usize,
         call: &C,
     ) -> Result<Box<Proof>, Error> {
-        let proof = required(self.ask_node::<Proven>(node, C::METHOD, &json!(call)).await?.proof)?;
+        let proof = required(self.call_node::<Proven>(node, C::METHOD, &json!(call)).await?.proof)?;
         self.verify(node, &proof).await?;
         Ok(proof)
     }
@@ -184,7 +184,7 @@ impl Client {
     }
 
     async fn proof_at_node(&self, node: usize, method: &str, params: &Value) -> Result<SavedProof, Error> {
-        let answer = match self.ask_node::<Value>(node, method, params).await {
+        let answer = match self.call_node::<Value>(node, method, params).await {
             Ok(result) => Ok(result),
             Err(error) => Err(error.rpc().filter(|rpc| rpc.proof().is_some()).cloned().ok_or(error)?),
         };

@@ -108,6 +108,7 @@ impl Client {
                     requests.extend(ask_all(At::Height(height)));
                 }
                 Ok(Next::Wait) => {}
+                Err(error) if failure.is_some() && error.is_wrong_url() => {}
                 Err(error) => failure = Some(error),
             }
         }

@@ -48,7 +48,7 @@ impl Client {
 
     async fn status_of_id(&self, node: usize, id: TransactionId) -> Result<TxStatusView, Error> {
         let view: TxStatusView =
-            self.ask_node(node, TxStatus::METHOD, &json!(TxStatus { id, prove: true })).await?;
+            self.call_node(node, TxStatus::METHOD, &json!(TxStatus { id, prove: true })).await?;
         if !is_final(&view) {
             return Ok(view);
         }
@@ -115,7 +115,7 @@ impl Client {
             min_height: Some(self.seen_height()),
             prove: true,
         };
-        let view: TxStatusView = match self.ask_node(node, PaymentStatus::METHOD, &json!(call)).await {
+        let view: TxStatusView = match self.call_node(node, PaymentStatus::METHOD, &json!(call)).await {
             // This is how a node reports a cancelled key, which the state must confirm.
             Err(error) if error.kind() == ErrorKind::InvalidInput => {
                 return self.recorded_payment(sender, key).await?.map(Ok).ok_or(error);

@@ -32,7 +32,7 @@ impl Transport for Route {
 
     async fn call<C: Call + Send>(&mut self, node: usize, call: C) -> Result<C::Answer, Error> {
         let params = json!(call);
-        self.client.ask_node(node, C::METHOD, &params).await
+        self.client.call_node(node, C::METHOD, &params).await
     }
 
     fn is_verifying(&self) -> bool {
