@@ -155,7 +155,7 @@ def main() -> int:
     selection = parse_arguments(sys.argv[1:])
     os.chdir(ROOT)
     os.environ.update(CARGO_TERM_COLOR="never", RUST_BACKTRACE="1")
-    # Incremental compilation makes a first build much slower, and it saves little time beside that of the tests.
+    # Cargo.toml has the same setting, but some steps also build earlier releases and other workspaces.
     os.environ.setdefault("CARGO_INCREMENTAL", "0")
     logs = TARGET / "test-logs" / selection.name
     lock(logs.with_suffix(".lock"))
