@@ -181,6 +181,7 @@ class Proxy(ThreadingHTTPServer):
 
     def __init__(self, node, hook, tls=None, handler=None):
         self.node, self.hook = node, hook
+        self.connections = []
         super().__init__(("127.0.0.1", free_ports()), handler or _Handler)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
@@ -190,6 +191,14 @@ class Proxy(ThreadingHTTPServer):
     def __exit__(self, *_):
         self.shutdown()
         self.server_close()
+        # Node.js shares connections between clients, so it would reach this hook in place of a later proxy's on the same port.
+        for connection in self.connections:
+            with contextlib.suppress(OSError):
+                connection.shutdown(socket.SHUT_RDWR)
+
+    def process_request(self, request, client_address):
+        self.connections.append(request)
+        super().process_request(request, client_address)
 
     def handle_error(self, *_):
         """Clients and nodes are killed on purpose."""
