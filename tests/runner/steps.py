@@ -29,6 +29,7 @@ QUICK_STEPS = {
     "runner": Step("quick", "tests of this runner", f"{UNITTEST} tests/runner", lanes=("tests",)),
     "transcript": Step("quick", "the parser of examples", f"{UNITTEST} tests/manual", lanes=("tests",)),
     "speed": Step("quick", "the logic of the speed measurements", f"{UNITTEST} tests/speed", lanes=("tests",)),
+    "build-context": Step("quick", "the files that the image is built from", f"{UNITTEST} tests/package", lanes=("tests",)),
     "test": Step("quick", "the tier's Rust tests, or all of them when it is named", tests=("*",)),
 }
 
