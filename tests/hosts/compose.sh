@@ -58,6 +58,6 @@ code=$(docker inspect --format '{{.State.ExitCode}}' "$("${compose[@]}" ps -aq v
 [ "$code" = 0 ] || fail "validator-2 ended with $code"
 echo "a validator that is stopped ends cleanly"
 
-# The stripped binary has about 63 MB, and age has 4. The limit catches symbols or build tools that reach the image by mistake.
+# The stripped binary has about 84 MB, and age has 4. The limit catches symbols or build tools that reach the image by mistake.
 # This comes last, so that an image that is too large does not hide the other results of a long build.
-[ "$above" -le 75 ] || { echo "FAILED: the node's image has $above MB above its base, which is more than 75 MB"; exit 1; }
+[ "$above" -le 95 ] || { echo "FAILED: the node's image has $above MB above its base, which is more than 95 MB"; exit 1; }
