@@ -22,6 +22,7 @@ use quorate_types::{BlockHash, Header, Height, ResultHash, TimestampMs, Transact
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
+use tokio::time::Instant;
 use transactions::{Preceding, Shown, shown};
 
 /// The number of attempts to read the latest state. An attempt fails if newer states replace that state
@@ -40,7 +41,7 @@ pub(crate) struct Chain {
     history: Option<History>,
     /// The height of the history index at which a lookup last waited for it in vain.
     index_stalled_at: AtomicU64,
-    /// The same for a request that needs a state, which waits longer.
+    /// The height of the history index at which a request for a state last waited for it in vain.
     states_stalled_at: AtomicU64,
     genesis_time: TimestampMs,
     summaries: Summaries,
@@ -237,8 +238,10 @@ impl Chain {
         let Some(history) = &self.history else { return };
         let Some(indexed) = history.height() else { return };
         if indexed < height && indexed.0 != stalled_at.load(Ordering::Relaxed) {
+            let began = Instant::now();
             history.wait_for(height, time).await;
-            if history.height() == Some(indexed) {
+            // A wait for a distant height returns at once, which says nothing about the index.
+            if history.height() == Some(indexed) && began.elapsed() >= time {
                 stalled_at.store(indexed.0, Ordering::Relaxed);
             }
         }
