@@ -320,6 +320,7 @@ fn routes(
         .merge(sso::routes())
         .merge(metrics::routes())
         .merge(probes::routes())
+        // The SDKs recognise a wrong URL by the words "API path".
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(format!("API path {}", uri.path())) }))
 }
 

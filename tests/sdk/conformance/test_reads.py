@@ -91,8 +91,10 @@ def test_a_failure_of_the_status_does_not_skip_the_check_of_the_chain(sdk, devne
     failure = {"error": {"code": -32603, "message": "Internal error"}}
     with Proxy(devnet.urls[0], lambda request, forward: failure if request["method"] == "status" else forward()) as proxy:
         sdk.use(devnet, proxy.url)
-        with fails("rejected"):
+        with fails("unavailable"):
             sdk.transactions(sender=payer)
+        sdk.use(devnet, proxy.url, devnet.urls[1])
+        assert sdk.transactions(sender=payer) == []
 
 
 def test_events_resume_from_a_checkpoint_on_another_node(sdk, devnet, payer, receipts, tmp_path):

@@ -4,7 +4,7 @@ use quorate_rpc_types::RpcError;
 use quorate_types::proof::ProofError;
 
 /// The reasons of API errors that describe one node's condition.
-const NODE_REASONS: [&str; 22] = [
+const NODE_REASONS: [&str; 20] = [
     "behind",
     "busy",
     "commit_timeout",
@@ -12,7 +12,6 @@ const NODE_REASONS: [&str; 22] = [
     "forbidden",
     "host_refused",
     "internal",
-    "method_not_allowed",
     "not_found",
     "not_indexed",
     "not_provable",
@@ -26,7 +25,6 @@ const NODE_REASONS: [&str; 22] = [
     "timeout",
     "unauthenticated",
     "unknown_method",
-    "wrong_chain",
 ];
 
 /// The JSON-RPC code for a method that the server lacks.

@@ -124,7 +124,9 @@ impl Client {
             }
             Ok(_) => Err(Error::wrong_chain(&self.0.urls[node])),
             Err(error) if is_refusal(&response, &error) => Ok(()),
-            Err(error) => Err(error),
+            Err(error) if error.is_of_node() => Err(error),
+            // The caller's own request was not sent, so another node may still answer it.
+            Err(error) => Err(self.unavailable(node, format_args!("its status failed: {error}"))),
         }
     }
 
