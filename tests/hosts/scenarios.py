@@ -170,7 +170,9 @@ def scenario(name, hosts, watch, options):
     wait(lambda: watch.height > start + 50, "the load has begun")
     watch.longest_gap()
     SCENARIOS[name](hosts)
-    recovered = wait(lambda: at_one_height(hosts), f"all nodes are at one height after: {name}")
+    # The nodes of a chain that still stands are at one height too.
+    ended = watch.height
+    recovered = wait(lambda: watch.height > ended + 10 and at_one_height(hosts), f"all nodes commit again after: {name}")
     gap = watch.longest_gap()
     # What only a node has that was cut off, it tells the others within some seconds.
     time.sleep(8)
