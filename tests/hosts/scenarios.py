@@ -3,7 +3,7 @@
 
 tests/hosts/scenarios.py [WORD...]      all scenarios, or those with one of these words in their names; needs root
 
-For each it prints the longest time without a commit, how long after the end of the fault all nodes are at one height, and what
+For each it prints the longest time without a commit, how long after the end of the fault all nodes commit again, and what
 became of the transactions. Exits with 1 if one that was acknowledged is lost, the network does not recover, or nodes differ.
 check.sh installs what is needed.
 """
@@ -170,9 +170,9 @@ def scenario(name, hosts, watch, options):
     wait(lambda: watch.height > start + 50, "the load has begun")
     watch.longest_gap()
     SCENARIOS[name](hosts)
-    # The nodes of a chain that still stands are at one height too.
+    # The nodes of a stalled chain are at one height too, so each must pass the height at which the fault ended.
     ended = watch.height
-    recovered = wait(lambda: watch.height > ended + 10 and at_one_height(hosts), f"all nodes commit again after: {name}")
+    recovered = wait(lambda: watch.height > ended + 20 and at_one_height(hosts), f"all nodes commit again after: {name}")
     gap = watch.longest_gap()
     # What only a node has that was cut off, it tells the others within some seconds.
     time.sleep(8)
@@ -245,7 +245,7 @@ def main():
             hosts.up()
             watch = Watch([hosts.url(node) for node in hosts.nodes])
             wait(lambda: at_one_height(hosts), "the network is there")
-            print("| scenario | longest time without a commit | all at one height after | committed | failed | lost |")
+            print("| scenario | longest time without a commit | all commit again after | committed | failed | lost |")
             print("| --- | --- | --- | --- | --- | --- |", flush=True)
             good = all([scenario(name, hosts, watch, options) for name in wanted])
             wrong = verify(hosts, watch, options)
