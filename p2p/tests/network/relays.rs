@@ -93,15 +93,17 @@ async fn frames_requests_and_gossip_pass_a_relay_until_the_direct_link_returns()
 async fn the_longest_frame_passes_a_relay() {
     let mut square = Square::start().await;
     let [one, other] = &mut square.ends;
-    let longest = Bytes::from(vec![7; FRAME_BYTES_MAX]);
+    let (sender, longest) = (one.key(), Bytes::from(vec![7; FRAME_BYTES_MAX]));
+    let is_wanted = |event: &Event| matches!(event, Event::Direct { from, frame } if *from == sender && *frame == longest);
     // On a busy machine, the circuit looks throttled, and its replacement loses the frame.
     until("the frame arrives", || {
         if one.network.queued_bytes(other.key()) == 0 {
             one.network.send(other.key(), longest.clone());
         }
-        other.read().iter().any(|event| matches!(event, Event::Direct { frame, .. } if *frame == longest))
+        other.read().iter().any(is_wanted)
     })
     .await;
+    assert!(square.relays.iter().any(|relay| relay.network.relayed_bytes() > FRAME_BYTES_MAX as u64));
 }
 
 #[tokio::test]
