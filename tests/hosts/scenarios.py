@@ -23,6 +23,7 @@ from shell import ROOT, run
 from watch import Watch, get, status
 
 PATIENCE_S = 120
+HEIGHT_SPREAD = 20
 VALIDATORS = [f"validator-{index}" for index in range(4)]
 
 
@@ -135,7 +136,7 @@ def at_one_height(hosts):
     seen = [status(hosts.url(node)) for node in hosts.nodes]
     heights = [one["height"] for one in seen if one]
     # Under load heights differ by what is on its way.
-    return len(heights) == len(hosts.nodes) and max(heights) - min(heights) <= 20
+    return len(heights) == len(hosts.nodes) and max(heights) - min(heights) <= HEIGHT_SPREAD
 
 
 def all_hear_each_other(hosts):
@@ -172,7 +173,7 @@ def scenario(name, hosts, watch, options):
     SCENARIOS[name](hosts)
     # The nodes of a stalled chain are at one height too, so each must pass the height at which the fault ended.
     ended = watch.height
-    recovered = wait(lambda: watch.height > ended + 20 and at_one_height(hosts), f"all nodes commit again after: {name}")
+    recovered = wait(lambda: watch.height > ended + HEIGHT_SPREAD and at_one_height(hosts), f"all nodes commit again after: {name}")
     gap = watch.longest_gap()
     # What only a node has that was cut off, it tells the others within some seconds.
     time.sleep(8)
