@@ -49,7 +49,7 @@ pub use relay::{Access, Amendment, Handle, Relay, Upload};
 pub use store::{Change, Space, Step, Store};
 pub use threads::reserve_threads;
 
-use quorate_system::{now, timestamp};
+use quorate_system::now;
 use quorate_types::TimestampMs;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -7,7 +7,7 @@ use crate::error::{FileError, Result};
 use crate::folder::Marks;
 use crate::relay::{Access, Amendment};
 use crate::threads::apart;
-use crate::{lock, now, timestamp};
+use crate::{lock, now};
 use fuser::{
     BsdFileFlags, Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
     KernelConfig, LockOwner, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
@@ -15,6 +15,7 @@ use fuser::{
     RequestId, TimeOrNow, WriteFlags,
 };
 use quorate_rpc_types::folder::{FILE_NAME_BYTES_MAX, InodeNumber};
+use quorate_system::timestamp;
 use rustix::fs::OFlags;
 use rustix::process::FlockType;
 use std::ffi::OsStr;
