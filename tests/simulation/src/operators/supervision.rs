@@ -110,38 +110,38 @@ impl Activity for ProactiveRecovery {
         if let Some(mishap) = mishap {
             mishap.inflict(world, node)?;
         }
-        let recovered = thread::scope(|scope| {
-            let mut request = scope.spawn(|| {
-                if !matches!(mishap, Some(Mishap::CorruptValue)) {
-                    request_recovery(node);
-                }
-            });
-            if matches!(mishap, Some(Mishap::DamageWithoutPeers)) {
-                or_fail("cutting a node off", cut_off(world, node));
+        // A request lasts as long as its recovery, which this step does not always await.
+        let is_requested = matches!(mishap, Some(Mishap::CorruptValue));
+        let mut request = thread::spawn(move || {
+            if !is_requested {
+                request_recovery(node);
             }
-            if let Some((crash, after_ms)) = self.interruption {
-                sleep_ms(after_ms);
-                or_fail("interrupting the recovery", node.crash(crash, 0));
-                count("operator: proactive recovery interrupted");
-                node.start();
+        });
+        if matches!(mishap, Some(Mishap::DamageWithoutPeers)) {
+            or_fail("cutting a node off", cut_off(world, node));
+        }
+        if let Some((crash, after_ms)) = self.interruption {
+            sleep_ms(after_ms);
+            or_fail("interrupting the recovery", node.crash(crash, 0));
+            count("operator: proactive recovery interrupted");
+            node.start();
+        }
+        let recovered = persist(world, &format!("the proactive recovery of {}", node.name), || {
+            // Such a node would have to wait for ten minutes, or for ever.
+            if node.may_have_lost_votes() || !node.is_validator(world)? {
+                node.stop();
+                return Ok(None);
             }
-            persist(world, &format!("the proactive recovery of {}", node.name), || {
-                // Such a node would have to wait for ten minutes, or for ever.
-                if node.may_have_lost_votes() || !node.is_validator(world)? {
-                    node.stop();
-                    return Ok(None);
-                }
-                if waits_for_second_rotation(node, began) {
-                    count("operator: proactive recovery interrupted after its rotation");
-                    return Ok(None);
-                }
-                let supervised = report(node)?;
-                if supervised.stage.is_none() && supervised.last.is_none() && request.is_finished() {
-                    request = scope.spawn(|| request_recovery(node));
-                }
-                let unfinished = format!("its stage is {:?}", supervised.stage);
-                Ok(Some(supervised.last.ok_or(unfinished)?))
-            })
+            if waits_for_second_rotation(node, began) {
+                count("operator: proactive recovery interrupted after its rotation");
+                return Ok(None);
+            }
+            let supervised = report(node)?;
+            if supervised.stage.is_none() && supervised.last.is_none() && request.is_finished() {
+                request = thread::spawn(move || request_recovery(node));
+            }
+            let unfinished = format!("its stage is {:?}", supervised.stage);
+            Ok(Some(supervised.last.ok_or(unfinished)?))
         });
         if let Some(recovered) = recovered {
             check(world, node, &recovered, began);
