@@ -17,6 +17,7 @@ use quorate_rpc_types::node::{Health, HealthStatus};
 use quorate_rpc_types::sync::SyncOf;
 use quorate_sdk::{ClientBuilder, SendOptions};
 use quorate_types::Height;
+use std::fs;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -57,6 +58,7 @@ pub(crate) fn check(world: &World) -> Result {
     loop {
         stranded_archive::rescue(world)?;
         acknowledge_evidence(world);
+        delete_damaged_older_snapshot(world)?;
         // A validator that has missed proposals needs a new block to show that it votes again.
         let (check, result) = match commit(world) {
             Ok(_) if replace_lost_keys(world)? => {
@@ -89,6 +91,30 @@ fn acknowledge_evidence(world: &World) {
             count("operator: acknowledged evidence");
         }
     }
+}
+
+/// Deletes the only validator's older snapshot if it is damaged, because no peer may be there to repair it.
+fn delete_damaged_older_snapshot(world: &World) -> Result {
+    let node = world.node(ARCHIVE)?;
+    if !world.plan.has_one_validator() || !node.has_ever_suffered(&[Fault::FileDamage]) {
+        return Ok(());
+    }
+    let snapshots = node.client.ask(&SyncOf {}).map(|sync| sync.bases).unwrap_or_default();
+    if let [older, newer] = &snapshots[..]
+        && older.damaged
+        && !newer.damaged
+    {
+        node.stop();
+        let name = format!("data/journal/chain/bases/{:012}", older.height.0);
+        for file in ["note", "base"].map(|extension| node.home.join(&name).with_extension(extension)) {
+            if file.exists() {
+                fs::remove_file(file)?;
+            }
+        }
+        node.start();
+        count("operator: deleted a damaged snapshot");
+    }
+    Ok(())
 }
 
 /// Gives the victim new keys if it cannot vote without them, and returns whether it runs again.
