@@ -93,10 +93,10 @@ fn acknowledge_evidence(world: &World) {
     }
 }
 
-/// Deletes the only validator's older snapshot if it is damaged, because no peer may be there to repair it.
+/// Deletes the older snapshot of a node without peers if it is damaged, because only a peer can repair it.
 fn delete_damaged_older_snapshot(world: &World) -> Result {
     let node = world.node(ARCHIVE)?;
-    if !world.plan.has_one_validator() || !node.has_ever_suffered(&[Fault::FileDamage]) {
+    if world.nodes_in_service().len() > 1 || !node.has_ever_suffered(&[Fault::FileDamage]) {
         return Ok(());
     }
     let snapshots = node.client.ask(&SyncOf {}).map(|sync| sync.bases).unwrap_or_default();

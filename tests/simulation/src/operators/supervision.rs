@@ -140,8 +140,8 @@ impl Activity for ProactiveRecovery {
             if supervised.stage.is_none() && supervised.last.is_none() && request.is_finished() {
                 request = thread::spawn(move || request_recovery(node));
             }
-            let unfinished = format!("its stage is {:?}", supervised.stage);
-            Ok(Some(supervised.last.ok_or(unfinished)?))
+            let recovered = supervised.last.ok_or(format!("its stage is {:?}", supervised.stage))?;
+            Ok(Some(request.is_finished().then_some(recovered).ok_or("`supervise --now` is still running")?))
         });
         if let Some(recovered) = recovered {
             check(world, node, &recovered, began);
