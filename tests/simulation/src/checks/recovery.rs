@@ -4,6 +4,7 @@ use super::chain::Chain;
 use super::health::{describe, is_ready};
 use super::observations;
 use crate::Result;
+use crate::faults::damage::SNAPSHOTS;
 use crate::operators::{new_keys, stranded_archive, stranded_validator};
 use crate::plan::ARCHIVE;
 use crate::world::genesis::key;
@@ -105,7 +106,7 @@ fn delete_damaged_older_snapshot(world: &World) -> Result {
         && !newer.damaged
     {
         node.stop();
-        let name = format!("data/journal/chain/bases/{:012}", older.height.0);
+        let name = format!("{SNAPSHOTS}/{:012}", older.height.0);
         for file in ["note", "base"].map(|extension| node.home.join(&name).with_extension(extension)) {
             if file.exists() {
                 fs::remove_file(file)?;

@@ -14,7 +14,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 const JOURNAL: &str = "data/journal/chain";
-const SNAPSHOTS: &str = "data/journal/chain/bases";
+pub(crate) const SNAPSHOTS: &str = "data/journal/chain/bases";
 const SLED: &str = "data/state/sled";
 const INDEXES: &str = "data/state/runs";
 const STORE: &str = "data/state";

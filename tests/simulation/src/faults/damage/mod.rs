@@ -14,7 +14,7 @@ use crate::world::node::Node;
 use crate::world::timeline::{count, sleep_ms};
 use crate::{Result, operators};
 use copies::Copies;
-pub(crate) use harm::{Harm, corrupt_value};
+pub(crate) use harm::{Harm, SNAPSHOTS, corrupt_value};
 use quorate_kernel::Random;
 use serde::{Deserialize, Serialize};
 
