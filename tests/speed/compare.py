@@ -211,6 +211,9 @@ def noop(options: argparse.Namespace, gossip: bool) -> System:
     """Returns CometBFT without an application, with or without the gossip of transactions between mempools."""
     common = {"mempool.broadcast": gossip}
     peak_settings = {**common, **cometbft_cluster.PEAK_SETTINGS, **FIRST_IN_FLIGHT}
+    if gossip:
+        # `noop` has no nonces, so late gossip commits a transaction again unless the cache holds the whole run.
+        peak_settings["mempool.cache_size"] = 1_000_000
     return System(
         "CometBFT, noop" if gossip else "CometBFT, noop, no mempool gossip",
         "upper bound: no signatures, no state",
