@@ -35,7 +35,6 @@ class Module:
 
     path: str
     package: str
-    features: str
     profile: str
     #: The compiler's flags for all crates.
     flags: tuple[str, ...]
@@ -54,15 +53,14 @@ class Module:
 
     @property
     def selection(self) -> list[str]:
-        """Cargo's options that select the package, its features and the target."""
-        return ["--locked", "--quiet", "--package", self.package, "--features", self.features, "--target", TARGET]
+        """Cargo's options that select the package and the target."""
+        return ["--locked", "--quiet", "--package", self.package, "--target", TARGET]
 
 
 MODULES = [
     Module(
         "rpc/explorer/assets/verifier.wasm",
         package="quorate-verifier",
-        features="v0_5",
         profile="wasm",
         # These make the module smaller. Addresses get no padding, and SHA-512 is a loop.
         flags=("-Clink-arg=--compress-relocations", '--cfg=sha2_backend_soft="compact"'),
@@ -72,7 +70,6 @@ MODULES = [
     Module(
         "rpc/sdk/python/src/quorate/core.wasm",
         package="quorate-sdk-wasm",
-        features="",
         profile="sdk",
         # The module must not use SIMD, which Chicory cannot compile for the Java SDK.
         # A Java method has at most 64 KB, and HotSpot compiles only those of up to 8,000 bytes. SHA-512 is therefore a loop,

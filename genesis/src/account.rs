@@ -72,12 +72,8 @@ impl GenesisAccount {
 
     pub(crate) fn check(&self, rules: u16) -> Result<(), GenesisError> {
         let (address, check_name): (_, fn(_) -> _) = (self.address, check_registrable);
-        #[cfg(feature = "v0_5")]
         let check_name = if rules >= 3 { quorate_types::crypto::check_key_name } else { check_name };
         // Without the feature, the other kinds of keys are unknown. Only the nodes of such a chain can check them.
-        #[cfg(not(feature = "v0_5"))]
-        let check_name = if rules >= 3 { |_| Ok(()) } else { check_name };
-        #[cfg(feature = "v0_5")]
         self.check_wallet_and_roles(rules)?;
         let unsound = |source| GenesisError::Address { address, source };
         check_name(PublicKey(address.0)).map_err(unsound)?;
@@ -85,7 +81,6 @@ impl GenesisAccount {
         check_keys(&self.keys, self.threshold).map_err(|_| GenesisError::Keys { address })
     }
 
-    #[cfg(feature = "v0_5")]
     fn check_wallet_and_roles(&self, rules: u16) -> Result<(), GenesisError> {
         let what = if rules < 3 && self.roles.has(Roles::DEPLOYER) {
             "the role deployer requires protocol version 3"

@@ -147,9 +147,6 @@ impl Document {
 }
 
 /// A validated genesis document.
-///
-/// Without the feature `v0_5`, the document of a chain with protocol version 3 gives the chain id and a light client,
-/// but no state to start a ledger from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Genesis {
     document: Document,
@@ -216,7 +213,6 @@ impl Genesis {
     ///
     /// # Errors
     /// Fails like [`Self::merge`].
-    #[cfg(feature = "v0_5")]
     pub fn merge_with_contracts(
         cards: Vec<Card>,
         accounts: Vec<GenesisAccount>,
@@ -231,7 +227,6 @@ impl Genesis {
 
     /// Returns the contract settings with which the chain starts. A document before version 5 has none, and a
     /// chain that disaster recovery creates inherits those of the old chain.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub const fn contracts(&self) -> Option<ContractSettings> {
         self.document.contracts

@@ -23,10 +23,8 @@ impl Genesis {
     /// the new chain's state comes from the file beside it, which is `genesis.state` for `genesis.json`.
     ///
     /// # Errors
-    /// Fails if that file is missing or does not hold the state that the document names, or if this build cannot
-    /// execute the chain's protocol version.
+    /// Fails if that file is missing or does not hold the state that the document names.
     pub fn load_state(&self, document: &Path) -> Result<GenesisState, GenesisError> {
-        self.check_executable()?;
         match self.load_inheritance(document)? {
             Some(inheritance) => self.inherit(inheritance),
             None => Ok(self.to_state()),
@@ -60,7 +58,6 @@ impl Genesis {
     /// # Errors
     /// Fails if the document names another state or protocol version, or a consensus key that was used on the old chain.
     pub fn inherit(&self, inheritance: Inheritance) -> Result<GenesisState, GenesisError> {
-        self.check_executable()?;
         let Inheritance { root, mut entries, .. } = inheritance;
         let rules = match entries.get(&StateKey::Rules) {
             // No document names a later version, which nodes take from the state (V3).
@@ -72,7 +69,6 @@ impl Genesis {
         }
         entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
         // Vault descriptors are signed for the old chain id, and their keys may be what was lost (P14).
-        #[cfg(feature = "v0_5")]
         entries.retain(|key, _| !matches!(key, StateKey::Vaults(_)));
         entries.values_mut().for_each(|value| self.carry_over(value));
         for seat in self.validator_set().validators() {
@@ -88,7 +84,6 @@ impl Genesis {
         }
         self.add_organisations(&mut entries);
         // EVM block numbers continue where the predecessor ended (C17).
-        #[cfg(feature = "v0_5")]
         if let Some((StateValue::Contracts(entry), old)) =
             entries.get_mut(&StateKey::Contracts).zip(self.predecessor())
         {
@@ -97,22 +92,7 @@ impl Genesis {
         Ok(self.state_of(entries))
     }
 
-    /// Fails if the chain needs a protocol version that this build can only be a client of (C40).
-    fn check_executable(&self) -> Result<(), GenesisError> {
-        if self.rules() <= RULES_LATEST {
-            return Ok(());
-        }
-        Err(GenesisError::NotExact {
-            place: "the genesis document".to_owned(),
-            what: format!(
-                "this program cannot execute protocol version {}. Build it with the Cargo feature `v0_5`",
-                self.rules()
-            ),
-        })
-    }
-
     /// Adds the contract settings, and the preinstalled contracts if contracts are enabled.
-    #[cfg(feature = "v0_5")]
     fn add_contracts(&self, entries: &mut BTreeMap<StateKey, StateValue>) {
         use quorate_types::contracts::{ContractSettings, ContractsEntry};
         let Some(settings) = self.contracts().filter(|chosen| *chosen != ContractSettings::default()) else {
@@ -153,7 +133,6 @@ impl Genesis {
             | StateValue::Asset(_)
             | StateValue::HoldingNote(_)
             | StateValue::DataValue(_) => {}
-            #[cfg(feature = "v0_5")]
             StateValue::Contracts(_)
             | StateValue::DebitsByOthers(_)
             | StateValue::Contract(_)
@@ -183,12 +162,12 @@ impl Genesis {
     }
 
     /// Returns the state at height 0 of a chain that starts from scratch. For a chain that disaster recovery
-    /// creates, or one that this build cannot execute, it returns an empty state, from which no ledger can start.
+    /// creates, it returns an empty state, from which no ledger can start.
     /// [`Self::load_state`] handles all cases.
     #[must_use]
     pub fn to_state(&self) -> GenesisState {
         let mut entries = BTreeMap::new();
-        if self.predecessor().is_some() || self.check_executable().is_err() {
+        if self.predecessor().is_some() {
             return self.state_of(entries);
         }
         self.add_organisations(&mut entries);
@@ -204,7 +183,6 @@ impl Genesis {
                 entries.insert(StateKey::Admins, StateValue::Admins(admins));
             }
         }
-        #[cfg(feature = "v0_5")]
         self.add_contracts(&mut entries);
         let (validators, parameters) = (self.validator_set().clone(), self.parameters().clone());
         GenesisState::new(self.chain_id(), self.timestamp_ms(), validators, parameters, entries)

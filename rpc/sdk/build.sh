@@ -4,7 +4,7 @@
 set -eu
 cd "$(dirname "$0")"
 
-cargo run --quiet --locked --package quorate-rpc --features v0_5 --example tables openapi > openapi.json.new
+cargo run --quiet --locked --package quorate-rpc --example tables openapi > openapi.json.new
 mv openapi.json.new openapi.json
 python3 -B generator/main.py
 python3 -B reference.py

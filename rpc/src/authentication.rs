@@ -73,7 +73,6 @@ impl Authenticator {
                 _ => self.by_browser(request, &refusal).ok_or_else(|| self.refuse(&refusal, address))?,
             },
         };
-        #[cfg(feature = "v0_5")]
         let grant = with_private_rules(grant, header.as_deref());
         let certificate = request.extensions.get::<Option<ClientCertificate>>();
         Ok(grant.with_peer(address, certificate.and_then(Option::as_ref)))
@@ -135,7 +134,6 @@ impl Authenticator {
 }
 
 /// Removes the rights to private data from a password or a cookie, because a browser sends those by itself.
-#[cfg(feature = "v0_5")]
 fn with_private_rules(mut grant: Grant, header: Option<&str>) -> Grant {
     grant.private.has_token = header.is_some();
     if header.is_none_or(tokens::is_password) {

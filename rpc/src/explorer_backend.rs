@@ -26,7 +26,6 @@ use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
 use quorate_rpc_types::epochs::{Epochs, EpochsView};
 use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::private::CollectionStatus;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
@@ -36,7 +35,6 @@ use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof, Time};
 use quorate_types::rejection::Rejection;
-#[cfg(feature = "v0_5")]
 use quorate_types::{CollectionId, OrganisationId};
 use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId};
 use std::collections::BTreeSet;
@@ -235,12 +233,10 @@ impl Backend for ApiBackend {
         self.api.net_info()
     }
 
-    #[cfg(feature = "v0_5")]
     fn vault_organisation(&self) -> Option<OrganisationId> {
         self.api.vault.get().map(|vault| vault.organisation())
     }
 
-    #[cfg(feature = "v0_5")]
     fn vault_status(&self, collection: CollectionId) -> Option<CollectionStatus> {
         self.api.vault.get()?.last_status(collection)
     }

@@ -346,7 +346,6 @@ pub(crate) async fn handle(
         return refuse(&ApiError::Parse);
     };
     // Only a token that may write private records gets this far with a longer body.
-    #[cfg(feature = "v0_5")]
     if text.len() > json_rpc.body_bytes_max
         && !Request::read(text).is_some_and(|call| crate::private_requests::carries_records(&call.method))
     {

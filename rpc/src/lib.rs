@@ -70,11 +70,8 @@ mod narrow;
 mod openapi;
 mod permission;
 mod previous_chain;
-#[cfg(feature = "v0_5")]
 mod private_access;
-#[cfg(feature = "v0_5")]
 mod private_params;
-#[cfg(feature = "v0_5")]
 mod private_requests;
 mod probes;
 mod rest_transport;
@@ -91,9 +88,7 @@ mod test_chain;
 mod time_limit;
 mod tls;
 mod tokens;
-#[cfg(feature = "v0_5")]
 mod trace_source;
-#[cfg(feature = "v0_5")]
 mod vault_access;
 mod view;
 mod websocket;
@@ -113,12 +108,10 @@ pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 pub use listener::Listener;
 pub use listener::ServeError;
 pub use live_tokens::LiveTokens;
-#[cfg(feature = "v0_5")]
 pub use mempool_access::MempoolContent;
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 pub use openapi::{call_table, openapi_document};
 pub use previous_chain::Before;
-#[cfg(feature = "v0_5")]
 pub use private_access::{Collections, PrivateAccess, PrivateRight};
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
@@ -130,9 +123,7 @@ pub use service::{JsonRpcService, Notifications, ServiceResult};
 pub use sso::{Sso, SsoError, SsoSettings};
 pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
-#[cfg(feature = "v0_5")]
 pub use trace_source::TraceSource;
-#[cfg(feature = "v0_5")]
 pub use vault_access::{VaultAccess, VaultAnswer};
 #[deprecated = "it is called `Presence`"]
 #[doc(hidden)]

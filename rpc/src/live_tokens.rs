@@ -4,7 +4,6 @@ use crate::audit::Actor;
 use crate::client_certificate::ClientCertificate;
 use crate::errors::ApiError;
 use crate::permission::Allowed;
-#[cfg(feature = "v0_5")]
 use crate::private_access::PrivateGrant;
 use crate::rights::{AccountLimit, Rights};
 use crate::tokens::{KnownToken, Tokens};
@@ -118,7 +117,6 @@ pub(crate) struct Grant {
     /// The accounts to which a narrow credential is limited.
     pub(crate) limit: Option<Arc<AccountLimit>>,
     pub(crate) may_read_metrics: bool,
-    #[cfg(feature = "v0_5")]
     pub(crate) private: PrivateGrant,
     /// Whether no cache may keep the response, because a browser's next user might have other rights.
     is_personal: bool,
@@ -139,7 +137,6 @@ impl Grant {
             allowed: Allowed { read: rights.read, submit: rights.submit, narrow },
             limit: rights.limit.clone().map(Arc::new),
             may_read_metrics: !narrow && (rights.read || rights.metrics),
-            #[cfg(feature = "v0_5")]
             private: PrivateGrant {
                 access: rights.private.clone().filter(|_| !narrow).map(Arc::new),
                 ..PrivateGrant::default()

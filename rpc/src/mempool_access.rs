@@ -20,21 +20,18 @@ pub trait MempoolAccess: Debug + Send + Sync {
     fn check(&self, transaction: Transaction) -> MempoolAnswer<Result<(), Rejection>>;
 
     /// Returns the pending Ethereum transaction with this Keccak-256 hash. By default, none is found.
-    #[cfg(feature = "v0_5")]
     fn find_ethereum(&self, _hash: quorate_types::Word) -> MempoolAnswer<Option<Transaction>> {
         Box::pin(async { Some(None) })
     }
 
     /// Counts all pending transactions, and lists up to `limit` Ethereum transactions of one account or of all. By default,
     /// the mempool appears empty.
-    #[cfg(feature = "v0_5")]
     fn content(&self, _account: Option<AccountId>, _limit: usize) -> MempoolAnswer<MempoolContent> {
         Box::pin(async { Some(MempoolContent::default()) })
     }
 }
 
 /// The size of the mempool, and some of its Ethereum transactions.
-#[cfg(feature = "v0_5")]
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct MempoolContent {

@@ -9,9 +9,7 @@ use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
 use crate::live_tokens::{Grant, LiveTokens};
 use crate::permission::Scope;
-#[cfg(feature = "v0_5")]
 use crate::private_access::is_confidential;
-#[cfg(feature = "v0_5")]
 use crate::private_requests::{self, EXCESS_BYTES_MAX, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
 use crate::time_limit::TimeLimit;
 use crate::tokens;
@@ -60,9 +58,7 @@ pub(crate) struct Guard {
     pub(crate) authenticator: Authenticator,
     pub(crate) monitor: PortMonitor,
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
-    #[cfg(feature = "v0_5")]
     has_tls: bool,
-    #[cfg(feature = "v0_5")]
     private_bodies: LargeBodies,
 }
 
@@ -135,9 +131,7 @@ impl Guard {
             authenticator: Authenticator::new(port, tokens, monitor.clone()),
             monitor,
             rate,
-            #[cfg(feature = "v0_5")]
             has_tls: config.tls.is_some(),
-            #[cfg(feature = "v0_5")]
             private_bodies: LargeBodies::new(EXCESS_BYTES_MAX, EXCESS_BYTES_MAX),
         }
     }
@@ -164,7 +158,6 @@ impl Guard {
     /// extractors apply the same limit to a body without that header.
     fn check_length(&self, request: &request::Parts, grant: Option<&Grant>) -> Result<(), ApiError> {
         let limit = match grant {
-            #[cfg(feature = "v0_5")]
             Some(grant) if self.may_write_records(&request.uri, grant) => self.private_body_bytes_max(),
             _ => self.body_bytes_max,
         };
@@ -174,12 +167,10 @@ impl Guard {
         }
     }
 
-    #[cfg(feature = "v0_5")]
     fn may_write_records(&self, uri: &Uri, grant: &Grant) -> bool {
         !self.is_service() && private_requests::may_write(&grant.private, uri.path())
     }
 
-    #[cfg(feature = "v0_5")]
     fn private_body_bytes_max(&self) -> usize {
         PRIVATE_BODY_BYTES_MAX.max(self.body_bytes_max)
     }
@@ -188,7 +179,6 @@ impl Guard {
     async fn run(&self, mut request: Request, next: Next) -> Result<Response, ApiError> {
         let time_limit = TimeLimit::default();
         request.extensions_mut().insert(time_limit.clone());
-        #[cfg(feature = "v0_5")]
         if request.extensions().get().is_some_and(|grant| self.may_write_records(request.uri(), grant)) {
             let run = async {
                 let (limit, body) = (self.private_body_bytes_max(), std::mem::take(request.body_mut()));
@@ -253,7 +243,6 @@ impl Guard {
         self.admit(request, address)?;
         let grant = self.authenticator.authenticate(request, address).await;
         let headers = &request.headers;
-        #[cfg(feature = "v0_5")]
         let grant = grant.map(|mut grant| {
             grant.private.is_confidential = is_confidential(self.has_tls, address, headers);
             grant
@@ -343,7 +332,6 @@ async fn serve(guard: &Guard, grant: Grant, mut request: Request, next: Next) ->
     let _asking = connection.as_ref().map(Connection::ask);
     // Unless a handler sets another policy, a response must be revalidated before reuse.
     let caching = "no-cache";
-    #[cfg(feature = "v0_5")]
     let caching = if private_requests::may_return_contents(&grant.private, request.uri().path()) {
         "no-store"
     } else {

@@ -132,7 +132,6 @@ fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
                 .insert("KeySignature".to_owned(), std::mem::replace(signatures, reference("KeySignature")));
         }
         schemas.insert(name, request);
-        #[cfg(feature = "v0_5")]
         if entry.scope == Scope::Private {
             operation["tags"] = json!(["private"]);
             operation["security"] = json!([{ "token": [] }]);

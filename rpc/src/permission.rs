@@ -11,7 +11,6 @@ pub(crate) enum Scope {
     Submit,
     /// Using private data. [`Allowed`] never grants it, and the handler checks the API token's right for the
     /// requested collection of private records.
-    #[cfg(feature = "v0_5")]
     Private,
 }
 

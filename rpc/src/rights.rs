@@ -1,6 +1,5 @@
 //! The rights of a credential, which is an API token or a login through single sign-on.
 
-#[cfg(feature = "v0_5")]
 use crate::private_access::PrivateAccess;
 use quorate_rpc_types::address::visible;
 use quorate_types::{AccountId, OrganisationId};
@@ -46,7 +45,6 @@ pub struct Rights {
     /// Whether a login may use the admin API. API tokens never may, because that API has its own token.
     pub admin: bool,
     /// The rights to private data.
-    #[cfg(feature = "v0_5")]
     pub private: Option<PrivateAccess>,
     /// The accounts to which `read` and `submit` are limited. A credential with a limit has no other rights.
     pub limit: Option<AccountLimit>,
@@ -105,14 +103,8 @@ impl Rights {
         self.expires.is_some_and(|expires| expires <= now)
     }
 
-    #[cfg(feature = "v0_5")]
     const fn has_private(&self) -> bool {
         self.private.is_some()
-    }
-
-    #[cfg(not(feature = "v0_5"))]
-    const fn has_private(&self) -> bool {
-        false
     }
 }
 

@@ -5,7 +5,6 @@
 use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::narrow::Narrow::{Closed, InHandler, Own, Public, Sender};
-#[cfg(feature = "v0_5")]
 use crate::narrow::rules::{CODE, PRIVATE};
 use crate::narrow::rules::{OPERATIONS, OTHERS};
 use crate::narrow::{Narrow, Viewer, rules};
@@ -15,7 +14,6 @@ use quorate_rpc_types::Call;
 use quorate_rpc_types::account_names::AccountName;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::contracts::{
     ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode,
 };
@@ -30,18 +28,14 @@ use quorate_rpc_types::node::{
     Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
     UnconfirmedTxs,
 };
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::private::{
     CollectionOf, CollectionRecord, CollectionRecords, PrivateDisclose, PrivateErase, PrivateExport,
     PrivateGet, PrivateImport, PrivateList, PrivateOpen, PrivatePut, PrivateStatus, VaultsOf,
 };
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::proposals::ListProposals;
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::ListPublishers;
 use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::service::{AvailableServices, ServiceQuery};
 use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
@@ -53,9 +47,7 @@ use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
 };
 use quorate_rpc_types::sync::{Search, SyncOf};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::traces::TraceTx;
 use schemars::generate::{SchemaGenerator, SchemaSettings};
 use schemars::{JsonSchema, Schema};
@@ -113,7 +105,6 @@ impl Entry {
     /// Checks that a request may make this call. It comes before the parameters are parsed.
     pub(crate) fn authorise(&self, api: &Api, allowed: Allowed) -> Result<(), ApiError> {
         self.closed.map_or(Ok(()), |reason| api.refuse_narrow(reason))?;
-        #[cfg(feature = "v0_5")]
         if self.scope == Scope::Private {
             return api.private_grant.authenticated().map(drop);
         }
@@ -188,16 +179,12 @@ impl Growing {
     {
         let (closed, schema) = (narrow.closed(), self.of_params.subschema_for::<C>());
         let (narrow, call) = (Arc::new(narrow), Arc::new(call));
-        #[cfg(feature = "v0_5")]
         let private_schema = (scope == Scope::Private).then(|| schema.clone());
         let run = move |api: Api, params: Params<'_>| -> Answering {
-            #[cfg(feature = "v0_5")]
             let params = match &private_schema {
                 Some(schema) => parse_private::<C>(params, schema),
                 None => parse::<C>(params),
             };
-            #[cfg(not(feature = "v0_5"))]
-            let params = parse::<C>(params);
             let (narrow, call) = (Arc::clone(&narrow), Arc::clone(&call));
             Box::pin(async move {
                 let params = params?;
@@ -245,7 +232,6 @@ impl Calls {
         calls.add_reads();
         calls.add_index_queries();
         calls.add_posts();
-        #[cfg(feature = "v0_5")]
         calls.add_private();
         let operations = operation_steps(&mut calls.of_answers);
         let mut schemas = calls.of_answers.take_definitions(true);
@@ -268,31 +254,18 @@ impl Growing {
         self.read("/consensus_state", Never, Closed(OPERATIONS), |api, _: ConsensusState| api.consensus_state());
         self.read("/consensus_params", Never, Public, |api, call: ConsensusParams| api.state(call));
         self.read("/rules", Never, Public, |api, call: Rules| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/contract_settings", Never, Public, |api, call: ContractSettingsOf| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/ethereum_addresses/{address}", Never, rules::ethereum_address(), |api, call: EthereumAddress| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/contracts/{address}/code", Never, Closed(CODE), |api, call: FullContractCode| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/vaults/{organisation}", Never, Closed(PRIVATE), |api, call: VaultsOf| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/collections/{collection}", Never, Closed(PRIVATE), |api, call: CollectionOf| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/collections/{collection}/records", Never, Closed(PRIVATE), |api, call: CollectionRecords| api.much_state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/collections/{collection}/records/{commitment}", Never, Closed(PRIVATE), |api, call: CollectionRecord| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/registry_settings", Never, Public, |api, call: RegistrySettings| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/accounts/{address}/membership", Never, Own(|call: &Membership| call.address), |api, call: Membership| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/accounts/{address}/holds", Never, Own(|call: &HoldsOf| call.address), |api, call: HoldsOf| api.much_state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/assets/{id}/controls", Never, Closed(OTHERS), |api, call: AssetControls| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/holds/{id}", Never, rules::hold(), |api, call: HoldOf| api.state(call));
-        #[cfg(feature = "v0_5")]
         self.read("/services", Never, Closed(CODE), |api, _: AvailableServices| async move { Ok(api.available_services()) });
         self.read("/validators", Never, Closed(OPERATIONS), |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, Closed(OPERATIONS), |api, call: SeatOf| api.state(call));
@@ -316,7 +289,6 @@ impl Growing {
         self.read("/transactions/{id}", Always, rules::transaction(), |api, call: Tx| api.transaction(call));
         self.read("/accounts/{address}/sent/{nonce}", OnChain, rules::sent(), |api, call: SentTx| api.sent(call));
         self.read("/transactions/{id}/status", Never, rules::status(), |api, call: TxStatus| api.tx_status(call));
-        #[cfg(feature = "v0_5")]
         self.read("/transactions/{id}/trace", Never, Closed(CODE), |api, call: TraceTx| api.trace_tx(call));
         self.read("/accounts/{address}/payment", Never, rules::payment_status(), |api, call: PaymentStatus| api.payment_status(call));
         self.read("/accounts/{address}/nonce", Never, Sender(|call: &PendingNonce| call.address), |api, call: PendingNonce| api.pending_nonce(call));
@@ -339,11 +311,8 @@ impl Growing {
         self.read("/accounts/{address}/balance_history", Never, Own(|call: &BalanceHistory| call.address), |api, call: BalanceHistory| api.indexed(move |query| query.balance_history(&call)));
         self.read("/accounts/{address}/statement", Never, Own(|call: &StatementOf| call.address), |api, call: StatementOf| api.statement(call));
         self.read("/lists/data/{namespace}", Never, Own(|call: &ListData| call.namespace), |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
-        #[cfg(feature = "v0_5")]
         self.read("/lists/publishers/{code_hash}", Never, Closed(CODE), |api, call: ListPublishers| api.indexed(move |query| query.list_publishers(&call)));
-        #[cfg(feature = "v0_5")]
         self.read("/proposals", Never, Closed(OPERATIONS), |api, _: ListProposals| api.proposals());
-        #[cfg(feature = "v0_5")]
         self.read("/collections", Never, Closed(PRIVATE), |api, call: quorate_rpc_types::private::ListCollections| api.indexed(move |query| query.list_collections(&call)));
     }
 
@@ -351,11 +320,8 @@ impl Growing {
         self.post("/attest", Scope::Read, Closed(OPERATIONS), |api, call: Attest| api.attest(call));
         self.post("/attest/settled", Scope::Read, Closed(OPERATIONS), |api, call: AttestSettled| api.attest_settled(call));
         self.post("/data", Scope::Read, Own(|call: &DataMany| call.namespace), |api, call: DataMany| api.data_many(call));
-        #[cfg(feature = "v0_5")]
         self.post("/contract_storage", Scope::Read, Closed(CODE), |api, call: ContractStorage| api.much_state(call));
-        #[cfg(feature = "v0_5")]
         self.post("/contract_read", Scope::Read, Closed(CODE), |api, call: ContractRead| api.contract_read(call));
-        #[cfg(feature = "v0_5")]
         self.post("/service_query", Scope::Read, Closed(CODE), |api, call: ServiceQuery| api.service_query(call));
         self.post("/transactions/prepare", Scope::Read, Sender(|call: &PrepareWrittenTx| call.account), |api, call: PrepareWrittenTx| api.prepare_tx(call));
         self.post("/transactions/assemble", Scope::Read, Public, |api, call: AssembleTx| api.assemble_tx(call));
@@ -371,7 +337,6 @@ impl Growing {
 
     /// Adds the calls that the node's private data vault answers. All use POST, so that no parameter is in a
     /// URL and no response is cached.
-    #[cfg(feature = "v0_5")]
     fn add_private(&mut self) {
         self.post("/private/put", Scope::Private, Closed(PRIVATE), |api, call: PrivatePut| api.private_put(call));
         self.post("/private/get", Scope::Private, Closed(PRIVATE), |api, call: PrivateGet| api.private_get(call));
@@ -393,7 +358,6 @@ fn parse<C: Call>(params: Params<'_>) -> Result<C, ApiError> {
     parsed.map_err(|error| bad_parameters(&error))
 }
 
-#[cfg(feature = "v0_5")]
 fn parse_private<C: Call>(params: Params<'_>, schema: &Schema) -> Result<C, ApiError> {
     let Params::Text(text) = params else {
         let message = "a private call must have the header Content-Type: application/json";

@@ -20,7 +20,6 @@ pub(crate) fn type_name(name: &str) -> String {
 }
 
 /// Returns the schema of each operation of protocol version 4 as a type of step.
-#[cfg(feature = "v0_5")]
 pub(crate) fn operation_steps(generator: &mut SchemaGenerator) -> Vec<Value> {
     use schemars::JsonSchema;
     let union = quorate_rpc_types::operations::Operation::json_schema(generator).to_value();
@@ -43,11 +42,6 @@ pub(crate) fn operation_steps(generator: &mut SchemaGenerator) -> Vec<Value> {
         })
     };
     union["oneOf"].as_array().into_iter().flatten().map(as_step).collect()
-}
-
-#[cfg(not(feature = "v0_5"))]
-pub(crate) fn operation_steps(_: &mut SchemaGenerator) -> Vec<Value> {
-    Vec::new()
 }
 
 /// Derives the schema of a transaction step (instruction) in a request from that of a step in a response, and from

@@ -47,9 +47,7 @@ pub struct Server {
     diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
     mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
     history: Arc<OnceLock<History>>,
-    #[cfg(feature = "v0_5")]
     traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
-    #[cfg(feature = "v0_5")]
     vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
 }
 
@@ -155,9 +153,7 @@ impl Server {
         let diagnosis = Arc::clone(&api.diagnosis);
         let mempool = Arc::clone(&api.mempool);
         let history = Arc::clone(&api.history);
-        #[cfg(feature = "v0_5")]
         let traces = Arc::clone(&api.traces);
-        #[cfg(feature = "v0_5")]
         let vault = Arc::clone(&api.vault);
         let name = kind.name();
         let routes = match kind {
@@ -184,9 +180,7 @@ impl Server {
             diagnosis,
             mempool,
             history,
-            #[cfg(feature = "v0_5")]
             traces,
-            #[cfg(feature = "v0_5")]
             vault,
         })
     }
@@ -217,7 +211,6 @@ impl Server {
 
     /// Lets the API trace transactions and read contracts. Without it, `trace_tx` and `contract_read` fail
     /// with `not_indexed`. Only the first call has an effect.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_traces(self, traces: impl crate::trace_source::TraceSource + 'static) -> Self {
         let _ = self.traces.set(Box::new(traces));
@@ -226,7 +219,6 @@ impl Server {
 
     /// Lets the API answer calls for private data from the node's vault (its store of private records).
     /// Without it, they fail with `no_vault`. Only the first call has an effect.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_vault(self, vault: impl crate::vault_access::VaultAccess + 'static) -> Self {
         let _ = self.vault.set(Box::new(vault));

@@ -1,6 +1,5 @@
 //! The bearer tokens that allow clients to read and to submit transactions.
 
-#[cfg(feature = "v0_5")]
 use crate::private_access::PrivateAccess;
 use crate::rights::Rights;
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -78,7 +77,6 @@ impl Tokens {
 
     /// Gives a token rights to private data. This does not change who may make public calls. If those need a token, `token`
     /// must also be among the tokens from which this value was created.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_private(self, token: &Token, access: PrivateAccess) -> Self {
         let known = self.get(&token.blake3.to_ascii_lowercase()).map(|known| known.rights.clone());

@@ -244,20 +244,6 @@ FULL_STEPS = {
         nice=5,
         environment=LINTED,
     ),
-    "released-api": Step(
-        "full",
-        "0.4 programs compile without the feature v0_5",
-        "python3 -B tests/released_api/check.py",
-        lanes=("checks",),
-        nice=5,
-        deadline_seconds=3600,
-    ),
-    "released-client": Step(
-        "full",
-        "a 0.4 program pays, reads and verifies on a devnet",
-        "python3 -B tests/released_api/check.py {debug}",
-        needs=("released-api",),
-    ),
 }
 
 #: Within a lane, the steps start in this order.

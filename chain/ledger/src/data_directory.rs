@@ -20,7 +20,7 @@ pub(super) const FORMAT_WITH_CONTRACTS: u32 = 8;
 /// in its block's body. Releases before 0.5.0 cannot read it.
 pub(super) const FORMAT_COMPACT: u32 = 9;
 /// The highest data format version that this build opens.
-const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_COMPACT } else { FORMAT_PRUNED };
+const FORMAT_LATEST: u32 = FORMAT_COMPACT;
 /// The highest value of [`quorate_types::Transaction::readable_since`] that needs no newer data format than
 /// the initial one.
 pub(super) const READABLE_BEFORE: u16 = 2;

@@ -5,7 +5,6 @@ use quorate_types::block::Block;
 use quorate_types::execution::{BlockError, Executed, Parent, execute_block, validate_block};
 use quorate_types::ids::{ChainId, TransactionId};
 use quorate_types::parameters::Parameters;
-#[cfg(feature = "v0_5")]
 use quorate_types::service::Services;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use std::fmt;
@@ -62,7 +61,6 @@ pub trait BlockExecutor: fmt::Debug + Send + Sync {
         block: &Block,
         authentic: &dyn Fn(TransactionId) -> bool,
     ) -> Result<(), BlockError> {
-        #[cfg(feature = "v0_5")]
         if block.header.version >= 4 {
             self.services().of_chain(state)?;
         }
@@ -77,7 +75,6 @@ pub trait BlockExecutor: fmt::Debug + Send + Sync {
     fn execute(&self, state: &ParentState<'_>, block: &Block) -> Result<Executed, StateError>;
 
     /// Returns the services that this executor can run. By default it has none, so it refuses a chain with a service.
-    #[cfg(feature = "v0_5")]
     fn services(&self) -> &Services {
         Services::none()
     }

@@ -136,7 +136,6 @@ pub(super) fn run_entries(
     entries.reserve(3 * block.transactions.len());
     for (transaction, index) in block.transactions.iter().zip(0u32..) {
         let place: RunValue = encode(&TransactionPlace { height, index }).into_iter().collect();
-        #[cfg(feature = "v0_5")]
         if let Some(hash) = transaction.ethereum_raw().map(quorate_types::Word::keccak) {
             entries.push((RunKey::new(Index::Transactions, &hash.0), place.clone()));
         }

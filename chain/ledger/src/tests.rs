@@ -3,7 +3,6 @@
 mod archives;
 mod backups;
 mod commit;
-#[cfg(feature = "v0_5")]
 mod compaction;
 mod consumers;
 mod damage;

@@ -162,7 +162,6 @@ impl Mempool {
         }
         self.bytes += bytes;
         self.ids.insert(id, (account, nonce));
-        #[cfg(feature = "v0_5")]
         self.ethereum_ids.extend(crate::ethereum::hash(&transaction).map(|hash| (hash, id)));
         let arrival = self.arrivals.push(now, transaction.clone());
         if valid_until != Height::ZERO {

@@ -53,7 +53,6 @@ mod backlog;
 mod block_selection;
 mod claim;
 mod dropped;
-#[cfg(feature = "v0_5")]
 mod ethereum;
 mod eviction;
 mod eviction_order;
@@ -90,7 +89,6 @@ pub struct Mempool {
     accounts: HashMap<AccountId, Queue>,
     ids: HashMap<TransactionId, (AccountId, Nonce)>,
     /// The ids of the Ethereum transactions, by their Keccak-256 hashes.
-    #[cfg(feature = "v0_5")]
     ethereum_ids: HashMap<quorate_types::Word, TransactionId>,
     turns: Turns,
     fair: FairOrder,
@@ -124,7 +122,6 @@ impl Mempool {
             limits,
             accounts: HashMap::new(),
             ids: HashMap::new(),
-            #[cfg(feature = "v0_5")]
             ethereum_ids: HashMap::new(),
             turns: Turns::default(),
             fair: FairOrder::default(),
@@ -238,7 +235,6 @@ impl Mempool {
     fn forget(&mut self, left: impl IntoIterator<Item = Waiting>) {
         for Waiting { transaction, arrival, .. } in left {
             self.ids.remove(&transaction.id());
-            #[cfg(feature = "v0_5")]
             if let Some(hash) = ethereum::hash(&transaction) {
                 self.ethereum_ids.remove(&hash);
             }

@@ -11,7 +11,6 @@ use quorate_types::transaction::Transaction;
 /// A native transaction with a replacement marker replaces any transaction that has none, or an earlier one. An Ethereum
 /// transaction replaces only another Ethereum transaction, by a higher fee.
 pub(super) fn outranks(new: &Transaction, pending: &Transaction) -> bool {
-    #[cfg(feature = "v0_5")]
     if crate::ethereum::outbids(new, pending) {
         return true;
     }

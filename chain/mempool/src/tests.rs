@@ -1,7 +1,6 @@
 //! Tests of the mempool's ordering and limits. `fairness.rs` tests eviction, and `shares.rs` the shares of
 //! organisations and payers.
 
-#[cfg(feature = "v0_5")]
 mod ethereum;
 mod fairness;
 mod replacement;

@@ -1,7 +1,7 @@
 //! Executes one block of 1,000 transfers between distinct accounts, so that Callgrind can count its instructions.
 //!
 //! ```sh
-//! cargo build --release -p quorate-types --features v0_5 --example transfer_cost
+//! cargo build --release -p quorate-types --example transfer_cost
 //! valgrind --tool=callgrind --toggle-collect='*measured*' target/release/examples/transfer_cost VERSION [issued] [organisation]
 //! ```
 //!

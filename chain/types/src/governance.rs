@@ -5,7 +5,6 @@
 // Protocol rules R52, R53.
 
 use crate::codec::List;
-#[cfg(feature = "v0_5")]
 use crate::contracts::ContractSettings;
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
@@ -70,7 +69,6 @@ pub enum Decision<'a> {
     Seat(SeatChange<'a>),
     /// A proposal to set the contract mode (whether contracts run and who may create them) and the EVM chain
     /// id.
-    #[cfg(feature = "v0_5")]
     Contracts(ContractSettings),
 }
 
@@ -143,7 +141,6 @@ impl Decision<'_> {
                 identity.sign(Domain::Parameters, chain, &(parameters, rules, time_ms))
             }
             Self::Admin(account) => identity.sign(Domain::Admin, chain, &(account, time_ms)),
-            #[cfg(feature = "v0_5")]
             Self::Contracts(settings) => identity.sign(Domain::Contracts, chain, &(settings, time_ms)),
             Self::Seat(change) => identity.sign(Domain::Seat, chain, &change.payload(time_ms)),
         };
@@ -177,7 +174,6 @@ impl Decision<'_> {
                 verify_strict(key, Domain::Parameters, chain, &(parameters, rules, time_ms), signature)
             }
             Self::Admin(account) => verify_strict(key, Domain::Admin, chain, &(account, time_ms), signature),
-            #[cfg(feature = "v0_5")]
             Self::Contracts(settings) => {
                 verify_strict(key, Domain::Contracts, chain, &(settings, time_ms), signature)
             }

@@ -21,10 +21,8 @@
 //! assert_eq!(address.parse::<AccountId>(), Ok(account));
 //! ```
 
-#[cfg(feature = "v0_5")]
 pub(crate) mod ethereum;
 
-#[cfg(feature = "v0_5")]
 pub use ethereum::{Address, ParseHexError, Word};
 
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -159,7 +157,6 @@ fn parse_account(text: &str) -> Result<[u8; 32], ParseIdError> {
     if let Ok(bytes) = parse_hex(text) {
         return Ok(bytes);
     }
-    #[cfg(feature = "v0_5")]
     if text.starts_with("0x") {
         let address = text.parse::<Address>().ok().filter(|address| !address.is_reserved());
         return address.map(|address| address.account().0).ok_or(ParseIdError::Account);
@@ -324,19 +321,16 @@ bytes32! {
     PublicKey
 }
 
-#[cfg(feature = "v0_5")]
 bytes32! {
     /// The id of a collection of private records, which is the hash of its first terms (its members and
     /// rules).
     CollectionId
 }
-#[cfg(feature = "v0_5")]
 bytes32! {
     /// The salted hash that identifies a private record on the chain.
     Commitment
 }
 
-#[cfg(feature = "v0_5")]
 impl Commitment {
     /// The value that stands for "no private record" in a state entry.
     pub const NONE: Self = Self([0; 32]);

@@ -11,14 +11,11 @@ pub use crate::limits::{
 };
 
 use crate::codec::{Bytes, List, Text};
-#[cfg(feature = "v0_5")]
 use crate::contracts::{ContractSettings, INPUT_BYTES_MAX, LinkKind};
 use crate::decision::{Approvals, Decision};
 use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId, PublicKey};
-#[cfg(feature = "v0_5")]
 use crate::ids::{Address, CollectionId, Commitment, Signature, TimestampMs};
 use crate::parameters::Parameters;
-#[cfg(feature = "v0_5")]
 use crate::private::{Terms, TermsSignatures, VaultDescriptor, VaultSignatures};
 use crate::state::{ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, AssetRules, Roles};
 use crate::validator::{Card, NAME_BYTES_MAX, Presence, SeatChange};
@@ -237,7 +234,6 @@ pub enum Instruction {
         height: Height,
     } = 66,
     /// Fails the transaction unless a private record is current, which means not replaced, erased or expired.
-    #[cfg(feature = "v0_5")]
     RequirePrivate {
         /// The record's collection.
         collection: CollectionId,
@@ -245,13 +241,11 @@ pub enum Instruction {
         commitment: Commitment,
     } = 67,
     /// Fails the transaction unless the time of its block is earlier than the given time.
-    #[cfg(feature = "v0_5")]
     RequireTimeBefore {
         /// The earliest block time at which the transaction fails, in Unix milliseconds.
         time_ms: TimestampMs,
     } = 68,
     /// Fails the transaction if the time of its block is earlier than the given time.
-    #[cfg(feature = "v0_5")]
     RequireTimeFrom {
         /// The earliest block time at which the transaction succeeds, in Unix milliseconds.
         time_ms: TimestampMs,
@@ -292,7 +286,6 @@ pub enum Instruction {
     } = 82,
     /// Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs
     /// approvals from a quorum of the validators and must be alone in its block.
-    #[cfg(feature = "v0_5")]
     SetContracts {
         /// The new contract mode and EVM chain id.
         settings: ContractSettings,
@@ -301,7 +294,6 @@ pub enum Instruction {
     } = 83,
     /// Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node
     /// creates for `eth_sendRawTransaction`.
-    #[cfg(feature = "v0_5")]
     Ethereum {
         /// The gas limit, which must equal that of the Ethereum transaction.
         gas: u64,
@@ -309,7 +301,6 @@ pub enum Instruction {
         raw: Bytes<INPUT_BYTES_MAX>,
     } = 96,
     /// Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory.
-    #[cfg(feature = "v0_5")]
     CallContract {
         /// The address to call.
         address: Address,
@@ -322,7 +313,6 @@ pub enum Instruction {
     } = 97,
     /// Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can
     /// use that address. Any actor can link an account, but only its issuer can link an asset.
-    #[cfg(feature = "v0_5")]
     LinkAddress {
         /// Whether `id` names an account or an asset.
         kind: LinkKind,
@@ -331,7 +321,6 @@ pub enum Instruction {
     } = 98,
     /// Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any
     /// actor can send the signed descriptor.
-    #[cfg(feature = "v0_5")]
     SetVaults {
         /// The organisation's new vault descriptor.
         descriptor: VaultDescriptor,
@@ -339,7 +328,6 @@ pub enum Instruction {
         signature: Signature,
     } = 112,
     /// Creates a collection of private records, or replaces its terms. Any actor can send the signed terms.
-    #[cfg(feature = "v0_5")]
     SetCollection {
         /// The collection's id, which is the hash of its version 1 terms.
         collection: CollectionId,
@@ -351,7 +339,6 @@ pub enum Instruction {
     } = 113,
     /// Commits a private record that enough members have stored. A vault creates this step for `private_put`, and
     /// only the actor that the storage receipts name can use it.
-    #[cfg(feature = "v0_5")]
     PutPrivate {
         /// The record's collection.
         collection: CollectionId,
@@ -370,7 +357,6 @@ pub enum Instruction {
     } = 114,
     /// Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this
     /// step for `private_erase`, and any actor can send it.
-    #[cfg(feature = "v0_5")]
     ErasePrivate {
         /// The record's collection.
         collection: CollectionId,
@@ -394,14 +380,12 @@ impl Instruction {
             Self::ChangeSeat { leaves, card, approvals, .. } => {
                 Some((Decision::Seat(SeatChange { leaves: *leaves, card: card.as_deref() }), approvals))
             }
-            #[cfg(feature = "v0_5")]
             Self::SetContracts { settings, approvals } => Some((Decision::Contracts(*settings), approvals)),
             _ => None,
         }
     }
 
     /// Returns the gas limit of an instruction that runs the EVM, or `None` for any other instruction.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub const fn gas_limit(&self) -> Option<u64> {
         match self {
@@ -411,7 +395,6 @@ impl Instruction {
     }
 
     /// Returns the address that an instruction calls, or `None` if it creates a contract or does not run the EVM.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn called_address(&self) -> Option<crate::ids::Address> {
         match self {
@@ -423,7 +406,6 @@ impl Instruction {
 
     /// Returns the number of signatures by organisations and their vaults (private data stores) that an
     /// instruction for private data carries.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn private_signatures(&self) -> usize {
         match self {
@@ -441,13 +423,11 @@ impl Instruction {
     pub const fn protocol_version(&self) -> u16 {
         match self {
             Self::SetAccountOrganisation { .. } => 2,
-            #[cfg(feature = "v0_5")]
             Self::RegisterAccount { roles, .. } | Self::SetAccountRoles { roles, .. }
                 if roles.has(Roles::DEPLOYER) =>
             {
                 3
             }
-            #[cfg(feature = "v0_5")]
             Self::RequireTimeBefore { .. }
             | Self::RequireTimeFrom { .. }
             | Self::SetContracts { .. }

@@ -53,9 +53,6 @@
 //! - `random` enables the functions that need the operating system's random numbers: key generation,
 //!   randomised signing, batch verification of signatures, and block validation, which uses batch verification.
 //! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
-//! - `v0_5` adds protocol versions 3 and 4: the modules `contracts`, `private` and `registry`, ECDSA keys and passkeys, and new
-//!   variants of the released enums. Without it, data of those versions fails to decode. Enable it on every Quorate crate that
-//!   your program depends on.
 //! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
 //! - `key-tables` is internal to Quorate's engine and SDKs, and adds nothing to the public API.
 //! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
@@ -63,16 +60,7 @@
 pub mod block;
 pub mod certificate;
 pub mod codec;
-#[cfg(feature = "v0_5")]
 pub mod contracts;
-#[cfg(not(feature = "v0_5"))]
-pub mod contracts {
-    //! The contract settings that a genesis document can contain. The other contract types need the feature `v0_5`.
-
-    mod settings;
-
-    pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_MAX};
-}
 pub mod crypto;
 pub mod execution;
 mod formatting;
@@ -86,17 +74,14 @@ pub mod merkle;
 pub mod mistakes;
 pub mod parallel;
 pub mod parameters;
-#[cfg(feature = "v0_5")]
 pub mod private;
 pub mod proof;
 pub mod quorum;
 pub mod receipt;
-#[cfg(feature = "v0_5")]
 pub mod registry;
 pub mod rejection;
 #[cfg(feature = "schema")]
 mod schema;
-#[cfg(feature = "v0_5")]
 pub mod service;
 pub mod state;
 pub mod text;
@@ -109,7 +94,6 @@ pub use ids::{
     AccountId, Amount, AssetId, BlockHash, ChainId, Digest, Epoch, Height, Nonce, OrganisationId, PublicKey,
     ResultHash, ShortId, Signature, StateRoot, TimestampMs, TransactionId, ValidatorIndex, View,
 };
-#[cfg(feature = "v0_5")]
 pub use ids::{Address, CollectionId, Commitment, Word};
 pub use instruction::{Instruction, Step};
 pub use rejection::Rejection;

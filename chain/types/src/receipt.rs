@@ -138,63 +138,49 @@ pub enum ExecutionError {
     )]
     LastAdmin = 29,
     /// The contract reverted. The `contract_failed` event has its revert data.
-    #[cfg(feature = "v0_5")]
     #[error("the contract reverted")]
     Reverted = 30,
     /// The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode.
-    #[cfg(feature = "v0_5")]
     #[error("the contract ran out of gas, or stopped with another exception")]
     Halted = 31,
     /// The EVM crashed or returned an impossible result, so its changes were discarded.
-    #[cfg(feature = "v0_5")]
     #[error("the contract engine failed. Report this transaction to the operators")]
     EngineFault = 32,
     /// The reserved address is already linked to another account or asset.
-    #[cfg(feature = "v0_5")]
     #[error("the address is already linked to another account or asset")]
     AddressTaken = 33,
     /// The collection does not exist.
-    #[cfg(feature = "v0_5")]
     #[error("the collection does not exist")]
     UnknownCollection = 40,
     /// The terms of a collection are invalid, or its first terms do not hash to its id.
-    #[cfg(feature = "v0_5")]
     #[error("the collection's terms are invalid, or do not match its id")]
     BadTerms = 41,
     /// The vault descriptor's serial is not higher than the stored one, or the terms are not the next version.
-    #[cfg(feature = "v0_5")]
     #[error(
         "the descriptor's serial is not higher than the stored one, or the terms are not the next version"
     )]
     StaleVersion = 42,
     /// The block time is later than the `until_ms` of the terms or the storage receipts.
-    #[cfg(feature = "v0_5")]
     #[error("the signed terms or the storage receipts have expired")]
     SignaturesExpired = 43,
     /// An identity or vault signature in the step is invalid, or its signer is not entitled to sign.
-    #[cfg(feature = "v0_5")]
     #[error(
         "a signature in the step is invalid or not from a member. It may be for another actor, other terms or a revoked vault key"
     )]
     BadSignature = 44,
     /// A signature that the step requires is missing, or its organisation is not active.
-    #[cfg(feature = "v0_5")]
     #[error("the step lacks the signature of a member, or a member that signed a storage receipt is frozen")]
     TooFewSignatures = 45,
     /// The collection already contains the commitment.
-    #[cfg(feature = "v0_5")]
     #[error("the collection already contains this record")]
     RecordExists = 46,
     /// The private record that the step requires, replaces or erases does not exist.
-    #[cfg(feature = "v0_5")]
     #[error("the private record does not exist")]
     UnknownRecord = 47,
     /// The private record that the step requires or replaces is replaced, erased or expired.
-    #[cfg(feature = "v0_5")]
     #[error("the private record has been replaced or erased, or has expired")]
     RecordNotCurrent = 48,
     /// A `require_time_before` or `require_time_from` condition is not met.
-    #[cfg(feature = "v0_5")]
     #[error("the block time does not meet the require_time_before or require_time_from step")]
     ConditionTime = 68,
 }
@@ -251,7 +237,6 @@ pub fn accounts_of(transaction: &Transaction, receipt: &Receipt) -> Vec<AccountI
 /// Returns the accounts other than the sender that a transaction debited, sorted and without duplicates. From
 /// protocol version 3, the state counts these transactions for each account, so that an account statement
 /// cannot omit one.
-#[cfg(feature = "v0_5")]
 #[must_use]
 pub fn debited_by_others(sender: AccountId, events: &[Event]) -> Vec<AccountId> {
     let mut debited = Vec::new();

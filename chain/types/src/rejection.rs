@@ -127,7 +127,6 @@ pub enum Rejection {
     #[error("the node could not check the transaction because of an internal error: {0}")]
     Internal(String),
     /// The transaction calls or creates a contract, and cannot run on this chain.
-    #[cfg(feature = "v0_5")]
     #[error("{0}")]
     Contract(crate::contracts::ContractRejection),
 }
@@ -185,7 +184,6 @@ impl From<InvalidTransaction> for Rejection {
             InvalidTransaction::Expired { valid_until, height } => Self::Expired { valid_until, height },
             InvalidTransaction::NotYet { rules } => Self::NotYet { rules },
             InvalidTransaction::Undecided(error) => Self::Undecided(error),
-            #[cfg(feature = "v0_5")]
             InvalidTransaction::Contract(reason) => Self::Contract(reason),
             InvalidTransaction::State(error) => Self::Internal(error.to_string()),
         }

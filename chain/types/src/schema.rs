@@ -5,10 +5,8 @@ use crate::ids::{
     AccountId, Amount, AssetId, BlockHash, ChainId, Digest, MerkleRoot, OrganisationId, PublicKey,
     ResultHash, Signature, StateRoot, TransactionId, ValidatorSetHash,
 };
-#[cfg(feature = "v0_5")]
 use crate::ids::{Address, CollectionId, Commitment, Word};
 use crate::proof::Hexed;
-#[cfg(feature = "v0_5")]
 use crate::service::ServiceId;
 use crate::state::Roles;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -61,13 +59,11 @@ text! {
          the bech32m form (quorate1…), or the Ethereum address of a wallet account.";
 }
 
-#[cfg(feature = "v0_5")]
 text! {
     ServiceId: "^[a-z0-9_-]{1,28}:[0-9]{1,10}$",
         "The name and version of a service, such as kv:1.";
 }
 
-#[cfg(feature = "v0_5")]
 text! {
     Address: "^0x[0-9a-fA-F]{40}$",
         "A 20-byte Ethereum address.";

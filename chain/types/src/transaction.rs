@@ -9,18 +9,14 @@
 //! the encoded body. An Ed25519 witness omits its key if that key is the sender's address. Witnesses are in
 //! strictly ascending order of key, so the same body and signatures always give the same id.
 
-#[cfg(feature = "v0_5")]
 mod ethereum_wrapper;
-#[cfg(feature = "v0_5")]
 mod key_witness;
-#[cfg(feature = "v0_5")]
 mod private_form;
 mod replacement;
 #[cfg(feature = "random")]
 mod signatures;
 mod stored_witness;
 
-#[cfg(feature = "v0_5")]
 pub use key_witness::{
     AUTHENTICATOR_DATA_BYTES_MAX, CLIENT_DATA_BYTES_MAX, KeyWitness, passkey_challenge, signing_digest,
     wallet_message, wallet_message_hash,
@@ -40,8 +36,7 @@ use stored_witness::StoredWitness;
 
 /// Maximum size of an encoded transaction, in bytes. One transaction of this size fits into a gossip batch. A chain
 /// accepts more than [`TRANSACTION_BYTES_BEFORE_V3`] only from protocol version 3.
-pub const TRANSACTION_BYTES_MAX: usize =
-    if cfg!(feature = "v0_5") { 60_000 } else { TRANSACTION_BYTES_BEFORE_V3 };
+pub const TRANSACTION_BYTES_MAX: usize = 60_000;
 /// Maximum size of an encoded transaction in protocol versions 1 and 2, in bytes.
 pub const TRANSACTION_BYTES_BEFORE_V3: usize = 30 * 1024;
 /// Maximum number of signatures on a transaction.
@@ -175,7 +170,6 @@ impl Transaction {
                 "the signatures are not sorted by key, or a key has signed twice".into(),
             ));
         }
-        #[cfg(feature = "v0_5")]
         ethereum_wrapper::check_form(&parts).and_then(|()| private_form::check(&parts.body))?;
         let id = TransactionId(*blake3::hash(&bytes).as_bytes());
         Ok(Self(Arc::new(Inner { parts, bytes, id, is_recovered: false })))
@@ -352,13 +346,10 @@ impl BorshDeserialize for Transaction {
 
 impl StoredWitness {
     /// Verifies this transaction signature. `signed` is its item in [`Transaction::signed_messages`].
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
     fn verify(&self, signed: SignedMessage<'_>, body: &TransactionBody) -> bool {
         match self {
             Self::Ed25519(_) => verify_zip215(signed),
-            #[cfg(feature = "v0_5")]
             Self::Ecdsa(_, witness) => witness.verify(signed.message),
-            #[cfg(feature = "v0_5")]
             Self::Ethereum => ethereum_wrapper::verify(body),
         }
     }

@@ -116,7 +116,6 @@ fn r49_a_successor_has_the_old_state_with_new_seats() {
     }
 }
 
-#[cfg(feature = "v0_5")]
 #[test]
 fn p14_a_successor_inherits_collections_and_records_but_no_vault_descriptors() {
     use quorate_types::Commitment;

@@ -298,7 +298,6 @@ impl Client {
     /// # Errors
     /// Fails in the same cases as [`Self::tx`]. The reason is `pruned` or `not_indexed` if the node no longer has the
     /// state before the transaction's block.
-    #[cfg(feature = "v0_5")]
     pub fn trace_tx(&self, id: TransactionId) -> Result<quorate_rpc_types::traces::TraceView, ClientError> {
         self.ask(&quorate_rpc_types::traces::TraceTx::new(id))
     }

@@ -9,7 +9,6 @@ use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
 use quorate_rpc_types::epochs::{Epochs, EpochsView};
 use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::private::CollectionStatus;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
@@ -18,7 +17,6 @@ use quorate_rpc_types::status::TxStatusView;
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof};
-#[cfg(feature = "v0_5")]
 use quorate_types::{CollectionId, OrganisationId};
 use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
@@ -122,14 +120,12 @@ pub trait Backend: Send + Sync + 'static {
     }
 
     /// Returns the organisation whose private data vault runs in this node, if any.
-    #[cfg(feature = "v0_5")]
     fn vault_organisation(&self) -> Option<OrganisationId> {
         None
     }
 
     /// Returns the last status reports that this node's private data vault has collected from the vaults of a
     /// collection's members. It must not send a request.
-    #[cfg(feature = "v0_5")]
     fn vault_status(&self, _collection: CollectionId) -> Option<CollectionStatus> {
         None
     }

@@ -46,8 +46,7 @@ impl Explorer {
 
     /// Returns whether the chain uses a protocol version that has private data.
     pub(crate) fn has_private_data(&self) -> bool {
-        cfg!(feature = "v0_5")
-            && matches!(self.reader().get(&StateKey::Rules), Ok(Some(StateValue::Rules(rules))) if rules.version >= 3)
+        matches!(self.reader().get(&StateKey::Rules), Ok(Some(StateValue::Rules(rules))) if rules.version >= 3)
     }
 
     /// Returns the names of accounts, organisations and assets for one page. Use [`Self::render`] for a long list.
@@ -65,7 +64,6 @@ impl Explorer {
     }
 
     /// Renders calls, logs or token amounts on a blocking thread, with the ABIs and tokens in `decoder`.
-    #[cfg(feature = "v0_5")]
     pub(crate) async fn render_decoded(
         &self,
         decoder: crate::decoder::Decoder,
@@ -94,7 +92,6 @@ impl Explorer {
     }
 
     /// Runs an API method whose response can have megabytes, and parses that on a blocking thread.
-    #[cfg(feature = "v0_5")]
     pub(crate) async fn call_large<C: Call<Answer: Send + 'static> + Sync + 'static>(
         &self,
         call: &C,

@@ -29,9 +29,7 @@ mod backend;
 mod components;
 mod config;
 mod context;
-#[cfg(feature = "v0_5")]
 mod contract_data;
-#[cfg(feature = "v0_5")]
 mod decoder;
 mod error;
 mod extractors;
@@ -45,7 +43,6 @@ mod pages;
 mod routes;
 mod security_headers;
 mod static_files;
-#[cfg(feature = "v0_5")]
 mod token_transfers;
 mod usual_asset;
 

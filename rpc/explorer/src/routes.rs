@@ -81,7 +81,6 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
         .route("/api", get(calls_page))
         .route("/search", get(search::page))
         .route("/live/{name}", get(live_updates::stream));
-    #[cfg(feature = "v0_5")]
     {
         use crate::pages::contract::{holders, logs, overview, source};
         use crate::pages::private_data::{collection, collection_list, record};

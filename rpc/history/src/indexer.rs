@@ -5,15 +5,12 @@ use crate::keys::{Position, Table, inverted, symbol_hash};
 use crate::past_tree::PastTree;
 use crate::rows;
 use crate::store::{Batch, Store};
-#[cfg(feature = "v0_5")]
 use crate::terms::Term;
 use crate::terms::TermFinder;
 use hashbrown::HashMap;
 use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::TransactionRow;
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
 use quorate_types::state::{Account, Changes, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
@@ -120,7 +117,6 @@ impl<'a> Indexer<'a> {
                 (StateKey::Data(namespace, key), _) => {
                     self.list(Table::Data, &[&namespace.0, key], exists);
                     // The keys of a publication's other entries are longer than that of its head.
-                    #[cfg(feature = "v0_5")]
                     if let Some(hash) = key.strip_prefix(PUBLICATION_PREFIX.as_bytes())
                         && hash.len() == "0x".len() + 64
                     {
@@ -128,7 +124,6 @@ impl<'a> Indexer<'a> {
                     }
                 }
                 // Collections are never removed. Queries skip those that an organisation has left.
-                #[cfg(feature = "v0_5")]
                 (StateKey::Collection(id), Some(StateValue::Collection(entry))) => {
                     self.list(Table::Collections, &[&id.0], true);
                     for member in entry.terms.members.iter() {
@@ -172,12 +167,7 @@ impl<'a> Indexer<'a> {
             for term in self.terms.terms_of(&row, transaction, receipt) {
                 term.post(position, &mut self.batch);
             }
-            let entry = rows::Entry {
-                row,
-                #[cfg(feature = "v0_5")]
-                steps: GrossStep::all_of(transaction.body(), &receipt.events),
-            };
-            #[cfg(feature = "v0_5")]
+            let entry = rows::Entry { row, steps: GrossStep::all_of(transaction.body(), &receipt.events) };
             for transfer in entry.steps.iter().flat_map(|step| step.transfers.iter().flatten()) {
                 for holder in transfer.from.into_iter().chain(transfer.to) {
                     Term::call_transfer(transfer.token, holder).post(position, &mut self.batch);
@@ -185,7 +175,6 @@ impl<'a> Indexer<'a> {
             }
             rows::put(&mut self.batch, position, &entry, receipt);
         }
-        #[cfg(feature = "v0_5")]
         for term in Term::of_block(&committed.receipts) {
             term.post(Position::new(header.height, 0), &mut self.batch);
         }

@@ -28,15 +28,12 @@ pub(crate) enum Table {
     /// All data entries, keyed by namespace and data key.
     Data = 7,
     /// All private data collections, keyed by collection id.
-    #[cfg(feature = "v0_5")]
     Collections = 8,
     /// The private data collections of which an organisation is or was a member, keyed by organisation id and
     /// collection id.
-    #[cfg(feature = "v0_5")]
     Memberships = 9,
     /// The accounts that have published an ABI or sources for a contract, keyed by the code hash as text and
     /// the account.
-    #[cfg(feature = "v0_5")]
     Publishers = 15,
     /// The assets that an account has ever held, keyed by address and asset id.
     EverHeld = 16,

@@ -27,9 +27,7 @@ mod error;
 mod follower;
 mod indexer;
 mod keys;
-#[cfg(feature = "v0_5")]
 mod legacy_form;
-#[cfg(feature = "v0_5")]
 pub mod logs;
 mod memory;
 mod old_index;
@@ -41,10 +39,8 @@ mod terms;
 
 pub use error::HistoryError;
 pub use follower::Follower;
-#[cfg(feature = "v0_5")]
 pub use legacy_form::LegacyForm;
 pub use old_index::set_aside;
-#[cfg(feature = "v0_5")]
 pub use query::LogBlocks;
 pub use query::{PastState, Query};
 

@@ -8,23 +8,18 @@ use crate::keys::{Position, Table, damaged};
 use crate::store::{Batch, Store};
 use borsh::BorshDeserialize;
 use quorate_rpc_types::movements::TransactionRow;
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::{Action, GrossStep};
-#[cfg(feature = "v0_5")]
 use quorate_types::contracts::{ESCROW, Log, REGISTRY};
 use quorate_types::receipt::Receipt;
 
 /// Everything that the index stores about one transaction.
 pub(crate) struct Entry {
     pub(crate) row: TransactionRow,
-    #[cfg(feature = "v0_5")]
     pub(crate) steps: Vec<GrossStep>,
 }
 
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only actions need the receipt"))]
 pub(crate) fn put(batch: &mut Batch, position: Position, entry: &Entry, receipt: &Receipt) {
     let row = &entry.row;
-    #[cfg(feature = "v0_5")]
     if !row.actions.is_empty() || !entry.steps.is_empty() {
         let is_system = |log: &&Log| log.address.is_asset() || [ESCROW, REGISTRY].contains(&log.address);
         let events = if row.actions.is_empty() { &[] } else { &receipt.events[..] };
@@ -52,16 +47,11 @@ pub(crate) fn entry(store: &Store, position: Position) -> Result<Option<Entry>> 
 
 fn decode(mut bytes: &[u8]) -> Option<Entry> {
     let row = TransactionRow::deserialize(&mut bytes).ok()?;
-    #[cfg(feature = "v0_5")]
     if !bytes.is_empty() {
         let (logs, steps) = <(Vec<Log>, Vec<GrossStep>)>::try_from_slice(bytes).ok()?;
         let mut row = row;
         row.actions = Action::of_logs(&logs);
         return Some(Entry { row, steps });
     }
-    bytes.is_empty().then_some(Entry {
-        row,
-        #[cfg(feature = "v0_5")]
-        steps: Vec::new(),
-    })
+    bytes.is_empty().then_some(Entry { row, steps: Vec::new() })
 }

@@ -1,10 +1,7 @@
 //! Search terms, under which transactions are indexed, and the reader of their posting lists.
 
-#[cfg(feature = "v0_5")]
 mod actions;
-#[cfg(feature = "v0_5")]
 mod contracts;
-#[cfg(feature = "v0_5")]
 mod private_data;
 
 use crate::error::Result;
@@ -137,11 +134,8 @@ impl TermFinder {
             }
             terms.extend(words(&movement.memo).iter().map(|word| Term::word(word)));
         }
-        #[cfg(feature = "v0_5")]
         terms.extend(Term::of_contracts(transaction, receipt));
-        #[cfg(feature = "v0_5")]
         terms.extend(Term::of_private_data(receipt));
-        #[cfg(feature = "v0_5")]
         terms.extend(row.actions.iter().flat_map(Term::of_action));
         terms
     }

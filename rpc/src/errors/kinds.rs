@@ -15,22 +15,21 @@ struct Row {
 /// Defines [`ErrorKind`] from a table with one [`Row`] for each kind.
 macro_rules! error_kinds {
     ($(
-        $(#[$only:meta])?
         $kind:ident => ($code:literal, $status:ident, $reason:literal, $data:literal, $meaning:literal),
     )*) => {
         /// The kinds of errors.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum ErrorKind {
-            $($(#[$only])? #[doc = $meaning] $kind,)*
+            $(#[doc = $meaning] $kind,)*
         }
 
         impl ErrorKind {
             /// All error kinds, in the order of the error reference.
-            pub const ALL: [Self; if cfg!(feature = "v0_5") { 63 } else { 45 }] = [$($(#[$only])? Self::$kind,)*];
+            pub const ALL: [Self; 63] = [$(Self::$kind,)*];
 
             const fn row(self) -> Row {
                 match self {
-                    $($(#[$only])? Self::$kind => Row {
+                    $(Self::$kind => Row {
                         code: $code,
                         status: StatusCode::$status,
                         reason: $reason,
@@ -89,41 +88,23 @@ error_kinds! {
     DiskLow => (2017, SERVICE_UNAVAILABLE, "disk_low", "retry_after", "The node rejects transactions until its nearly full disk has space again, so use another node."),
     NotYet => (2018, UNPROCESSABLE_ENTITY, "not_yet", "rules", "An instruction, role or kind of key in the transaction, or its size, needs a later protocol version than the chain's current one, which is `rules`."),
     Undecided => (2019, UNPROCESSABLE_ENTITY, "undecided", "", "The governance proposal in the transaction is not validly approved, and the message gives the cause."),
-    #[cfg(feature = "v0_5")]
     ContractsDisabled => (2020, UNPROCESSABLE_ENTITY, "contracts_disabled", "", "The transaction calls or creates a contract, but the chain's contract mode is `off`, or the request is for a service and the chain runs none."),
-    #[cfg(feature = "v0_5")]
     WrongEvmChain => (2021, UNPROCESSABLE_ENTITY, "wrong_evm_chain", "expected, found", "The Ethereum transaction was signed for the EVM chain id `found`, but the chain has `expected`."),
-    #[cfg(feature = "v0_5")]
     BadGasLimit => (2022, UNPROCESSABLE_ENTITY, "bad_gas_limit", "min_gas, work, max_work", "The gas limit is below `min_gas`, or it reserves `work` units and a block holds only `max_work`."),
-    #[cfg(feature = "v0_5")]
     TlsRequired => (3001, FORBIDDEN, "tls_required", "", "A private call came without TLS from another machine, or through a proxy that does not report `https`."),
-    #[cfg(feature = "v0_5")]
     NoVault => (3002, NOT_IMPLEMENTED, "no_vault", "", "The node has no vault, so send private calls to your organisation's node that has one."),
-    #[cfg(feature = "v0_5")]
     VaultCatchingUp => (3003, SERVICE_UNAVAILABLE, "vault_catching_up", "retry_after", "The vault serves nothing until its node has caught up with the chain, so retry after `retry_after` seconds."),
-    #[cfg(feature = "v0_5")]
     VaultFailed => (3004, INTERNAL_SERVER_ERROR, "vault_failed", "", "The vault has not started, has stopped or cannot use its storage, and the message gives the cause."),
-    #[cfg(feature = "v0_5")]
     VaultFull => (3005, INSUFFICIENT_STORAGE, "vault_full", "limit, organisation", "The vault's disk, or the share of the writing `organisation`, has reached the setting that `limit` names."),
-    #[cfg(feature = "v0_5")]
     KeyNotPublished => (3006, CONFLICT, "key_not_published", "key", "The vault's `key` is not in its organisation's vault descriptor."),
-    #[cfg(feature = "v0_5")]
     UnknownCollection => (3007, NOT_FOUND, "unknown_collection", "collection", "The collection does not exist."),
-    #[cfg(feature = "v0_5")]
     NotMember => (3008, FORBIDDEN, "not_member", "collection", "The vault's organisation is not a member of the collection."),
-    #[cfg(feature = "v0_5")]
     NotWriter => (3009, FORBIDDEN, "not_writer", "collection", "The vault's organisation may read the collection, but not write to it."),
-    #[cfg(feature = "v0_5")]
     OrganisationFrozen => (3010, FORBIDDEN, "organisation_frozen", "", "The vault's organisation is frozen or closed, so it cannot write records."),
-    #[cfg(feature = "v0_5")]
     TermsNotSigned => (3011, CONFLICT, "terms_not_signed", "collection", "The collection's terms are not signed for this chain, as after disaster recovery."),
-    #[cfg(feature = "v0_5")]
     RecordTooLarge => (3012, PAYLOAD_TOO_LARGE, "record_too_large", "bytes, max_bytes", "The encoded fields of the private record exceed `max_bytes`."),
-    #[cfg(feature = "v0_5")]
     RecordUnavailable => (3013, CONFLICT, "record_unavailable", "commitment, state", "The private record's `state`, such as `erased` or `pending`, does not allow the request."),
-    #[cfg(feature = "v0_5")]
     RecordReplaced => (3014, CONFLICT, "record_replaced", "commitment", "The private record to be replaced already has a successor."),
-    #[cfg(feature = "v0_5")]
     TooFewCopies => (3015, SERVICE_UNAVAILABLE, "too_few_copies", "stored, needed, silent", "Only `stored` of the `needed` members stored the private record, and `silent` lists the others with the reason."),
 }
 

@@ -5,7 +5,6 @@
 //! Every error is sent as `{code, message, data: {reason, …}}`, both in JSON-RPC's `error` and in the body of
 //! a REST response. Codes and reasons never change their meaning, but messages may change.
 
-#[cfg(feature = "v0_5")]
 mod contracts;
 mod kinds;
 
@@ -180,7 +179,6 @@ pub enum ApiError {
         known: Fate,
     },
     /// A call for private data failed. [`ApiError::private`] creates this variant.
-    #[cfg(feature = "v0_5")]
     #[error("{message}")]
     #[non_exhaustive]
     Private {
@@ -239,22 +237,14 @@ fn describe_lag(wanted: &Height, height: &Height) -> String {
 impl ApiError {
     /// Creates the error of a call for private data. Neither `message` nor the object `data` may contain a
     /// record's fields.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn private(kind: ErrorKind, message: impl Into<String>, data: Value) -> Self {
         Self::Private { kind, message: message.into(), data: Box::new(data) }
     }
 
     /// Creates the error for a refused bearer token, with its cause as the message.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn unauthenticated(cause: &impl ToString) -> Self {
         Self::private(ErrorKind::Unauthenticated, cause.to_string(), json!({}))
-    }
-
-    /// Creates the error for a refused bearer token. No variant of this build can carry the cause.
-    #[cfg(not(feature = "v0_5"))]
-    pub(crate) fn unauthenticated(_cause: &impl ToString) -> Self {
-        Self::Unauthenticated
     }
 
     /// Returns the error's kind, which determines its code, reason and HTTP status.
@@ -289,7 +279,6 @@ impl ApiError {
             Self::OriginRefused(_) => ErrorKind::OriginRefused,
             Self::RateLimited => ErrorKind::RateLimited,
             Self::TooManySubscriptions(_) => ErrorKind::TooManySubscriptions,
-            #[cfg(feature = "v0_5")]
             Self::Private { kind, .. } => *kind,
         }
     }
@@ -321,7 +310,6 @@ impl ApiError {
                 json!({ "id": id, "height": height, "index": index })
             }
             Self::CommitTimeout { id, known } => known.data(*id),
-            #[cfg(feature = "v0_5")]
             Self::Private { data, .. } => Value::clone(data),
             _ => Value::Null,
         };
@@ -372,7 +360,6 @@ const fn rejection_kind(rejection: &Rejection) -> ErrorKind {
         Rejection::NotYet { .. } => ErrorKind::NotYet,
         Rejection::Undecided(_) => ErrorKind::Undecided,
         Rejection::Internal(_) => ErrorKind::Internal,
-        #[cfg(feature = "v0_5")]
         Rejection::Contract(reason) => contracts::kind(reason),
     }
 }
@@ -394,7 +381,6 @@ fn rejection_data(rejection: &Rejection) -> Value {
             json!({ "valid_until": valid_until, "height": height })
         }
         Rejection::NotYet { rules } => json!({ "rules": rules }),
-        #[cfg(feature = "v0_5")]
         Rejection::Contract(reason) => contracts::data(reason),
         Rejection::PoolFull | Rejection::Busy | Rejection::DiskLow => {
             json!({ "retry_after": rejection.retry_after().map(|after| after.as_secs()) })

@@ -50,7 +50,6 @@ impl Api {
             sponsor: call.sponsor,
             instructions,
         };
-        #[cfg(feature = "v0_5")]
         let body = version_3::complete(&self, body).await?;
         let mut prepared = self.reads.run(move |reader| view(reader, &body, None)).await?;
         prepared.amount_warnings = amount_warnings;
@@ -87,13 +86,7 @@ impl Api {
     }
 }
 
-#[cfg(feature = "v0_5")]
 use version_3::assemble;
-
-#[cfg(not(feature = "v0_5"))]
-fn assemble(_: &Reader, body: TransactionBody, signatures: &[KeySignature]) -> Result<Transaction, ApiError> {
-    assemble_ed25519(body, signatures)
-}
 
 fn assemble_ed25519(body: TransactionBody, signatures: &[KeySignature]) -> Result<Transaction, ApiError> {
     let signatures = signatures.iter().map(KeySignature::ed25519).collect::<Result<_, _>>();
@@ -101,7 +94,6 @@ fn assemble_ed25519(body: TransactionBody, signatures: &[KeySignature]) -> Resul
         .map_err(Rejection::from)?)
 }
 
-#[cfg(feature = "v0_5")]
 mod version_3 {
     use super::{Api, ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
     use quorate_ledger::LedgerError;
@@ -221,7 +213,6 @@ fn view(
     let smallest = Transaction::with_signatures(body.clone(), placeholder).map_err(Rejection::from)?;
     check_form(&smallest, reader.chain(), Height::ZERO).map_err(Rejection::from)?;
     let assets = assets_of(body);
-    #[cfg(feature = "v0_5")]
     let assets = [assets, version_3::linked_assets(reader, body)?].concat();
     Ok(EncodedTxView::new(reader.chain(), body, signed, describe(body, &labels(reader, assets)?)))
 }

@@ -6,7 +6,6 @@
 pub(crate) mod blocks;
 mod building;
 pub(crate) mod bulk;
-#[cfg(feature = "v0_5")]
 mod disclosures;
 pub(crate) mod epochs;
 mod health;
@@ -14,24 +13,20 @@ mod history;
 mod lists;
 mod mempool;
 mod node;
-#[cfg(feature = "v0_5")]
 mod proposals;
 pub(crate) mod reads;
 pub(crate) mod recent_activity;
 pub(crate) mod recent_submissions;
 mod recovery;
-#[cfg(feature = "v0_5")]
 mod service;
 mod simulation;
 mod state;
 pub(crate) mod submission;
 pub(crate) mod sync;
-#[cfg(feature = "v0_5")]
 mod traces;
 mod transaction_search;
 mod transaction_status;
 pub(crate) mod transactions;
-#[cfg(feature = "v0_5")]
 mod vault;
 
 pub(crate) use node::Ready;
@@ -73,14 +68,12 @@ pub(crate) struct Api {
     shared: Arc<Shared>,
     /// The client whose share of the queue for transaction traces a call uses. The explorer's pages share the
     /// unspecified address.
-    #[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "only contract calls use it"))]
     client: IpAddr,
     /// The caller, as the audit log names them.
     pub(crate) actor: Actor,
     /// The accounts to which the request's credential is limited, if it is a narrow one.
     pub(crate) limit: Option<Arc<AccountLimit>>,
     /// The request's access to private data. The explorer's pages have none.
-    #[cfg(feature = "v0_5")]
     pub(crate) private_grant: crate::private_access::PrivateGrant,
 }
 
@@ -122,7 +115,6 @@ pub(crate) struct Shared {
     /// The queue of simulations that run contracts.
     simulations: simulation::Queue,
     /// The queue of the service's queries, which can take a tenth of a second each.
-    #[cfg(feature = "v0_5")]
     service_queries: simulation::Queue,
     recoveries: watch::Receiver<Recoveries>,
     /// The source of the node's diagnosis of faults for health reports, if the node has set one.
@@ -132,10 +124,8 @@ pub(crate) struct Shared {
     /// The index for lists and history, if the node has set one.
     pub(crate) history: Arc<OnceLock<quorate_history::History>>,
     /// The service that traces transactions, if the node has set one.
-    #[cfg(feature = "v0_5")]
     pub(crate) traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
     /// The vault (the organisation's store of private records), if the node has one.
-    #[cfg(feature = "v0_5")]
     pub(crate) vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
@@ -176,15 +166,12 @@ impl Api {
             has_predecessor: began.is_some_and(|began| began.predecessor.is_some()),
             proving: Arc::new(Semaphore::new(1)),
             simulations: simulation::Queue::default(),
-            #[cfg(feature = "v0_5")]
             service_queries: simulation::Queue::default(),
             recoveries,
             diagnosis: Arc::default(),
             mempool: Arc::default(),
             history: Arc::default(),
-            #[cfg(feature = "v0_5")]
             traces: Arc::default(),
-            #[cfg(feature = "v0_5")]
             vault: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
@@ -194,7 +181,6 @@ impl Api {
             client: Ipv4Addr::UNSPECIFIED.into(),
             actor: Actor::default(),
             limit: None,
-            #[cfg(feature = "v0_5")]
             private_grant: Default::default(),
         })
     }
@@ -211,7 +197,6 @@ impl Api {
             client: self.client,
             actor: grant.actor(),
             limit: grant.limit.clone(),
-            #[cfg(feature = "v0_5")]
             private_grant: grant.private.clone(),
         }
     }

@@ -52,7 +52,6 @@ impl Api {
     pub(crate) fn health(&self) -> Health {
         let is_index_damaged = self.history.get().is_some_and(quorate_history::History::is_damaged);
         let health = self.view.health_with_index(&self.diagnosis(), is_index_damaged);
-        #[cfg(feature = "v0_5")]
         if let Some(vault) = self.vault.get() {
             return Health { notes: [health.notes, vault.notes()].concat(), ..health };
         }
@@ -177,7 +176,6 @@ impl Api {
     }
 
     pub(crate) async fn attest(self, call: Attest) -> Result<SignedAttestation, ApiError> {
-        #[cfg(feature = "v0_5")]
         if quorate_rpc_types::service::ServiceQuery::is_result_challenge(call.challenge) {
             let why = "this challenge is reserved for the results of service_query. Choose 32 random bytes";
             return Err(ApiError::BadParameters(why.to_owned()));

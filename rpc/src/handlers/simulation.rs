@@ -74,7 +74,6 @@ impl Api {
             if state.account_entry(account).map_err(LedgerError::from)?.is_none() {
                 return Err(Rejection::UnknownAccount(account).into());
             }
-            #[cfg(feature = "v0_5")]
             check_runnable(&state, &transaction)?;
             simulate(reader, &state, transaction)
         };
@@ -89,19 +88,12 @@ fn signed_or_unsigned(bytes: &[u8]) -> Result<Transaction, Rejection> {
     Ok(Transaction::with_signatures(body, vec![placeholder])?)
 }
 
-#[cfg(feature = "v0_5")]
 fn calls_contracts(transaction: &Transaction) -> bool {
     transaction.gas_limit() > 0
 }
 
-#[cfg(not(feature = "v0_5"))]
-const fn calls_contracts(_: &Transaction) -> bool {
-    false
-}
-
 /// Rejects a transaction that no block could contain because of the protocol version or the contract mode
 /// (whether contracts run, and who may create them). Its simulated receipt would be misleading.
-#[cfg(feature = "v0_5")]
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
     use quorate_types::contracts::ContractRejection;
     use quorate_types::state::ContractReader;

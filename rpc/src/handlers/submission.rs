@@ -207,10 +207,7 @@ impl Api {
 
     /// Returns how long a call waits for a commit, which always outlasts the chain's minimum block interval.
     fn commit_wait(&self) -> std::time::Duration {
-        #[cfg(feature = "v0_5")]
         let interval_ms = quorate_types::state::block_interval_ms(&self.view.reader).unwrap_or_default();
-        #[cfg(not(feature = "v0_5"))]
-        let interval_ms = 0;
         self.commit_timeout.max(std::time::Duration::from_millis(interval_ms) + self.commit_timeout / 4)
     }
 

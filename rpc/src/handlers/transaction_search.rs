@@ -29,7 +29,6 @@ pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
 pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// The extra bytes that each contract log adds to a page's size. An empty log has a short encoding, but a client needs much
 /// more memory to parse its JSON.
-#[cfg(feature = "v0_5")]
 const LOG_BYTES: usize = 100;
 /// The number of an account's transaction positions that are read from the index at once.
 const HISTORY_STEP: usize = 128;
@@ -159,9 +158,7 @@ impl<'a> Places<'a> {
 pub(crate) fn page_bytes(answer: &TransactionAnswer) -> usize {
     let events = &answer.committed.receipt.events;
     let bytes = encode(&(&answer.transaction.instructions, events)).len();
-    #[cfg(feature = "v0_5")]
-    let bytes = bytes + LOG_BYTES * events.iter().map(|event| event.logs().len()).sum::<usize>();
-    bytes
+    bytes + LOG_BYTES * events.iter().map(|event| event.logs().len()).sum::<usize>()
 }
 
 fn one(block: &CommittedBlock, index: u32) -> Option<(&Transaction, &Receipt)> {

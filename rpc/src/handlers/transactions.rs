@@ -60,7 +60,6 @@ pub(crate) fn by_id_or_hash(
     id: TransactionId,
 ) -> Result<Option<TransactionRecord>, ApiError> {
     let found = reader.transaction(id)?;
-    #[cfg(feature = "v0_5")]
     if found.is_none() {
         return Ok(reader.ethereum_transaction(quorate_types::Word(id.0))?);
     }

@@ -79,7 +79,6 @@ fn is_written_by(event: &Event, step: &Step) -> bool {
 }
 
 fn visible_part(viewer: &Viewer<'_>, event: &Event, has_signed: bool) -> Option<Event> {
-    #[cfg(feature = "v0_5")]
     if let Event::ContractRan { gas_used, created, contracts, logs, balances } = event {
         // A log names an account by its Ethereum address, or by its id.
         let names_own = |topic: &quorate_types::Word| {
@@ -169,7 +168,6 @@ pub(crate) fn cut_row(viewer: &Viewer<'_>, row: &mut TransactionRow) {
     let is_own =
         |movement: &Movement| movement.from.into_iter().chain(movement.to).any(|one| viewer.owns(one));
     row.movements.retain(|movement| (has_sent && !movement.contract) || is_own(movement));
-    #[cfg(feature = "v0_5")]
     row.actions.retain(|action| action.parties().any(|party| viewer.owns_party(party)));
     if !has_sent {
         row.documents.clear();

@@ -6,14 +6,12 @@ use crate::errors::ApiError;
 use crate::rights::AccountLimit;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{BlockAnswer, SentTx, TransactionAnswer, Tx};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::history::OrganisationActivity;
 use quorate_rpc_types::state::QueryState;
 use quorate_rpc_types::status::{
     PaymentStatus, SignedTxStatus, StatusReason, TxState, TxStatus, TxStatusView,
 };
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::{
     state::StateAnswer,
     system_state::{HoldOf, HoldView},
@@ -30,11 +28,9 @@ pub(crate) const OTHERS: &str = "it cannot make this call, which reveals other a
 pub(crate) const OPERATIONS: &str =
     "it cannot make this call, which is for the members that operate the network";
 /// The reason to refuse a call about contracts or the chain's service.
-#[cfg(feature = "v0_5")]
 pub(crate) const CODE: &str =
     "it cannot read or run contracts and services, which hold the data of other accounts";
 /// The reason to refuse a call about private data.
-#[cfg(feature = "v0_5")]
 pub(crate) const PRIVATE: &str = "it cannot read or write private data and its collections";
 /// The reason to refuse a proof of the state.
 pub(crate) const STATE_PROOF: &str = "it cannot get a proof of the state or of a statement, which reveals neighbouring entries of the Merkle tree. \
@@ -120,7 +116,6 @@ pub(crate) fn require_organisation(viewer: &Viewer<'_>, id: OrganisationId) -> R
 }
 
 /// Allows the Ethereum addresses of assets and of the credential's accounts.
-#[cfg(feature = "v0_5")]
 pub(crate) fn ethereum_address() -> Narrow<EthereumAddress> {
     Narrow::Checked(|viewer, call: &EthereumAddress| match call.address {
         AnyAddress::Account(id) if viewer.is_asset(quorate_types::AssetId(id.0)) => Ok(()),
@@ -131,12 +126,10 @@ pub(crate) fn ethereum_address() -> Narrow<EthereumAddress> {
 }
 
 /// Allows a hold to its payer, its beneficiary and its arbiter.
-#[cfg(feature = "v0_5")]
 pub(crate) fn hold() -> Narrow<HoldOf> {
     Narrow::Filtered(|_, _| Ok(()), cut_hold)
 }
 
-#[cfg(feature = "v0_5")]
 fn cut_hold(
     viewer: &Viewer<'_>,
     result: Result<StateAnswer<HoldView>, ApiError>,

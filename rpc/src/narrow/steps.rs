@@ -5,7 +5,6 @@
 
 use super::viewer::{Viewer, refusal};
 use crate::errors::ApiError;
-#[cfg(feature = "v0_5")]
 use quorate_types::registry::RegistryCall;
 use quorate_types::{AccountId, Instruction, TransactionBody};
 
@@ -48,17 +47,16 @@ pub(super) fn signers(body: &TransactionBody) -> impl Iterator<Item = AccountId>
 
 /// Returns whether a step is a condition on the block's height or time.
 pub(super) const fn is_deadline(instruction: &Instruction) -> bool {
-    match instruction {
-        Instruction::RequireHeightBelow { .. } => true,
-        #[cfg(feature = "v0_5")]
-        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => true,
-        _ => false,
-    }
+    matches!(
+        instruction,
+        Instruction::RequireHeightBelow { .. }
+            | Instruction::RequireTimeBefore { .. }
+            | Instruction::RequireTimeFrom { .. }
+    )
 }
 
 /// Returns whether a step's outcome depends on no balance and no data entry.
 fn is_independent_of_state(instruction: &Instruction) -> bool {
-    #[cfg(feature = "v0_5")]
     if matches!(RegistryCall::of(instruction), Some(RegistryCall::Consent(_))) {
         return true;
     }
@@ -75,7 +73,6 @@ fn subject(instruction: &Instruction) -> Result<Option<AccountId>, ApiError> {
         | Instruction::FreezeHolder { .. }
         | Instruction::AnchorDocument { .. }
         | Instruction::RegisterAccount { .. } => Ok(None),
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => Ok(None),
         Instruction::SetAccountKeys { account, .. }
         | Instruction::SetAccountRoles { account, .. }

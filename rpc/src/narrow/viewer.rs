@@ -4,10 +4,8 @@ use crate::errors::ApiError;
 use crate::rights::AccountLimit;
 use quorate_ledger::LedgerError;
 use quorate_rpc_types::address::visible;
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::system_state::PartyView;
 use quorate_types::state::{Account, StateError, StateKey, StateReader};
-#[cfg(feature = "v0_5")]
 use quorate_types::state::{ContractReader, has_consented};
 use quorate_types::{AccountId, AssetId, Nonce, OrganisationId};
 use std::cell::Cell;
@@ -52,23 +50,13 @@ fn member(
     Ok(state.account_entry(id)?.filter(|account| account.organisation == Some(organisation)))
 }
 
-/// Before protocol version 4, an account's first transaction is always its consent.
-#[cfg(not(feature = "v0_5"))]
-fn has_consented(_: &dyn StateReader, _: AccountId, account: &Account) -> Result<bool, StateError> {
-    Ok(account.nonce > Nonce::ZERO)
-}
-
 /// Builds the error `forbidden` for a narrow credential. `consequence` completes a sentence after "so".
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "no error can carry the text"))]
 pub(crate) fn refusal(consequence: &str) -> ApiError {
-    #[cfg(feature = "v0_5")]
-    return ApiError::private(
+    ApiError::private(
         crate::errors::ErrorKind::Forbidden,
         format!("your API token or login is limited to some accounts, so {consequence}"),
         serde_json::Value::Null,
-    );
-    #[cfg(not(feature = "v0_5"))]
-    ApiError::Forbidden
+    )
 }
 
 /// A credential's limit together with the state that it is applied to.
@@ -109,20 +97,17 @@ impl<'a> Viewer<'a> {
     }
 
     /// Returns whether the credential may read the account behind an Ethereum address.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn owns_address(&self, address: quorate_types::Address) -> bool {
         let owner = self.state.address_owner(address);
         self.unless_failed(owner.map(|owner| owner.is_some_and(|owner| self.owns(owner))))
     }
 
     /// Returns whether the credential may read a party of a hold or of an action.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn owns_party(&self, party: &PartyView) -> bool {
         party.account.map_or_else(|| self.owns_address(party.ethereum_address), |account| self.owns(account))
     }
 
     /// Returns whether an asset has this id.
-    #[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "assets have no Ethereum addresses"))]
     pub(crate) fn is_asset(&self, id: AssetId) -> bool {
         self.unless_failed(self.state.get(&StateKey::Asset(id)).map(|asset| asset.is_some()))
     }

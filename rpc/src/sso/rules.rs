@@ -1,6 +1,5 @@
 //! Maps the claims of a verified token to rights. The first rule that matches decides.
 
-#[cfg(feature = "v0_5")]
 use crate::private_access::PrivateAccess;
 use crate::rights::{AccountLimit, Rights, RightsError};
 use crate::sso::error::Refusal;
@@ -28,7 +27,6 @@ pub(super) struct Rule {
     metrics: bool,
     #[serde(default)]
     admin: bool,
-    #[cfg(feature = "v0_5")]
     private: Option<PrivateAccess>,
     accounts: Option<BTreeSet<AccountId>>,
     accounts_claim: Option<String>,
@@ -72,7 +70,6 @@ impl Rule {
         Rights {
             metrics: self.metrics,
             admin: self.admin,
-            #[cfg(feature = "v0_5")]
             private: self.private.clone(),
             ..Rights::new(self.read, self.submit)
         }

@@ -15,7 +15,6 @@ use quorate_types::AccountId;
 /// ```
 #[must_use]
 pub fn visible(account: AccountId) -> String {
-    #[cfg(feature = "v0_5")]
     if let Some(address) = account.wallet_address() {
         return address.checksummed();
     }

@@ -3,11 +3,9 @@
 //! The methods that support proofs implement [`BlockCall`], which derives the response from a proof. The node builds
 //! its responses with the same functions.
 
-#[cfg(feature = "v0_5")]
 mod ethereum;
 mod replay;
 
-#[cfg(feature = "v0_5")]
 pub use ethereum::parse_id_or_hash;
 
 use crate::Call;
@@ -133,9 +131,9 @@ call! {
     Tx = "tx" -> BlockAnswer<TransactionAnswer> {
         /// The id of the transaction, or the hash of an Ethereum transaction.
         #[serde(alias = "hash")]
-        #[cfg_attr(feature = "v0_5", serde(deserialize_with = "ethereum::id_or_hash"))]
+        #[serde(deserialize_with = "ethereum::id_or_hash")]
         #[cfg_attr(
-            all(feature = "v0_5", feature = "schema"),
+            feature = "schema",
             schemars(extend("pattern" = "^([0-9a-f]{64}|0x[0-9a-fA-F]{64})$"))
         )]
         id: TransactionId,
@@ -168,9 +166,8 @@ call! {
 
 /// A decoded transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[cfg_attr(not(feature = "v0_5"), derive(Serialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(all(feature = "v0_5", feature = "schema"), schemars(transform = ethereum::add_derived_fields))]
+#[cfg_attr(feature = "schema", schemars(transform = ethereum::add_derived_fields))]
 pub struct TransactionView {
     /// The transaction's id, which is the hash of its encoded bytes.
     pub id: TransactionId,

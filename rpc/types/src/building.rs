@@ -208,7 +208,6 @@ impl EncodedTxView {
     }
 }
 
-#[cfg(feature = "v0_5")]
 fn ecdsa_inputs(message: &[u8]) -> [String; 3] {
     use quorate_types::transaction::{signing_digest, wallet_message, wallet_message_hash};
     [
@@ -216,11 +215,6 @@ fn ecdsa_inputs(message: &[u8]) -> [String; 3] {
         hex::encode(wallet_message_hash(message).0),
         hex::encode(signing_digest(message).0),
     ]
-}
-
-#[cfg(not(feature = "v0_5"))]
-fn ecdsa_inputs(_: &[u8]) -> [String; 3] {
-    Default::default()
 }
 
 /// A signed transaction, as returned by `assemble_tx`.

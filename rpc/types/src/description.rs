@@ -1,13 +1,9 @@
 //! Explains a transaction in sentences, for the people who must sign it.
 
-#[cfg(feature = "v0_5")]
 mod private;
-#[cfg(feature = "v0_5")]
 mod system;
-#[cfg(feature = "v0_5")]
 mod tokens;
 
-#[cfg(feature = "v0_5")]
 pub use tokens::tokens_of;
 
 use crate::address::visible;
@@ -75,7 +71,6 @@ pub fn assets_of(body: &TransactionBody) -> Vec<AssetId> {
         | Instruction::Burn { asset, .. }
         | Instruction::FreezeHolder { asset, .. }
         | Instruction::RequireBalance { asset, .. } => Some(asset),
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { kind: quorate_types::contracts::LinkKind::Asset, id } => {
             Some(AssetId(id.0))
         }
@@ -123,7 +118,6 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     for ((step, guard), number) in steps.into_iter().zip(1..) {
         let actor = visible(body.actor(step));
         let line = format!("Step {number}: {actor} {}.", action(&step.instruction, &assets));
-        #[cfg(feature = "v0_5")]
         let line = match explain_call(body, step, number, &assets, &mut warnings) {
             Some(sentence) => format!("{line} {sentence}"),
             None => line,
@@ -156,7 +150,6 @@ fn fold_guards(body: &TransactionBody) -> Vec<(&Step, String)> {
 }
 
 /// Returns a sentence about the effect of a step's contract call if that is known, and adds the call's warnings.
-#[cfg(feature = "v0_5")]
 fn explain_call(
     body: &TransactionBody,
     step: &Step,
@@ -204,7 +197,6 @@ impl Assets<'_> {
     }
 
     /// Returns the labelled asset whose token has this address.
-    #[cfg(feature = "v0_5")]
     fn at(&self, token: quorate_types::Address) -> Option<AssetId> {
         self.0
             .iter()
@@ -233,7 +225,6 @@ impl Assets<'_> {
 fn is_deadline(step: &Step) -> bool {
     match step.instruction {
         Instruction::RequireHeightBelow { .. } => !is_unique_marker(step),
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeBefore { .. } => true,
         _ => false,
     }
@@ -331,35 +322,27 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
             format!("requires that {} does not exist", entry(namespace, key))
         }
         I::RequireHeightBelow { height } => format!("requires a block below height {height}"),
-        #[cfg(feature = "v0_5")]
         I::RequireTimeBefore { time_ms } => format!("requires a block time before {}", time_ms.utc()),
-        #[cfg(feature = "v0_5")]
         I::RequireTimeFrom { time_ms } => format!("requires a block time of {} or later", time_ms.utc()),
-        #[cfg(feature = "v0_5")]
         I::SetContracts { settings, .. } => format!(
             "applies the governance proposal that sets the contract mode to {} and the EVM chain id to {}",
             settings.mode, settings.evm_chain_id
         ),
-        #[cfg(feature = "v0_5")]
         I::Ethereum { gas, raw } => {
             format!("sends the Ethereum transaction 0x{} with a gas limit of {gas}", hex::encode(&**raw))
         }
-        #[cfg(feature = "v0_5")]
         I::CallContract { address, value, gas, input } => format!(
             "calls the contract {} with {}, a gas limit of {gas} and the input 0x{}",
             address.checksummed(),
             assets.amount(*value, AssetId::NATIVE),
             hex::encode(&**input)
         ),
-        #[cfg(feature = "v0_5")]
         I::LinkAddress { kind: quorate_types::contracts::LinkKind::Asset, id } => {
             format!("permanently links {} to its Ethereum address", assets.name(AssetId(id.0)))
         }
-        #[cfg(feature = "v0_5")]
         I::LinkAddress { id, .. } => {
             format!("permanently links the account {} to its Ethereum address", visible(AccountId(id.0)))
         }
-        #[cfg(feature = "v0_5")]
         I::RequirePrivate { .. }
         | I::SetVaults { .. }
         | I::SetCollection { .. }

@@ -183,7 +183,6 @@ pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
     let plain = |step: &Step| {
         let mut step = step.clone();
         step.actor = step.actor.filter(|actor| *actor != sender);
-        #[cfg(feature = "v0_5")]
         if let Instruction::CallContract { gas, .. } = &mut step.instruction {
             *gas = 0;
         }

@@ -11,11 +11,11 @@
 //!
 //! - [`state`] reads accounts, assets, data entries, chain parameters and validators.
 //! - [`block`] reads blocks, transactions and receipts.
-//! - `contracts` reads the contract settings, Ethereum addresses, code and storage. It needs the feature `v0_5`.
-//! - `private` writes, reads, erases and discloses private records. It needs the feature `v0_5`.
-//! - `system_state` reads consent, issuer's controls and holds, which `operations` changes. They need the feature `v0_5`.
-//! - `board` reads the posts on the chain's board, and `proposals` the pending governance proposals. They need the feature `v0_5`.
-//! - `traces` returns the internal calls of a transaction. It needs the feature `v0_5`.
+//! - `contracts` reads the contract settings, Ethereum addresses, code and storage.
+//! - `private` writes, reads, erases and discloses private records.
+//! - `system_state` reads consent, issuer's controls and holds, which `operations` changes.
+//! - `board` reads the posts on the chain's board, and `proposals` the pending governance proposals.
+//! - `traces` returns the internal calls of a transaction.
 //! - [`submit`] submits, checks and simulates transactions.
 //! - [`status`] reports what became of a transaction, and an account's pending nonce.
 //! - [`building`] encodes and decodes transactions for clients that have no SDK.
@@ -48,22 +48,17 @@
 //!
 //! # Features
 //!
-//! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents. The
-//! feature `v0_5` adds protocol versions 3 and 4, with contracts and more kinds of keys.
+//! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents.
 
 pub mod account_names;
 pub mod address;
 pub mod amount;
 pub mod block;
-#[cfg(feature = "v0_5")]
 pub mod board;
 pub mod building;
 pub mod call;
-#[cfg(feature = "v0_5")]
 pub mod contract_calls;
-#[cfg(feature = "v0_5")]
 mod contract_state;
-#[cfg(feature = "v0_5")]
 pub mod contracts;
 pub mod description;
 pub mod epochs;
@@ -74,27 +69,21 @@ mod fork;
 pub mod history;
 pub mod idempotency;
 pub mod json;
-#[cfg(feature = "v0_5")]
 pub mod key_signature;
 mod known;
 pub mod links;
 pub mod lists;
 pub mod movements;
 pub mod node;
-#[cfg(feature = "v0_5")]
 pub mod operations;
-#[cfg(feature = "v0_5")]
 pub mod private;
-#[cfg(feature = "v0_5")]
 pub mod proposals;
 pub mod proven;
-#[cfg(feature = "v0_5")]
 pub mod publishers;
 pub mod query_language;
 pub mod recovery;
 mod saved;
 pub mod search;
-#[cfg(feature = "v0_5")]
 pub mod service;
 pub mod state;
 pub mod statement;
@@ -103,15 +92,11 @@ pub mod steps;
 pub mod submit;
 mod symbols;
 pub mod sync;
-#[cfg(feature = "v0_5")]
 pub mod system_state;
 mod time;
-#[cfg(feature = "v0_5")]
 pub mod traces;
 pub mod transaction_file;
-#[cfg(feature = "v0_5")]
 pub mod version_3;
-#[cfg(feature = "v0_5")]
 pub mod version_4;
 
 pub use call::{At, Call};

@@ -80,31 +80,24 @@ call! {
         digest: Option<Digest>,
         /// An Ethereum address that the transaction calls directly, at which it creates a contract, or from which it has a
         /// log. Native movements of an asset count as `Transfer` logs from the asset's address.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         contract: Option<quorate_types::Address>,
         /// The first topic of a log from `contract`, which is the hash of an event's signature.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         topic: Option<quorate_types::Word>,
         /// An Ethereum address that a `Transfer` log of a Solidity token (ERC-20 or ERC-721) names as the sender or the receiver.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         token_holder: Option<quorate_types::Address>,
         /// A collection whose terms the transaction set, or in which it committed or erased a private record.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         collection: Option<quorate_types::CollectionId>,
         /// The commitment of a private record that the transaction committed or erased.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         commitment: Option<quorate_types::Commitment>,
         /// The type of an action of the transaction, such as `forced_transfer` or `hold_created`.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         action: Option<crate::movements::ActionKind>,
         /// A hold that the transaction created, decided, paid or lowered by a forced transfer.
-        #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold: Option<quorate_types::Word>,
         /// The start of the period. The default is the start of the chain.

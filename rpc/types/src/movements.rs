@@ -1,17 +1,11 @@
 //! Summaries of transactions, with the amounts that they moved.
 
-#[cfg(feature = "v0_5")]
 mod actions;
-#[cfg(feature = "v0_5")]
 mod contract_calls;
-#[cfg(feature = "v0_5")]
 mod gross;
-#[cfg(feature = "v0_5")]
 mod system_logs;
 
-#[cfg(feature = "v0_5")]
 pub use actions::{Action, ActionKind};
-#[cfg(feature = "v0_5")]
 pub use gross::{CallTransfer, GrossStep};
 
 use crate::block::TransactionAnswer;
@@ -51,7 +45,6 @@ pub struct TransactionRow {
     /// The digests of the documents that the transaction anchored.
     pub documents: Vec<Digest>,
     /// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
-    #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[borsh(skip)]
     pub actions: Vec<Action>,
@@ -109,7 +102,6 @@ impl Movement {
             Event::Transferred { from, to, asset, amount } => (Some(from), Some(to), asset, amount),
             Event::Minted { asset, to, amount } => (None, Some(to), asset, amount),
             Event::Burned { asset, from, amount } => (Some(from), None, asset, amount),
-            #[cfg(feature = "v0_5")]
             Event::ContractRan { ref balances, .. } => return contract_calls::movements(balances),
             _ => return Vec::new(),
         };
@@ -142,7 +134,6 @@ impl TransactionAnswer {
     }
 
     /// Returns the transaction's forced transfers, changes of holds and other actions of protocol version 4.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn actions(&self) -> Vec<Action> {
         Action::all_of(self.transaction.account, &self.committed.receipt.events)
@@ -168,7 +159,6 @@ impl TransactionRow {
             instructions: steps.iter().map(|step| type_name(&step.instruction).to_owned()).collect(),
             movements: Movement::all_of(steps, &receipt.events),
             documents: receipt.events.iter().filter_map(document).collect(),
-            #[cfg(feature = "v0_5")]
             actions: Action::all_of(transaction.body().account, &receipt.events),
         }
     }
@@ -205,27 +195,16 @@ const fn type_name(instruction: &Instruction) -> &'static str {
         Instruction::ChangeSeat { .. } => "change_seat",
         Instruction::SetParameters { .. } => "set_parameters",
         Instruction::NameAdmin { .. } => "name_admin",
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeBefore { .. } => "require_time_before",
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeFrom { .. } => "require_time_from",
-        #[cfg(feature = "v0_5")]
         Instruction::SetContracts { .. } => "set_contracts",
-        #[cfg(feature = "v0_5")]
         Instruction::Ethereum { .. } => "ethereum",
-        #[cfg(feature = "v0_5")]
         Instruction::CallContract { .. } => "call_contract",
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => "link_address",
-        #[cfg(feature = "v0_5")]
         Instruction::RequirePrivate { .. } => "require_private",
-        #[cfg(feature = "v0_5")]
         Instruction::SetVaults { .. } => "set_vaults",
-        #[cfg(feature = "v0_5")]
         Instruction::SetCollection { .. } => "set_collection",
-        #[cfg(feature = "v0_5")]
         Instruction::PutPrivate { .. } => "put_private",
-        #[cfg(feature = "v0_5")]
         Instruction::ErasePrivate { .. } => "erase_private",
     }
 }

@@ -21,7 +21,6 @@
 
 use crate::block::TransactionAnswer;
 use crate::idempotency::{IdempotencyKey, keyed_payments};
-#[cfg(feature = "v0_5")]
 use crate::movements::{Action, ActionKind};
 use crate::search::{Cursor, Notice};
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
@@ -41,9 +40,7 @@ pub struct Filter {
     pub accounts: Vec<AccountId>,
     /// The accounts that must all be involved, in a query for an action or a hold.
     parties: Vec<AccountId>,
-    #[cfg(feature = "v0_5")]
     action: Option<ActionKind>,
-    #[cfg(feature = "v0_5")]
     hold: Option<quorate_types::Word>,
     /// The value of the `type` condition, as written in the query.
     kind: Option<String>,
@@ -66,9 +63,7 @@ impl Default for Filter {
             blocks: false,
             accounts: Vec::new(),
             parties: Vec::new(),
-            #[cfg(feature = "v0_5")]
             action: None,
-            #[cfg(feature = "v0_5")]
             hold: None,
             kind: None,
             event: None,
@@ -142,9 +137,7 @@ impl Filter {
         let touched: Vec<_> =
             self.accounts.iter().chain(&self.parties).filter(|account| !acts(account)).collect();
         let is_private = self.collection.is_some() || self.commitment.is_some();
-        #[cfg(feature = "v0_5")]
         let actions = || receipt.events.iter().flat_map(|event| Action::of_logs(event.logs()));
-        #[cfg(feature = "v0_5")]
         if self.needs_action() || self.asset.is_some() {
             let needs_event = self.event.is_some() || self.data.is_some() || is_private;
             let is_found = !needs_event && actions().any(|action| self.matches_action(&action, &touched));
@@ -155,7 +148,6 @@ impl Filter {
         let of_events = self.event.is_some() || self.asset.is_some() || self.data.is_some() || is_private;
         if !of_events {
             let is_touched = |account: &AccountId| {
-                #[cfg(feature = "v0_5")]
                 if actions().any(|action| action.names(*account)) {
                     return true;
                 }
@@ -175,12 +167,10 @@ impl Filter {
         })
     }
 
-    #[cfg(feature = "v0_5")]
     const fn needs_action(&self) -> bool {
         self.action.is_some() || self.hold.is_some()
     }
 
-    #[cfg(feature = "v0_5")]
     fn matches_action(&self, action: &Action, parties: &[&AccountId]) -> bool {
         self.action.is_none_or(|kind| kind == action.kind)
             && self.hold.is_none_or(|hold| Some(hold) == action.hold)
@@ -211,11 +201,9 @@ impl Filter {
             "type" if value == "transaction" => {}
             "type" if value == "block" => self.blocks = true,
             "type" if Event::NAMES.contains(&value) => self.event = Some(value.to_owned()),
-            #[cfg(feature = "v0_5")]
             "type" if ActionKind::NAMES.contains(&value) => self.action = Some(value.parse()?),
             "type" => {
                 let names = Event::NAMES.join(", ");
-                #[cfg(feature = "v0_5")]
                 let names = format!("{names}, {}", ActionKind::NAMES.join(", "));
                 return Err(format!("unknown type {value:?}. The types are transaction, block, {names}"));
             }
@@ -225,7 +213,6 @@ impl Filter {
             "reference" => once(name, &mut self.reference, value.parse().map_err(|error| said(&error))?)?,
             "collection" => once(name, &mut self.collection, value.parse().map_err(|error| said(&error))?)?,
             "commitment" => once(name, &mut self.commitment, value.parse().map_err(|error| said(&error))?)?,
-            #[cfg(feature = "v0_5")]
             "hold" => once(name, &mut self.hold, value.parse().map_err(|error| said(&error))?)?,
             "status" if value == "success" => once(name, &mut self.success, true)?,
             "status" if value == "failed" => once(name, &mut self.success, false)?,
@@ -253,16 +240,13 @@ impl Filter {
 
 /// Returns whether an event names an asset, or reports that a contract call changed a balance of it. One call can move
 /// several assets, so it must have changed this asset's balance for each of the `holders`.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only contract calls need the holders"))]
 fn concerns(event: &Event, asset: AssetId, holders: &[&AccountId]) -> bool {
     match event {
-        #[cfg(feature = "v0_5")]
         Event::ContractRan { balances, .. } => {
             let changed =
                 || balances.iter().filter(|change| change.asset == asset).map(|change| change.account);
             changed().next().is_some() && holders.iter().all(|holder| changed().any(|one| one == **holder))
         }
-        #[cfg(feature = "v0_5")]
         Event::AddressLinked { address, id } => address.is_asset() && id.0 == asset.0,
         _ => event.asset() == Some(asset),
     }
@@ -272,9 +256,7 @@ fn concerns(event: &Event, asset: AssetId, holders: &[&AccountId]) -> bool {
 /// if it concerns one.
 const fn private_ids(event: &Event) -> Option<(Digest, Option<Digest>)> {
     match event {
-        #[cfg(feature = "v0_5")]
         Event::CollectionSet { collection, .. } => Some((Digest(collection.0), None)),
-        #[cfg(feature = "v0_5")]
         Event::PrivatePut { collection, commitment } | Event::PrivateErased { collection, commitment } => {
             Some((Digest(collection.0), Some(Digest(commitment.0))))
         }
@@ -318,7 +300,6 @@ impl FromStr for Filter {
             let quoted = value.strip_prefix('\'').and_then(|value| value.strip_suffix('\''));
             filter.add(name.trim(), operator, quoted.unwrap_or(value)).map_err(QueryError)?;
         }
-        #[cfg(feature = "v0_5")]
         if filter.needs_action() {
             filter.parties = std::mem::take(&mut filter.accounts);
         }

@@ -4,12 +4,10 @@
 use crate::Call;
 use crate::account_names::AccountName;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
-#[cfg(feature = "v0_5")]
 use crate::contracts::{ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode};
 use crate::error::{RpcError, Unproven};
 use crate::folder::{FileAt, FileView};
 use crate::json;
-#[cfg(feature = "v0_5")]
 use crate::private::{
     CollectionOf, CollectionRecord, CollectionRecords, DISCLOSURE_BYTES_MAX, Disclosure, VaultsOf,
     resembles_disclosure,
@@ -20,7 +18,6 @@ use crate::state::{
     Validators,
 };
 use crate::statement::{Evidence, StatementOf};
-#[cfg(feature = "v0_5")]
 use crate::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_types::proof::{Content, EpochEnd, LightClient, Proof};
 use quorate_types::{AccountId, Epoch};
@@ -63,7 +60,6 @@ pub struct SavedProof {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     variable: Option<String>,
     /// The revealed fields of private records. Releases that do not know this JSON member reject the file.
-    #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     disclosure: Option<Disclosure>,
 }
@@ -95,7 +91,6 @@ impl SavedProof {
             light,
             signed: None,
             variable: None,
-            #[cfg(feature = "v0_5")]
             disclosure: None,
         }
     }
@@ -105,21 +100,18 @@ impl SavedProof {
     ///
     /// Further pages can be from a later epoch, so check [`Self::lacks_end_of`] again afterwards. The verified value of
     /// the file has the additional member `disclosure`, which is a [`Disclosed`](crate::private::Disclosed).
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_disclosure(self, disclosure: Disclosure) -> Self {
         Self { disclosure: Some(disclosure), ..self }
     }
 
     /// Returns the revealed fields of private records if this is a disclosure file, without verifying them.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub const fn disclosure(&self) -> Option<&Disclosure> {
         self.disclosure.as_ref()
     }
 
     /// Records the path of the Solidity variable that this proof of storage slots is for.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_variable(self, path: &str) -> Self {
         Self { variable: Some(path.to_owned()), ..self }
@@ -129,7 +121,6 @@ impl SavedProof {
     ///
     /// Verification does not cover the path. Compute its slots from a layout that you trust, and take their values
     /// from the verified result, as `quorate_abi::storage::read_proven` does.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn variable(&self) -> Option<&str> {
         self.variable.as_deref()
@@ -158,9 +149,7 @@ impl SavedProof {
 
     fn epoch(&self) -> Epoch {
         let epoch = self.proof().map_or(Epoch::ZERO, |proof| proof.block.header.epoch);
-        #[cfg(feature = "v0_5")]
-        let epoch = self.disclosure.as_ref().map_or(epoch, |disclosure| epoch.max(disclosure.epoch()));
-        epoch
+        self.disclosure.as_ref().map_or(epoch, |disclosure| epoch.max(disclosure.epoch()))
     }
 
     /// Appends consecutive epoch ends (each epoch's last block with the next validator set), which must start
@@ -206,7 +195,6 @@ impl SavedProof {
         if self.variable.is_some() && self.method != "contract_storage" {
             return Err(Unproven::Saved("only a proof of contract storage may name a `variable`".to_owned()));
         }
-        #[cfg(feature = "v0_5")]
         if self.disclosure.is_some()
             && ![CollectionRecord::METHOD, CollectionRecords::METHOD].contains(&&*self.method)
         {
@@ -244,7 +232,6 @@ impl SavedProof {
                 proven.value.as_object_mut().and_then(|file| file.insert(name.to_owned(), value));
             }
         }
-        #[cfg(feature = "v0_5")]
         if let Some(disclosure) = &self.disclosure {
             let disclosed = self.disclosed(disclosure, &proof, trusted)?;
             proven.value.as_object_mut().and_then(|fields| fields.insert("disclosure".to_owned(), disclosed));
@@ -267,31 +254,18 @@ impl SavedProof {
             Rules::METHOD => (Self::state::<Rules>, true),
             Validators::METHOD => (Self::state::<Validators>, true),
             SeatOf::METHOD => (Self::state::<SeatOf>, true),
-            #[cfg(feature = "v0_5")]
             ContractSettingsOf::METHOD => (Self::state::<ContractSettingsOf>, true),
-            #[cfg(feature = "v0_5")]
             EthereumAddress::METHOD => (Self::state::<EthereumAddress>, true),
-            #[cfg(feature = "v0_5")]
             ContractStorage::METHOD => (Self::state::<ContractStorage>, true),
-            #[cfg(feature = "v0_5")]
             FullContractCode::METHOD => (Self::state::<FullContractCode>, true),
-            #[cfg(feature = "v0_5")]
             VaultsOf::METHOD => (Self::state::<VaultsOf>, true),
-            #[cfg(feature = "v0_5")]
             CollectionOf::METHOD => (Self::state::<CollectionOf>, true),
-            #[cfg(feature = "v0_5")]
             CollectionRecord::METHOD => (Self::state::<CollectionRecord>, true),
-            #[cfg(feature = "v0_5")]
             CollectionRecords::METHOD => (Self::state::<CollectionRecords>, true),
-            #[cfg(feature = "v0_5")]
             RegistrySettings::METHOD => (Self::state::<RegistrySettings>, true),
-            #[cfg(feature = "v0_5")]
             Membership::METHOD => (Self::state::<Membership>, true),
-            #[cfg(feature = "v0_5")]
             AssetControls::METHOD => (Self::state::<AssetControls>, true),
-            #[cfg(feature = "v0_5")]
             HoldOf::METHOD => (Self::state::<HoldOf>, true),
-            #[cfg(feature = "v0_5")]
             HoldsOf::METHOD => (Self::state::<HoldsOf>, true),
             Block::METHOD => (Self::block::<Block>, false),
             BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
@@ -305,7 +279,6 @@ impl SavedProof {
     }
 
     /// Verifies the revealed fields against the private records that `proof` has proven.
-    #[cfg(feature = "v0_5")]
     fn disclosed(
         &self,
         disclosure: &Disclosure,
@@ -398,10 +371,7 @@ impl SavedProof {
 
 /// Parses the text of a proof file or fork evidence file as JSON, within the size limit.
 pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
-    #[cfg(feature = "v0_5")]
     let bytes_max = if resembles_disclosure(text) { DISCLOSURE_BYTES_MAX } else { SAVED_BYTES_MAX };
-    #[cfg(not(feature = "v0_5"))]
-    let bytes_max = SAVED_BYTES_MAX;
     if text.len() > bytes_max {
         return Err(Unproven::Saved(format!("it is longer than {bytes_max} bytes")));
     }

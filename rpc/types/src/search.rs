@@ -2,7 +2,6 @@
 
 use crate::block::{HeaderView, TransactionAnswer};
 use crate::call::call;
-#[cfg(feature = "v0_5")]
 use crate::movements::Action;
 use crate::movements::Movement;
 use crate::node::Trust;
@@ -241,19 +240,14 @@ struct WithMovements<'a> {
     #[cfg_attr(feature = "schema", schemars(skip_serializing_if = "Vec::is_empty"))]
     movements: Vec<Movement>,
     /// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
-    #[cfg(feature = "v0_5")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     actions: Vec<Action>,
 }
 
 /// Adds the movements and actions to a notification's JSON. Rust clients ignore them, and derive them from the receipt again.
 fn with_movements<S: Serializer>(transaction: &TransactionAnswer, serializer: S) -> Result<S::Ok, S::Error> {
-    let extended = WithMovements {
-        transaction,
-        movements: transaction.movements(),
-        #[cfg(feature = "v0_5")]
-        actions: transaction.actions(),
-    };
+    let extended =
+        WithMovements { transaction, movements: transaction.movements(), actions: transaction.actions() };
     extended.serialize(serializer)
 }
 
@@ -268,7 +262,6 @@ impl Notice {
     }
 
     /// Returns the [actions](TransactionAnswer::actions) of a transaction, and none for a block.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn actions(&self) -> Vec<Action> {
         match self {

@@ -4,7 +4,6 @@
 //! as `memo_text`. A [`StepInput`] has its amounts in smallest units, and a [`WrittenStep`] may also give them with a unit.
 //! Both also accept the operations of protocol version 4, which become `call_contract` steps.
 
-#[cfg(feature = "v0_5")]
 mod operation;
 mod written;
 
@@ -108,7 +107,6 @@ impl TryFrom<Map<String, Value>> for StepInput {
         let fields = Value::Object(fields);
         let invalid = |cause: String| format!("invalid {kind} step: {cause}");
         let step = crate::json::read::<Step>(&fields);
-        #[cfg(feature = "v0_5")]
         if let Err(error) = &step {
             return operation::read(&kind, &fields, error).map(Self).map_err(invalid);
         }
@@ -144,9 +142,7 @@ pub fn sort_list<T: Clone, K: Ord, const MIN: usize, const MAX: usize>(
 fn sort_lists(instruction: &mut Instruction) -> Result<(), String> {
     match instruction {
         Instruction::SetAccountKeys { keys, .. } => sort_list(keys, |key| key.key),
-        #[cfg(feature = "v0_5")]
         Instruction::SetVaults { descriptor, .. } => sort_list(&mut descriptor.vaults, |vault| vault.key),
-        #[cfg(feature = "v0_5")]
         Instruction::SetCollection { terms, signatures, .. } => {
             sort_list(&mut terms.members, |member| member.organisation)?;
             sort_list(signatures, |signed| signed.organisation)

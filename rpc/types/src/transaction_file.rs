@@ -7,7 +7,6 @@ use crate::description::{AssetLabel, Description, assets_of, describe};
 use crate::json;
 use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
-#[cfg(feature = "v0_5")]
 use quorate_types::transaction::KeyWitness;
 use quorate_types::transaction::{ChainTag, WITNESSES_MAX};
 use quorate_types::{ChainId, PublicKey, Signature, Transaction, TransactionBody};
@@ -27,7 +26,6 @@ pub struct TransactionFile {
     pub signatures: BTreeMap<PublicKey, Signature>,
     /// The signatures of secp256k1 keys, P-256 keys and passkeys by key name (the 32-byte identifier of a
     /// key). They are not verified either.
-    #[cfg(feature = "v0_5")]
     pub ecdsa_signatures: BTreeMap<PublicKey, KeyWitness>,
     /// The labels (issuer, symbol and decimals) of the issued assets in the body. Their decimals are only a
     /// claim of the file's author.
@@ -46,7 +44,6 @@ pub struct FileForm {
     signatures: BTreeMap<String, Signature>,
     /// The ECDSA signatures. Earlier releases reject a file with this field, so they cannot drop these
     /// signatures.
-    #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ecdsa_signatures: Vec<KeyWitness>,
     says: Value,
@@ -70,7 +67,6 @@ impl TryFrom<FileForm> for TransactionFile {
                 return Err(format!("signatures: the key {key} is listed twice. Keep only one"));
             }
         }
-        #[cfg(feature = "v0_5")]
         for witness in form.ecdsa_signatures {
             let key = witness.name();
             if file.keys().contains(&key) {
@@ -97,7 +93,6 @@ impl TransactionFile {
             chain,
             body,
             signatures: BTreeMap::new(),
-            #[cfg(feature = "v0_5")]
             ecdsa_signatures: BTreeMap::new(),
             assets: Vec::new(),
             is_misleading: false,
@@ -124,7 +119,6 @@ impl TransactionFile {
                 .iter()
                 .map(|(key, signature)| (key.to_string(), *signature))
                 .collect(),
-            #[cfg(feature = "v0_5")]
             ecdsa_signatures: self.ecdsa_signatures.values().cloned().collect(),
             says: self.says(),
         };
@@ -159,7 +153,6 @@ impl TransactionFile {
     #[must_use]
     pub fn keys(&self) -> Vec<PublicKey> {
         let keys = self.signatures.keys();
-        #[cfg(feature = "v0_5")]
         let keys = keys.chain(self.ecdsa_signatures.keys());
         let mut keys: Vec<_> = keys.copied().collect();
         keys.sort_unstable();
@@ -167,7 +160,6 @@ impl TransactionFile {
     }
 
     /// Adds a signature of any kind without verifying it. It replaces an earlier one by the same key.
-    #[cfg(feature = "v0_5")]
     pub fn add(&mut self, witness: KeyWitness) {
         self.remove(witness.name());
         if let KeyWitness::Ed25519 { key, signature } = witness {
@@ -180,7 +172,6 @@ impl TransactionFile {
     /// Removes the signature of a key, if the file has one.
     pub fn remove(&mut self, key: PublicKey) {
         self.signatures.remove(&key);
-        #[cfg(feature = "v0_5")]
         self.ecdsa_signatures.remove(&key);
     }
 
@@ -189,7 +180,6 @@ impl TransactionFile {
     pub fn signers(&self) -> (Vec<PublicKey>, Vec<PublicKey>) {
         let message = self.signing_bytes();
         self.keys().into_iter().partition(|key| {
-            #[cfg(feature = "v0_5")]
             if let Some(witness) = self.ecdsa_signatures.get(key) {
                 return witness.verify(&message);
             }
@@ -219,7 +209,6 @@ impl TransactionFile {
     /// # Errors
     /// Fails if there are no signatures or too many, or if the transaction is too large.
     pub fn transaction(&self) -> Result<Transaction, String> {
-        #[cfg(feature = "v0_5")]
         if !self.ecdsa_signatures.is_empty() {
             let ed25519 =
                 self.signatures.iter().map(|(&key, &signature)| KeyWitness::Ed25519 { key, signature });

@@ -25,18 +25,10 @@ extern "C" fn put(input: u32, byte: u32) {
 /// Verifies the buffered inputs and clears them. Returns the length of the JSON result in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn verify() -> u32 {
-    #[cfg_attr(
-        not(feature = "v0_5"),
-        allow(unused_variables, reason = "only protocol version 3 has contracts")
-    )]
     let [saved, genesis, pin, known, layout, path] = INPUTS.take();
     let (pin, known) = (String::from_utf8_lossy(&pin), String::from_utf8_lossy(&known));
-    #[cfg(feature = "v0_5")]
     let (layout, path) = (String::from_utf8_lossy(&layout), String::from_utf8_lossy(&path));
-    #[cfg(feature = "v0_5")]
     let answer = crate::verify_variable(&saved, &genesis, &pin, &known, &layout, &path);
-    #[cfg(not(feature = "v0_5"))]
-    let answer = crate::verify_trusting(&saved, &genesis, &pin, &known);
     let length = answer.len() as u32;
     ANSWER.set(answer);
     length

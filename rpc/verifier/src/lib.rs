@@ -11,7 +11,6 @@
 #[cfg(target_arch = "wasm32")]
 mod exports;
 mod reason;
-#[cfg(feature = "v0_5")]
 mod variable;
 
 use quorate_genesis::{DOCUMENT_BYTES_MAX, Genesis, GenesisError};
@@ -61,7 +60,6 @@ pub fn verify_trusting(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> 
 /// `layout` is the text of solc's storage layout, which a ledger asset's built-in ERC-20 contract does not
 /// need. An empty `path` stands for the one that the file names. The answer then has `variable`, or
 /// `variable_problem` if the proven slots do not show its value.
-#[cfg(feature = "v0_5")]
 #[must_use]
 pub fn verify_variable(
     saved: &[u8],
@@ -76,7 +74,6 @@ pub fn verify_variable(
 
 /// The storage layout and the variable that the user has supplied. Either can be empty.
 #[derive(Clone, Copy, Default)]
-#[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "only protocol version 3 has contracts"))]
 struct Wanted<'a> {
     layout: &'a str,
     path: &'a str,
@@ -140,7 +137,6 @@ fn read_genesis(text: &str) -> Result<Genesis, GenesisError> {
 
 /// Verifies the file and adds the proven facts to `answer`. The error is a sentence that explains why the
 /// file proves nothing.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only protocol version 3 has contracts"))]
 fn judge(
     saved: &[u8],
     mut trusted: LightClient,
@@ -170,7 +166,6 @@ fn judge(
     {
         answer.set("ended", proof.block.header.epoch.0.into());
     }
-    #[cfg(feature = "v0_5")]
     if saved.method == "contract_storage"
         && let Some(path) = Some(wanted.path).filter(|path| !path.is_empty()).or(saved.variable())
     {

@@ -97,7 +97,6 @@ fn written_entries<'a>(transaction: &Transaction, receipt: &Receipt, changes: &'
 
 /// Returns the new code of the contract that a transaction deployed. Its input contains that code unless the constructor
 /// altered it.
-#[cfg(feature = "v0_5")]
 fn deployed_code<'a>(receipt: &Receipt, changes: &'a Changes) -> Option<&'a Entry> {
     let address = receipt.events.iter().find_map(|event| match event {
         quorate_types::receipt::Event::ContractRan { created, .. } => *created,
@@ -107,11 +106,6 @@ fn deployed_code<'a>(receipt: &Receipt, changes: &'a Changes) -> Option<&'a Entr
     changes.entry(&StateKey::Code(*hash))
 }
 
-#[cfg(not(feature = "v0_5"))]
-const fn deployed_code<'a>(_: &Receipt, _: &'a Changes) -> Option<&'a Entry> {
-    None
-}
-
 /// Returns a state entry's new value and its byte string, if that is long enough to be stored as a reference
 /// into the block's body.
 fn long_value(entry: &Entry) -> Option<(&StateValue, &[u8])> {
@@ -119,7 +113,6 @@ fn long_value(entry: &Entry) -> Option<(&StateValue, &[u8])> {
     let bytes: &[u8] = match value {
         StateValue::Data(data) => &data.value,
         StateValue::DataValue(bytes) => bytes,
-        #[cfg(feature = "v0_5")]
         StateValue::Code(code) => code,
         _ => return None,
     };
@@ -134,7 +127,6 @@ fn with_bytes(value: &StateValue, bytes: &[u8]) -> Option<StateValue> {
             StateValue::Data(DataEntry { value: Bytes::new(bytes.to_vec()).ok()?, ..*data })
         }
         StateValue::DataValue(_) => StateValue::DataValue(Bytes::new(bytes.to_vec()).ok()?),
-        #[cfg(feature = "v0_5")]
         StateValue::Code(_) => StateValue::Code(Bytes::new(bytes.to_vec()).ok()?),
         _ => return None,
     })

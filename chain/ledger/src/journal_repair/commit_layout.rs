@@ -73,7 +73,7 @@ impl Encoder<'_> {
     ) -> Result<Option<Vec<Record>>, LedgerError> {
         let executed = &self.outcome.executed;
         let references = find_references(&copy.block, &executed.receipts, &executed.changes);
-        let references = Some(&references[..]).filter(|found| cfg!(feature = "v0_5") && !found.is_empty());
+        let references = Some(&references[..]).filter(|found| !found.is_empty());
         let validators = self.shared.epoch_start(copy.certificate.epoch)?;
         let quorum = validators.map_or(usize::MAX, |start| start.validators.quorum().q());
         let bytes = |records: &[Record]| records.iter().map(|(.., payload)| payload.len()).sum::<usize>();

@@ -2,7 +2,6 @@
 
 use crate::error::{LedgerError, StoreError};
 use quorate_types::Height;
-#[cfg(feature = "v0_5")]
 use quorate_types::service::ServiceId;
 use quorate_types::state::StateError;
 
@@ -23,7 +22,6 @@ pub(super) enum Obstacle {
          --peer, or replace the ledger"
     )]
     NoRoom(Height),
-    #[cfg(feature = "v0_5")]
     #[error(
         "block {0} must be executed again with the service {1}, which this program does not have. Start the node with \
          a program that also has {1}, or replace the ledger"

@@ -19,7 +19,6 @@ use quorate_types::execution::Executed;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Height, ResultHash, StateRoot};
 use quorate_types::receipt::receipts_root;
-#[cfg(feature = "v0_5")]
 use quorate_types::service::{ServiceId, Services};
 use quorate_types::state::tree::{KeyHash, Prefix, Tree};
 use quorate_types::state::{Changes, StateError, StateKey, StateReader, StateValue};
@@ -123,7 +122,6 @@ impl Drop for PastStates<'_> {
 }
 
 /// Checks that the program has the service of the block at `height`. `state` is the state before that block.
-#[cfg(feature = "v0_5")]
 fn check_service(state: &impl StateReader, services: &Services, height: Height) -> Result<(), Obstacle> {
     match ServiceId::of_chain(state)? {
         Some(id) if services.ids().all(|own| own != id) => Err(Obstacle::NoService(height, id)),
@@ -183,7 +181,6 @@ impl State {
 
     fn execute(&mut self, reader: &Reader, block: &Block, pace: Pace<'_>) -> Result<Outcome, Obstacle> {
         self.write(pace)?;
-        #[cfg(feature = "v0_5")]
         if block.header.version >= 4 {
             check_service(&*self, reader.executor().services(), block.header.height)?;
         }
@@ -249,7 +246,6 @@ impl StateReader for State {
     }
 }
 
-#[cfg(feature = "v0_5")]
 #[cfg(test)]
 mod tests {
     use super::*;

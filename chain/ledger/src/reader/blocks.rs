@@ -129,7 +129,6 @@ fn weight(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> usize {
     let of_receipt = |receipt: &Receipt| {
         let fixed = size_of::<Receipt>() + size_of_val(&*receipt.events);
         // Logs and balances are on the heap. A short log takes up to three times its encoded size there.
-        #[cfg(feature = "v0_5")]
         if receipt
             .events
             .iter()

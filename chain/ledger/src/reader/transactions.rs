@@ -59,7 +59,6 @@ impl Reader {
     /// # Errors
     /// Returns `NotIndexed` if this node keeps no transaction index, and otherwise fails if the journal or
     /// the store cannot be read.
-    #[cfg(feature = "v0_5")]
     pub fn ethereum_transaction(
         &self,
         hash: quorate_types::Word,
@@ -79,7 +78,6 @@ impl Reader {
             },
         };
         let found = found.filter(|found| {
-            #[cfg(feature = "v0_5")]
             if found.transaction.ethereum_raw().is_some_and(|raw| quorate_types::Word::keccak(raw).0 == id.0)
             {
                 return true;

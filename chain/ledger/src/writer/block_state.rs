@@ -72,7 +72,6 @@ impl BlockState {
     }
 
     /// Returns the services that the ledger's executor can run.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn services(&self) -> &quorate_types::service::Services {
         self.reader.executor().services()

@@ -155,14 +155,13 @@ impl Ledger {
     /// Turns journal compaction on or off. It is off after opening, and the choice is not stored.
     ///
     /// While it is on, commits refer to long values in their block's body instead of repeating them, and closed segments
-    /// are compressed. The first such write raises the data directory to format 9, which releases before 0.5.0 refuse to
-    /// open. Turning it off again does not lower the format. Without the feature `v0_5`, this call has no effect.
+    /// are compressed. The first such write raises the data directory to format 9. Turning it off again does not lower the format.
     ///
     /// # Errors
     /// Fails if the background thread cannot be started.
     pub fn set_compact_journal(&mut self, is_on: bool) -> Result<(), LedgerError> {
         self.compaction = Compaction::default();
-        if !is_on || !cfg!(feature = "v0_5") {
+        if !is_on {
             return Ok(());
         }
         let worker = Worker { shared: Arc::clone(&self.shared), compressor: self.journal.compressor(BODY) };

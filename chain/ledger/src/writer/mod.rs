@@ -122,7 +122,6 @@ impl Ledger {
     /// Returns [`StateError::Rules`] if this release does not support the protocol version, so the node must
     /// be upgraded. Also fails if the executor lacks the chain's service.
     pub fn rules(&self) -> Result<&'static Rules, StateError> {
-        #[cfg(feature = "v0_5")]
         if self.context.rules >= 4 {
             self.reader.executor().services().of_chain(&self.reader)?;
         }

@@ -6,24 +6,24 @@ use borsh::BorshSerialize;
 
 /// Defines [`Domain`] from a table of the domains and their tags.
 macro_rules! domains {
-    ($($(#[doc = $doc:literal])* $(#[cfg($only:meta)])? $domain:ident => $tag:literal,)*) => {
+    ($($(#[doc = $doc:literal])* $domain:ident => $tag:literal,)*) => {
         /// The purpose of a hash or signature. Each purpose has its own tag, so that a hash or signature that was
         /// made for one purpose is never valid for another.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Domain {
-            $($(#[doc = $doc])* $(#[cfg($only)])? $domain,)*
+            $($(#[doc = $doc])* $domain,)*
         }
 
         impl Domain {
             /// The list of all domains.
-            pub const ALL: [Self; if cfg!(feature = "v0_5") { 35 } else { 25 }] =
-                [$($(#[cfg($only)])? Self::$domain,)*];
+            pub const ALL: [Self; 35] =
+                [$(Self::$domain,)*];
 
             /// Returns the domain's tag. It ends with a zero byte, so no tag is a prefix of another.
             #[must_use]
             pub const fn tag(self) -> &'static [u8] {
                 match self {
-                    $($(#[cfg($only)])? Self::$domain => $tag,)*
+                    $(Self::$domain => $tag,)*
                 }
             }
         }
@@ -92,36 +92,26 @@ domains! {
     Admin => b"quorate/admin/1\0",
     /// A validator's approval, signed with its offline identity key, of the contract mode and the EVM chain
     /// id.
-    #[cfg(feature = "v0_5")]
     Contracts => b"quorate/contracts/1\0",
     /// The hash of a native account's id, from which its Ethereum address is derived.
-    #[cfg(feature = "v0_5")]
     Address => b"quorate/address/1\0",
     /// An organisation's signature on its vault descriptor, which lists the servers that store its private
     /// data.
-    #[cfg(feature = "v0_5")]
     Vaults => b"quorate/vaults/1\0",
     /// The hash of a private data collection's first terms (its members and rules), which is the collection's
     /// id.
-    #[cfg(feature = "v0_5")]
     Collection => b"quorate/collection/1\0",
     /// An organisation's signature on the terms (members and rules) of a private data collection.
-    #[cfg(feature = "v0_5")]
     Terms => b"quorate/terms/1\0",
     /// The salted hash of a field of a private record.
-    #[cfg(feature = "v0_5")]
     PrivateField => b"quorate/private-field/1\0",
     /// The digest of a private record's fields.
-    #[cfg(feature = "v0_5")]
     PrivateContents => b"quorate/private-contents/1\0",
     /// The on-chain hash (commitment) that identifies a private record.
-    #[cfg(feature = "v0_5")]
     PrivateRecord => b"quorate/private-record/1\0",
     /// The signature with which a private data vault confirms that it has stored a record.
-    #[cfg(feature = "v0_5")]
     PrivateHeld => b"quorate/private-held/1\0",
     /// The signature with which a private data vault agrees to erase a record.
-    #[cfg(feature = "v0_5")]
     PrivateErase => b"quorate/private-erase/1\0",
 }
 

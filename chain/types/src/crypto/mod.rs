@@ -12,9 +12,7 @@
 mod batch;
 pub(crate) mod compress;
 mod domain;
-#[cfg(feature = "v0_5")]
 pub mod ecdsa;
-#[cfg(feature = "v0_5")]
 mod key_names;
 #[cfg(feature = "key-tables")]
 #[doc(hidden)]
@@ -28,7 +26,6 @@ mod transactions;
 #[cfg(feature = "random")]
 pub use batch::verify_batch;
 pub use domain::{Domain, hash, signed_bytes};
-#[cfg(feature = "v0_5")]
 pub use key_names::{KeyKind, check_key_name};
 pub use keys::{KeyError, SecretKey, SecretText, check_registrable};
 pub use strict::{SignatureCheck, strict, verify_strict};

@@ -166,7 +166,6 @@ pub(super) fn set_organisation<R: StateReader>(
 }
 
 /// Moves an account to another organisation or to none, once all parties have agreed (V9).
-#[cfg(feature = "v0_5")]
 pub(super) fn set_membership<R: StateReader>(
     draft: &mut Draft<'_, R>,
     id: AccountId,
@@ -252,7 +251,6 @@ pub(super) fn set_status<R: StateReader>(
     may(draft, act, actor, id, &account)?;
     if status == AccountStatus::Closed {
         ensure(account.balance.0 == 0 && account.holdings == 0, ExecutionError::HoldsAssets)?;
-        #[cfg(feature = "v0_5")]
         super::controls::check_closable(draft, id)?;
     }
     if status != AccountStatus::Active {

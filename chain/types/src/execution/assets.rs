@@ -2,7 +2,6 @@
 
 use super::accounts::make;
 use super::admins::is_chain_admin;
-#[cfg(feature = "v0_5")]
 use super::controls;
 use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{Act, Who, acting, living, not_closed, permitted};
@@ -70,14 +69,12 @@ pub(super) fn mint<R: StateReader>(
 }
 
 /// Returns an asset, or fails unless the actor is its issuer or has the power to mint this amount of it.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
 fn may_mint<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     id: AssetId,
     amount: Amount,
 ) -> Outcome<Asset> {
-    #[cfg(feature = "v0_5")]
     if let Some(controls) = controls::of(draft, id)? {
         controls::use_mint_power(draft, &controls, actor, amount)?;
         return Ok(draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?);
@@ -93,7 +90,6 @@ pub(super) fn burn<R: StateReader>(
 ) -> Outcome {
     let mut asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     ensure(asset.rules.burn, ExecutionError::AgainstRules)?;
-    #[cfg(feature = "v0_5")]
     ensure(controls::of(draft, id)?.is_none_or(|controls| !controls.paused), ExecutionError::AgainstRules)?;
     take(draft, from, id, amount)?;
     asset.supply = Amount(asset.supply.0.checked_sub(amount.0).ok_or(ExecutionError::SupplyExceeded)?);
@@ -131,7 +127,6 @@ fn may_freeze<R: StateReader>(
     id: AssetId,
     frozen: bool,
 ) -> Outcome<AccountId> {
-    #[cfg(feature = "v0_5")]
     if let Some(controls) = controls::of(draft, id)? {
         return controls::check_freeze(draft, &controls, actor, frozen).map(|()| actor);
     }
@@ -198,7 +193,6 @@ fn give<R: StateReader>(
         ExecutionError::NotPermitted,
     )?;
     ensure(!is_system(draft.rules.switches(), to), ExecutionError::NotPermitted)?;
-    #[cfg(feature = "v0_5")]
     if let Some(controls) = controls::of(draft, asset)? {
         controls::admit_receiver(draft, &controls, payer, to, asset)?;
     }

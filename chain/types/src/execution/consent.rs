@@ -27,13 +27,11 @@ pub(super) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> R
 
 /// Returns whether an account that has sent no transaction consents by acting in this one. Asking to move is never consent,
 /// because the account could otherwise not leave a stranger's organisation.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
 pub(super) fn is_implied<R: StateReader>(
     draft: &Draft<'_, R>,
     id: AccountId,
     transaction: &Transaction,
 ) -> bool {
-    #[cfg(feature = "v0_5")]
     if draft.rules.switches().system_contracts {
         return !draft.explicit_consent && !moves(transaction, id);
     }
@@ -41,7 +39,6 @@ pub(super) fn is_implied<R: StateReader>(
 }
 
 /// Returns whether a transaction calls the registry to move an account (V9).
-#[cfg(feature = "v0_5")]
 fn moves(transaction: &Transaction, id: AccountId) -> bool {
     use super::engine::call_of;
     use crate::contracts::{REGISTRY, account_address};

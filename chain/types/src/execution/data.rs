@@ -98,7 +98,6 @@ pub(super) fn put<R: StateReader>(
 
 /// Stores the writes of an operation, at the expense of its caller's storage quota. Deletions come first, so that their refunds
 /// count (S4).
-#[cfg(feature = "v0_5")]
 pub(super) fn put_for_service<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,

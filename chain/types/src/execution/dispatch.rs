@@ -2,7 +2,6 @@
 
 use super::pending_state::{Draft, Outcome, ensure};
 use super::{accounts, assets, data, governance_proposals};
-#[cfg(feature = "v0_5")]
 use super::{contract_steps, links, private_steps};
 use crate::ids::AccountId;
 use crate::instruction::Instruction;
@@ -87,25 +86,19 @@ pub(super) fn execute_step<R: StateReader>(
         Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
             governance_proposals::change_seat(draft, SeatChange { leaves: *leaves, card: card.as_deref() })
         }
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeBefore { time_ms } => {
             ensure(draft.timestamp_ms < *time_ms, ExecutionError::ConditionTime)
         }
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeFrom { time_ms } => {
             ensure(draft.timestamp_ms >= *time_ms, ExecutionError::ConditionTime)
         }
-        #[cfg(feature = "v0_5")]
         Instruction::SetContracts { settings, approvals: _ } => {
             contract_steps::set_contracts(draft, *settings)
         }
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { kind, id } => links::link(draft, actor, *kind, *id),
-        #[cfg(feature = "v0_5")]
         Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
             contract_steps::run(draft, actor, instruction, transaction)
         }
-        #[cfg(feature = "v0_5")]
         Instruction::RequirePrivate { .. }
         | Instruction::SetVaults { .. }
         | Instruction::SetCollection { .. }

@@ -42,7 +42,6 @@ pub(super) fn check<R: StateReader>(
     let last = match decision {
         Decision::Seat(change) => check_seat(state, change, &set)?,
         Decision::Parameters(..) | Decision::Admin(_) => now.decided,
-        #[cfg(feature = "v0_5")]
         Decision::Contracts(settings) => {
             settings.check().map(|()| now.decided).map_err(DecisionError::from)?
         }

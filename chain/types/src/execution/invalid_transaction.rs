@@ -87,7 +87,6 @@ pub enum InvalidTransaction {
     #[error("{0}")]
     State(#[from] StateError),
     /// The transaction calls or creates a contract, and cannot run in this block.
-    #[cfg(feature = "v0_5")]
     #[error("{0}")]
     Contract(#[from] crate::contracts::ContractRejection),
 }

@@ -15,80 +15,58 @@
 
 mod accounts;
 mod admins;
-#[cfg(feature = "v0_5")]
 mod asset_changes;
 mod assets;
-#[cfg(feature = "v0_5")]
 mod block_gas;
 #[cfg(feature = "random")]
 mod block_validation;
 mod consent;
-#[cfg(feature = "v0_5")]
 mod contract_steps;
-#[cfg(feature = "v0_5")]
 mod controls;
 mod data;
 mod dispatch;
-#[cfg(feature = "v0_5")]
 mod engine;
-#[cfg(feature = "v0_5")]
 mod evm_accounts;
 pub mod fixture;
-#[cfg(feature = "v0_5")]
 mod gas;
 mod governance_proposals;
 mod invalid_transaction;
-#[cfg(feature = "v0_5")]
 mod links;
-#[cfg(feature = "v0_5")]
 mod native_calls;
 mod parameter_bounds;
 mod pending_state;
 mod permission;
 mod policy;
-#[cfg(feature = "v0_5")]
 mod private_steps;
 mod protocol_versions;
 mod quota;
-#[cfg(feature = "v0_5")]
 mod registry_calls;
-#[cfg(feature = "v0_5")]
 mod service_calls;
-#[cfg(feature = "v0_5")]
 mod slots;
 mod switches;
 mod transaction_validation;
 mod wallets;
 mod write_accounting;
-#[cfg(feature = "v0_5")]
 mod write_back;
 
-#[cfg(feature = "v0_5")]
 pub use crate::state::code::code_entries;
 #[cfg(feature = "random")]
 pub use block_validation::{BlockError, Parent, validate_block};
-#[cfg(feature = "v0_5")]
 pub use contract_steps::check_effects;
-#[cfg(feature = "v0_5")]
 pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run, RunResult};
-#[cfg(feature = "v0_5")]
 pub use evm_accounts::{EvmAccount, evm_account};
-#[cfg(feature = "v0_5")]
 pub use gas::{gas_work, intrinsic_gas};
 pub use invalid_transaction::InvalidTransaction;
 pub(crate) use invalid_transaction::retry_advice;
-#[cfg(feature = "v0_5")]
 pub use native_calls::simulate_native_call;
 pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, check_policy_in, earliest_block_time};
 pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
-#[cfg(feature = "v0_5")]
 pub use service_calls::check_operations;
 pub use transaction_validation::{Admission, check_form};
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
-#[cfg(feature = "v0_5")]
 pub use write_back::{preinstalled_entries, system_entries};
 
 use crate::block::Block;
@@ -131,7 +109,6 @@ pub fn execute_block<R: StateReader>(
 /// # Errors
 /// Fails if the state cannot be read, if this release does not support the block's protocol version, or if the engine lacks the
 /// chain's service.
-#[cfg(feature = "v0_5")]
 pub fn execute_block_with<R: StateReader>(
     engine: &dyn ContractEngine,
     parent_state: &R,
@@ -154,13 +131,11 @@ fn draft_of<'a, R: StateReader>(
 }
 
 fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Result<Executed, StateError> {
-    #[cfg(feature = "v0_5")]
     contract_steps::begin_block(&mut draft, &block.header)?;
     let mut receipts = Vec::with_capacity(block.transactions.len());
     for transaction in block.transactions.iter() {
         receipts.push(execute_transaction(&mut draft, transaction)?);
     }
-    #[cfg(feature = "v0_5")]
     registry_calls::end_block(&mut draft)?;
     Ok(Executed { changes: draft.into_changes(), receipts })
 }
@@ -177,7 +152,6 @@ fn execute_transaction<R: StateReader>(
         account.nonce = body.nonce.next();
     }
     let (payer, work) = (payer(draft, transaction)?, draft.rules.work(transaction));
-    #[cfg(feature = "v0_5")]
     let work = work - gas::refundable_work(transaction);
     draft.charge_work(payer, work)?;
     draft.begin();
@@ -189,7 +163,6 @@ fn execute_transaction<R: StateReader>(
         }
     };
     let events = draft.finish();
-    #[cfg(feature = "v0_5")]
     let events = {
         count_debits(draft, body.account, &events)?;
         contract_steps::end_transaction(draft, payer, events)?
@@ -200,7 +173,6 @@ fn execute_transaction<R: StateReader>(
 
 /// Counts the transaction for each account that it debited, other than its sender (ADR 31). No storage quota
 /// is charged for the counter, because an account has at most one.
-#[cfg(feature = "v0_5")]
 fn count_debits<R: StateReader>(
     draft: &mut Draft<'_, R>,
     sender: AccountId,

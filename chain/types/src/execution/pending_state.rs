@@ -12,7 +12,6 @@ use crate::state::{
     Account, Asset, Changes, Holding, HoldingNote, Organisation, RulesEntry, Standing, StateError, StateKey,
     StateReader, StateValue,
 };
-#[cfg(feature = "v0_5")]
 use crate::{contracts::REGISTRY, ids::Word};
 use hashbrown::{DefaultHashBuilder, HashTable};
 use std::hash::BuildHasher;
@@ -83,7 +82,6 @@ pub(super) struct Draft<'a, R> {
     pub(super) authority_changed: bool,
     /// The setting `explicit_consent`, which changes only between blocks.
     pub(super) explicit_consent: bool,
-    #[cfg(feature = "v0_5")]
     pub(super) contracts: super::engine::BlockContext<'a>,
 }
 
@@ -124,14 +122,12 @@ impl<'a, R: StateReader> Draft<'a, R> {
             events: Vec::new(),
             authority_changed: false,
             explicit_consent: rules.switches().system_contracts && explicit_consent(parent)?,
-            #[cfg(feature = "v0_5")]
             contracts: super::engine::BlockContext::default(),
         })
     }
 
     /// Returns the chain id that signatures in steps cover. If the state does not provide it, execution must abort instead of
     /// producing a receipt.
-    #[cfg(feature = "v0_5")]
     pub(super) fn required_chain_id(&self) -> Result<ChainId, StateError> {
         let problem =
             "the block has a step for private data or a setting, but its state does not provide the chain id";
@@ -292,16 +288,13 @@ impl<'a, R: StateReader> Draft<'a, R> {
     }
 
     /// Stores a number in one of the registry's slots, for which no quota is charged (V5).
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
     pub(super) fn put_registry_value(&mut self, slot: [u8; 32], number: u128) -> Result<(), StateError> {
-        #[cfg(feature = "v0_5")]
         if self.rules.switches().system_contracts {
             self.put_registry_word(Word(slot), number.into())?;
         }
         Ok(())
     }
 
-    #[cfg(feature = "v0_5")]
     pub(super) fn put_registry_word(&mut self, slot: Word, word: Word) -> Result<(), StateError> {
         let key = StateKey::Slot(REGISTRY, slot);
         let value = (word != Word::ZERO).then(|| StateValue::Slot(word, REGISTRY.account()));

@@ -38,7 +38,6 @@ pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(
 ///
 /// # Errors
 /// Fails as [`check_policy`] does, or if the state cannot be read.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
 pub fn check_policy_in<R: StateReader>(
     state: &R,
     transaction: &Transaction,
@@ -48,7 +47,6 @@ pub fn check_policy_in<R: StateReader>(
         if let Some((Decision::Parameters(wanted, _), _)) = step.instruction.decision() {
             wanted.check_change(current).map_err(DecisionError::from)?;
         }
-        #[cfg(feature = "v0_5")]
         super::gas::check_intrinsic_gas(state, &step.instruction)?;
     }
     Ok(())

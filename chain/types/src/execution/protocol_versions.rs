@@ -12,9 +12,9 @@ use crate::parameters::{ParameterError, Parameters};
 use crate::state::{StateError, StateReader};
 use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
 
-/// The latest protocol version with which a chain can start. It is 3 with the feature `v0_5`, which also supports a vote for
-/// version 4. [`Rules::of`] tells whether a version is supported.
-pub const RULES_LATEST: u16 = if cfg!(feature = "v0_5") { 3 } else { 2 };
+/// The latest protocol version with which a chain can start. Its members can then vote for version 4.
+/// [`Rules::of`] tells whether a version is supported.
+pub const RULES_LATEST: u16 = 3;
 
 /// A protocol version, which determines how blocks are validated and executed.
 #[derive(Debug)]
@@ -60,10 +60,8 @@ static SECOND: Rules = Rules {
     costs: Costs { transaction: 5, witness: 15, kib: 1, actor: 7, instruction: second_instruction_work },
 };
 
-#[cfg(feature = "v0_5")]
 static THIRD: Rules = Rules { version: 3, costs: Costs { ..SECOND.costs } };
 
-#[cfg(feature = "v0_5")]
 static FOURTH: Rules = Rules { version: 4, costs: Costs { ..SECOND.costs } };
 
 // The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
@@ -80,7 +78,6 @@ const _: () = assert!(
 );
 // The worst case in version 3: the most expensive signatures and steps, and the maximum number of
 // identity and vault signatures.
-#[cfg(feature = "v0_5")]
 const _: () = assert!(
     5 + 100 * WITNESSES_MAX as u64
         + TRANSACTION_BYTES_MAX as u64 / 1024
@@ -117,9 +114,7 @@ impl Rules {
         match version {
             1 => Some(&FIRST),
             2 => Some(&SECOND),
-            #[cfg(feature = "v0_5")]
             3 => Some(&THIRD),
-            #[cfg(feature = "v0_5")]
             4 => Some(&FOURTH),
             _ => None,
         }
@@ -155,7 +150,6 @@ impl Rules {
 
     /// Returns whether a transaction has a call that the contract mode `off` rejects.
     // Protocol rules C2, V5.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn needs_contracts(&self, transaction: &Transaction) -> bool {
         use crate::contracts::{REGISTRY, SERVICE};

@@ -61,7 +61,6 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
         }
         Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
         // Version 1 rejects these instructions.
-        #[cfg(feature = "v0_5")]
         Instruction::SetContracts { .. }
         | Instruction::RequireTimeBefore { .. }
         | Instruction::RequireTimeFrom { .. }
@@ -100,20 +99,14 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
             decision_work(approvals.len())
         }
         Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
-        #[cfg(feature = "v0_5")]
         Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 2,
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => 12,
-        #[cfg(feature = "v0_5")]
         Instruction::RequirePrivate { .. } => 3,
-        #[cfg(feature = "v0_5")]
         Instruction::SetVaults { .. }
         | Instruction::SetCollection { .. }
         | Instruction::PutPrivate { .. }
         | Instruction::ErasePrivate { .. } => 40 + APPROVAL_WORK * instruction.private_signatures() as u64,
-        #[cfg(feature = "v0_5")]
         Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
             super::gas::gas_work(*gas)
         }

@@ -54,13 +54,10 @@ pub(super) struct Switches {
     /// The 32-byte identifiers (names) of ECDSA keys and passkeys are valid account ids and keys, and no
     /// Ed25519 signature is valid for them. An account with an Ethereum address (a wallet account) is
     /// controlled only by that address's key (C4, C12).
-    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
     pub(super) key_names: bool,
     /// The state may hold contracts. Each block records its parent's hash while they are enabled (C13, C18).
-    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
     pub(super) contracts: bool,
     /// The state counts the transactions that debit an account and that another account sent (ADR 31).
-    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
     pub(super) count_debits_by_others: bool,
     /// A governance proposal must not set chain parameters so extreme that they could not be changed back
     /// ([`Parameters::check_change`](crate::parameters::Parameters)). When off, only mempools and honest
@@ -75,7 +72,6 @@ pub(super) struct Switches {
     /// An admin's registration adopts a wallet account that has only received payments (V8).
     pub(super) adopt_wallets: bool,
     /// Code beyond a step's allowance costs gas. When off, it fails the step (V17).
-    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
     pub(super) charge_for_code: bool,
 }
 

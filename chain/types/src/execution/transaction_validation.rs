@@ -58,7 +58,6 @@ pub struct Admission<'a, R> {
     places: HashMap<AccountId, usize>,
     organisations: HashMap<OrganisationId, Organisation>,
     work: u64,
-    #[cfg(feature = "v0_5")]
     gas: super::block_gas::BlockGas,
 }
 
@@ -94,7 +93,6 @@ impl<'a, R: StateReader> Admission<'a, R> {
             places,
             organisations,
             work: 0,
-            #[cfg(feature = "v0_5")]
             gas: super::block_gas::BlockGas::default(),
         }
     }
@@ -175,7 +173,6 @@ impl<'a, R: StateReader> Admission<'a, R> {
             Limits::of_organisation(self.parameters).charge(&mut organisation.quota, self.at, work);
         }
         self.work = self.work.saturating_add(work);
-        #[cfg(feature = "v0_5")]
         self.gas.reserve(transaction);
         Ok(())
     }
@@ -185,7 +182,6 @@ impl<'a, R: StateReader> Admission<'a, R> {
         if transaction.protocol_version() > rules.version {
             return Err(InvalidTransaction::NotYet { rules: rules.version });
         }
-        #[cfg(feature = "v0_5")]
         {
             if rules.switches().key_names && transaction.has_misnamed_witness() {
                 return Err(InvalidTransaction::Unauthorised(body.account));

@@ -1,13 +1,9 @@
 //! The rules that protocol version 3 adds for the identifiers of ECDSA keys and passkeys (key names), for
 //! accounts with an Ethereum address (wallet accounts) and for contracts (C4, C12, C13).
-//!
-//! Without the feature `v0_5`, these functions behave as versions 1 and 2 require.
-#![cfg_attr(not(feature = "v0_5"), allow(unused_variables, clippy::missing_const_for_fn))]
 
 use super::pending_state::{Draft, Outcome};
 use super::switches::Switches;
 use crate::codec::List;
-#[cfg(feature = "v0_5")]
 use crate::contracts::{ESCROW, REGISTRY, SERVICE};
 use crate::crypto::check_registrable;
 use crate::ids::{AccountId, PublicKey};
@@ -16,10 +12,7 @@ use crate::state::{Account, StateError, StateReader};
 
 /// Returns whether the account has an Ethereum address, either as a wallet's account or as a contract.
 pub(super) fn is_wallet(switches: &Switches, id: AccountId) -> bool {
-    #[cfg(feature = "v0_5")]
-    return switches.key_names && id.wallet_address().is_some();
-    #[cfg(not(feature = "v0_5"))]
-    false
+    switches.key_names && id.wallet_address().is_some()
 }
 
 /// Returns whether the account is that of the Ethereum address 0.
@@ -30,15 +23,11 @@ pub(super) fn is_zero_address(switches: &Switches, id: AccountId) -> bool {
 /// Returns whether the account is that of the registry, the escrow or the service (V5).
 #[inline]
 pub(super) fn is_system(switches: &Switches, id: AccountId) -> bool {
-    #[cfg(feature = "v0_5")]
-    return switches.system_contracts && matches!(id.wallet_address(), Some(REGISTRY | ESCROW | SERVICE));
-    #[cfg(not(feature = "v0_5"))]
-    false
+    switches.system_contracts && matches!(id.wallet_address(), Some(REGISTRY | ESCROW | SERVICE))
 }
 
 /// Returns whether the account is a contract.
 pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
-    #[cfg(feature = "v0_5")]
     if let Some(address) = id.wallet_address().filter(|_| draft.rules.switches().contracts) {
         return Ok(crate::state::ContractReader::code_hash(draft, address)?.is_some());
     }
@@ -53,7 +42,6 @@ pub(super) fn with_effective_keys(switches: &Switches, id: AccountId, account: A
 
 /// Fails unless the key's 32-byte identifier (its name) can be an account id or an account key.
 pub(super) fn check_name(switches: &Switches, name: PublicKey) -> Outcome {
-    #[cfg(feature = "v0_5")]
     if switches.key_names {
         return crate::crypto::check_key_name(name).map_err(|_| ExecutionError::WeakKey.into());
     }

@@ -10,9 +10,7 @@
 //! block. Data that was sent in the same block is covered by its own transaction's size, and an
 //! entry is written once per block however often it changes.
 
-#[cfg(feature = "v0_5")]
 use crate::codec::encode;
-#[cfg(feature = "v0_5")]
 use crate::contracts::{BASE_GAS, GAS_PER_BYTE};
 use crate::ids::{AccountId, AssetId};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, Instruction};
@@ -64,9 +62,7 @@ const LINK: u64 = entry(21 + 33);
 const SLOT: u64 = entry(53 + 65);
 /// The bytes written to disk for the state entry that marks the end of a private data collection's list of
 /// records.
-#[cfg(feature = "v0_5")]
 const HEAD: u64 = entry(33 + 41);
-#[cfg(feature = "v0_5")]
 const RECORD: u64 = entry(65 + 122);
 /// The size in bytes of a data entry, excluding its name and value.
 const DATA: u64 = 37 + 77;
@@ -264,26 +260,17 @@ fn by_step<E: Entries>(
         Instruction::RequireBalance { .. }
         | Instruction::RequireData { .. }
         | Instruction::RequireHeightBelow { .. } => 0,
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 0,
-        #[cfg(feature = "v0_5")]
         Instruction::SetContracts { .. } => entry(5_000),
-        #[cfg(feature = "v0_5")]
         Instruction::RequirePrivate { .. } => 0,
-        #[cfg(feature = "v0_5")]
         Instruction::SetVaults { .. } => entry(33 + encode(instruction).len() as u64),
-        #[cfg(feature = "v0_5")]
         Instruction::SetCollection { .. } => {
             let previous_payer = account(ACCOUNT_KEYS_MAX) + ORGANISATION;
             entry(33 + encode(instruction).len() as u64) + HEAD + previous_payer + entries.payer(actor)?
         }
-        #[cfg(feature = "v0_5")]
         Instruction::PutPrivate { .. } => 2 * RECORD + HEAD + entries.payer(actor)?,
-        #[cfg(feature = "v0_5")]
         Instruction::ErasePrivate { .. } => RECORD,
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => LINK + entries.payer(actor)?,
-        #[cfg(feature = "v0_5")]
         Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
             // The base gas pays for the recipient's account.
             gas.saturating_sub(BASE_GAS) / GAS_PER_BYTE + account(0) + LINK + entries.payer(actor)?

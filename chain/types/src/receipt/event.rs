@@ -1,12 +1,9 @@
 //! The events in a receipt, which report the effects of instructions to clients and indexers.
 
 use crate::codec::Bytes;
-#[cfg(feature = "v0_5")]
 use crate::codec::List;
-#[cfg(feature = "v0_5")]
 use crate::contracts::{BalanceChange, ContractSettings, Log, OUTPUT_BOUND, REVERT_BYTES_MAX};
 use crate::ids::{AccountId, Amount, AssetId, Digest, OrganisationId, PublicKey};
-#[cfg(feature = "v0_5")]
 use crate::ids::{Address, CollectionId, Commitment};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::state::{AccountStatus, Roles};
@@ -163,13 +160,11 @@ pub enum Event {
         account: AccountId,
     } = 82,
     /// The contract mode and the EVM chain id were set, with effect from the next block.
-    #[cfg(feature = "v0_5")]
     ContractsSet {
         /// The new contract mode and EVM chain id.
         settings: ContractSettings,
     } = 83,
     /// An Ethereum transaction or a contract call succeeded.
-    #[cfg(feature = "v0_5")]
     ContractRan {
         /// The gas that the step used, after refunds.
         gas_used: u64,
@@ -185,7 +180,6 @@ pub enum Event {
         balances: List<BalanceChange, 0, OUTPUT_BOUND>,
     } = 96,
     /// An Ethereum transaction or a contract call failed. This is the only event of its receipt.
-    #[cfg(feature = "v0_5")]
     ContractFailed {
         /// The gas that the step used.
         gas_used: u64,
@@ -195,7 +189,6 @@ pub enum Event {
     /// A native account or an asset became usable by contracts, because the chain recorded it as the owner of
     /// its Ethereum address. That address is derived from the id, and lies in a reserved range that no key or
     /// contract can have.
-    #[cfg(feature = "v0_5")]
     AddressLinked {
         /// The Ethereum address of the account or asset.
         address: Address,
@@ -203,13 +196,11 @@ pub enum Event {
         id: Digest,
     } = 98,
     /// An organisation published the keys and addresses of its vaults, which store its private records.
-    #[cfg(feature = "v0_5")]
     VaultsSet {
         /// The organisation whose vaults were set.
         organisation: OrganisationId,
     } = 112,
     /// A collection of private records was created, or its terms (its members and rules) were replaced.
-    #[cfg(feature = "v0_5")]
     CollectionSet {
         /// The collection's id.
         collection: CollectionId,
@@ -217,7 +208,6 @@ pub enum Event {
         version: u32,
     } = 113,
     /// A private record was committed.
-    #[cfg(feature = "v0_5")]
     PrivatePut {
         /// The record's collection.
         collection: CollectionId,
@@ -225,7 +215,6 @@ pub enum Event {
         commitment: Commitment,
     } = 114,
     /// A private record was erased.
-    #[cfg(feature = "v0_5")]
     PrivateErased {
         /// The record's collection.
         collection: CollectionId,
@@ -236,16 +225,16 @@ pub enum Event {
 
 /// Defines [`Event::NAMES`] and [`Event::name`] from one table.
 macro_rules! event_names {
-    ($($(#[$only:meta])? $event:ident => $name:literal,)*) => {
+    ($($event:ident => $name:literal,)*) => {
         impl Event {
             /// The names of all event types, as they appear in the JSON field `type`.
-            pub const NAMES: [&'static str; if cfg!(feature = "v0_5") { 27 } else { 19 }] = [$($(#[$only])? $name,)*];
+            pub const NAMES: [&'static str; 27] = [$($name,)*];
 
             /// Returns the name of the event's type, as it appears in the JSON field `type`.
             #[must_use]
             pub const fn name(&self) -> &'static str {
                 match self {
-                    $($(#[$only])? Self::$event { .. } => $name,)*
+                    $(Self::$event { .. } => $name,)*
                 }
             }
         }
@@ -272,21 +261,13 @@ event_names! {
     ParametersSet => "parameters_set",
     AdminNamed => "admin_named",
     SeatChanged => "seat_changed",
-    #[cfg(feature = "v0_5")]
     ContractsSet => "contracts_set",
-    #[cfg(feature = "v0_5")]
     ContractRan => "contract_ran",
-    #[cfg(feature = "v0_5")]
     ContractFailed => "contract_failed",
-    #[cfg(feature = "v0_5")]
     AddressLinked => "address_linked",
-    #[cfg(feature = "v0_5")]
     VaultsSet => "vaults_set",
-    #[cfg(feature = "v0_5")]
     CollectionSet => "collection_set",
-    #[cfg(feature = "v0_5")]
     PrivatePut => "private_put",
-    #[cfg(feature = "v0_5")]
     PrivateErased => "private_erased",
 }
 
@@ -294,29 +275,23 @@ impl Event {
     /// Returns all accounts that the event names, including those that a contract call created, credited or debited.
     pub fn all_accounts(&self) -> impl Iterator<Item = AccountId> + '_ {
         let named = self.accounts().into_iter();
-        #[cfg(feature = "v0_5")]
         let named = named.chain(self.balance_changes().iter().map(|change| change.account));
-        #[cfg(feature = "v0_5")]
-        let named = named.chain(self.new_contracts().iter().map(|address| address.account()));
-        named
+        named.chain(self.new_contracts().iter().map(|address| address.account()))
     }
 
     /// Returns the contracts that a `contract_ran` event reports as created. Other events have none.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn new_contracts(&self) -> &[Address] {
         if let Self::ContractRan { contracts, .. } = self { contracts } else { &[] }
     }
 
     /// Returns the logs that a `contract_ran` event reports. Other events have none.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn logs(&self) -> &[Log] {
         if let Self::ContractRan { logs, .. } = self { logs } else { &[] }
     }
 
     /// Returns the balances that a `contract_ran` event reports. Other events have none.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn balance_changes(&self) -> &[BalanceChange] {
         if let Self::ContractRan { balances, .. } = self { balances } else { &[] }
@@ -346,7 +321,6 @@ impl Event {
             | Self::DocumentAnchored { account, .. } => [*account].into_iter().collect(),
             Self::Transferred { from, to, .. } => [*from, *to].into_iter().collect(),
             Self::DataTransferred { namespace, from, to, .. } => [*namespace, *from, *to].into(),
-            #[cfg(feature = "v0_5")]
             Self::ContractsSet { .. }
             | Self::ContractRan { .. }
             | Self::ContractFailed { .. }
@@ -354,7 +328,6 @@ impl Event {
             | Self::CollectionSet { .. }
             | Self::PrivatePut { .. }
             | Self::PrivateErased { .. } => ArrayVec::new(),
-            #[cfg(feature = "v0_5")]
             Self::AddressLinked { address, id } => {
                 let account = AccountId(id.0);
                 (crate::contracts::account_address(account) == *address)
@@ -379,7 +352,6 @@ impl Event {
     }
 
     /// Returns the collection of private records that the event concerns, if any.
-    #[cfg(feature = "v0_5")]
     #[must_use]
     pub const fn collection(&self) -> Option<CollectionId> {
         match self {

@@ -33,13 +33,12 @@ impl Roles {
 
     /// The role that creates contracts while the contract mode is `deployers`. It does not permit sending
     /// transactions by itself, and requires protocol version 3.
-    #[cfg(feature = "v0_5")]
     pub const DEPLOYER: Self = Self(16);
 
     /// The roles that every protocol version supports, which excludes `deployer`.
     pub const ALL: Self = Self(15);
     /// The roles that this build can decode.
-    pub(crate) const KNOWN: Self = Self(if cfg!(feature = "v0_5") { 31 } else { 15 });
+    pub(crate) const KNOWN: Self = Self(31);
     /// The roles that only a chain admin can grant or revoke.
     const RESTRICTED: Self = Self(2 | 16);
 
@@ -48,7 +47,6 @@ impl Roles {
         (Self::ISSUER, "issuer"),
         (Self::MEMBER, "member"),
         (Self::AUDITOR, "auditor"),
-        #[cfg(feature = "v0_5")]
         (Self::DEPLOYER, "deployer"),
     ];
 

@@ -5,15 +5,12 @@ use super::account::{Account, Organisation};
 use super::asset::{Asset, Holding};
 use super::tree::{KeyHash, ValueHash};
 use crate::codec::{Bytes, List, Text};
-#[cfg(feature = "v0_5")]
 use crate::contracts::{CODE_BYTES_MAX, ContractsEntry};
 use crate::crypto::{Domain, hash};
 use crate::ids::{AccountId, AssetId, Digest, Epoch, Height, OrganisationId, PublicKey, TimestampMs};
-#[cfg(feature = "v0_5")]
 use crate::ids::{Address, BlockHash, CollectionId, Commitment, Word};
 use crate::limits::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use crate::parameters::Parameters;
-#[cfg(feature = "v0_5")]
 use crate::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
 use crate::validator::{ADDRESS_BYTES_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -41,7 +38,6 @@ pub enum StateKey {
     /// The key of the list of known chain admins, which is used to prevent the last one from resigning.
     Admins = 6,
     /// The key of the contract settings. If the entry is absent, contracts are off.
-    #[cfg(feature = "v0_5")]
     Contracts = 7,
     /// The key of an organisation.
     Organisation(OrganisationId) = 16,
@@ -52,7 +48,6 @@ pub enum StateKey {
     Standing(AccountId) = 18,
     /// The key of the number of transactions that debited an account and that another account sent, counted
     /// from protocol version 3. The entry is absent while the number is 0.
-    #[cfg(feature = "v0_5")]
     DebitsByOthers(AccountId) = 19,
     /// The key of an account's balance of an asset other than the native one.
     Balance(AccountId, AssetId) = 32,
@@ -69,33 +64,24 @@ pub enum StateKey {
     /// values above 1 KiB are stored this way.
     DataValue(AccountId, Bytes<DATA_KEY_BYTES_MAX>) = 51,
     /// The key of a contract's code hash. An address is a contract if it has this entry.
-    #[cfg(feature = "v0_5")]
     Contract(Address) = 64,
     /// The key of contract code, by its Keccak-256 hash. Code that exceeds one entry has a derived key for each part instead,
     /// so read it with [`ContractReader::code`](super::ContractReader::code).
-    #[cfg(feature = "v0_5")]
     Code(Word) = 65,
     /// The key of a contract's storage slot. The entry is absent if the slot is zero.
-    #[cfg(feature = "v0_5")]
     Slot(Address, Word) = 66,
     /// The key of the account or asset that owns a reserved Ethereum address. The entry is absent until the
     /// address is linked to that owner.
-    #[cfg(feature = "v0_5")]
     Link(Address) = 67,
     /// The key of a recent block's hash, by the low byte of its EVM block number.
-    #[cfg(feature = "v0_5")]
     RecentBlock(u8) = 68,
     /// The key of an organisation's vault descriptor, which lists its private data stores.
-    #[cfg(feature = "v0_5")]
     Vaults(OrganisationId) = 80,
     /// The key of a private data collection's terms (its members and rules).
-    #[cfg(feature = "v0_5")]
     Collection(CollectionId) = 81,
     /// The key of the end of a private data collection's list of records.
-    #[cfg(feature = "v0_5")]
     CollectionHead(CollectionId) = 82,
     /// The key of the public facts about a private record.
-    #[cfg(feature = "v0_5")]
     PrivateRecord(CollectionId, Commitment) = 83,
 }
 
@@ -126,7 +112,6 @@ pub enum StateValue {
     /// The known chain admins, stored under [`StateKey::Admins`].
     Admins(List<AccountId, 0, ADMINS_MAX>) = 6,
     /// The contract settings, stored under [`StateKey::Contracts`].
-    #[cfg(feature = "v0_5")]
     Contracts(ContractsEntry) = 7,
     /// An organisation, stored under [`StateKey::Organisation`].
     Organisation(Organisation) = 16,
@@ -137,7 +122,6 @@ pub enum StateValue {
     Standing(Standing) = 18,
     /// The number of transactions from other senders that debited an account, stored under
     /// [`StateKey::DebitsByOthers`].
-    #[cfg(feature = "v0_5")]
     DebitsByOthers(u64) = 19,
     /// An account's balance of an asset, stored under [`StateKey::Balance`].
     Balance(Holding) = 32,
@@ -155,33 +139,24 @@ pub enum StateValue {
     /// A data entry's value, stored under [`StateKey::DataValue`].
     DataValue(Bytes<DATA_VALUE_BYTES_MAX>) = 51,
     /// The Keccak-256 hash of a contract's code, stored under [`StateKey::Contract`].
-    #[cfg(feature = "v0_5")]
     Contract(Word) = 64,
     /// Contract code or one part of it, stored under [`StateKey::Code`].
-    #[cfg(feature = "v0_5")]
     Code(Bytes<CODE_BYTES_MAX>) = 65,
     /// A contract storage slot's non-zero value and the account whose quota pays for it, stored under
     /// [`StateKey::Slot`].
-    #[cfg(feature = "v0_5")]
     Slot(Word, AccountId) = 66,
     /// The id of the account or asset that owns a reserved Ethereum address, stored under [`StateKey::Link`].
-    #[cfg(feature = "v0_5")]
     Link(Digest) = 67,
     /// A block's EVM block number and hash, stored under [`StateKey::RecentBlock`].
-    #[cfg(feature = "v0_5")]
     RecentBlock(u64, BlockHash) = 68,
     /// An organisation's list of private data stores (its vault descriptor), stored under
     /// [`StateKey::Vaults`].
-    #[cfg(feature = "v0_5")]
     Vaults(Box<VaultsEntry>) = 80,
     /// A private data collection's terms (its members and rules), stored under [`StateKey::Collection`].
-    #[cfg(feature = "v0_5")]
     Collection(Box<CollectionEntry>) = 81,
     /// The end of a private data collection's list of records, stored under [`StateKey::CollectionHead`].
-    #[cfg(feature = "v0_5")]
     CollectionHead(CollectionHead) = 82,
     /// The public facts about a private record, stored under [`StateKey::PrivateRecord`].
-    #[cfg(feature = "v0_5")]
     PrivateRecord(Box<RecordEntry>) = 83,
 }
 

@@ -1,7 +1,6 @@
 //! Reads an account's consent to its organisation, and the registry's other slots (V5, V7).
 //!
 //! The registry has no slots before protocol version 4, so these functions need no version.
-#![cfg_attr(not(feature = "v0_5"), allow(unreachable_pub))]
 
 use super::account::{Account, AccountStatus};
 use super::entry::{StateKey, StateValue};
@@ -31,9 +30,7 @@ fn account_slot(tag: &[u8], account: AccountId) -> [u8; 32] {
 }
 
 /// Returns the number in one of the registry's slots.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
 pub(crate) fn registry_value<R: StateReader + ?Sized>(state: &R, slot: [u8; 32]) -> Result<u128, StateError> {
-    #[cfg(feature = "v0_5")]
     if let Some(StateValue::Slot(value, _)) =
         state.get(&StateKey::Slot(crate::contracts::REGISTRY, crate::ids::Word(slot)))?
     {
@@ -106,7 +103,6 @@ pub(crate) fn has_inactive_organisation<R: StateReader + ?Sized>(
 }
 
 /// Returns whether the status of an account's organisation prevents it from transacting.
-#[cfg(feature = "v0_5")]
 pub(crate) fn is_stopped_by_organisation<R: StateReader + ?Sized>(
     state: &R,
     id: AccountId,

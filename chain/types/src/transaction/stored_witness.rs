@@ -1,17 +1,14 @@
 //! A transaction signature (witness) by any kind of key, as a transaction encodes it (C5).
 
 use super::Witness;
-#[cfg(feature = "v0_5")]
 use super::{KeyWitness, Transaction, TransactionBody};
 use crate::codec::invalid;
 use crate::ids::{PublicKey, Signature};
-#[cfg(feature = "v0_5")]
 use crate::{codec::DecodeError, crypto::KeyKind};
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 
 /// The kind byte that takes the place of a signature in a transaction that wraps an Ethereum transaction.
-#[cfg(feature = "v0_5")]
 const ETHEREUM_KIND: u8 = 5;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -20,19 +17,15 @@ pub(super) enum StoredWitness {
     /// otherwise includes it (kind byte 1).
     Ed25519(Witness),
     /// A secp256k1, P-256 or passkey signature (kinds 2 to 4), with the key's 32-byte identifier.
-    #[cfg(feature = "v0_5")]
     Ecdsa(PublicKey, Box<KeyWitness>),
     /// The marker of a wrapped Ethereum transaction (kind 5), whose signature is inside the `ethereum` step.
-    #[cfg(feature = "v0_5")]
     Ethereum,
 }
 
 impl StoredWitness {
-    #[cfg_attr(not(feature = "v0_5"), allow(clippy::unnecessary_wraps))]
     pub(super) const fn ed25519(&self) -> Option<&Witness> {
         match self {
             Self::Ed25519(witness) => Some(witness),
-            #[cfg(feature = "v0_5")]
             Self::Ecdsa(..) | Self::Ethereum => None,
         }
     }
@@ -42,9 +35,7 @@ impl StoredWitness {
     pub(super) fn name(&self, account: PublicKey) -> PublicKey {
         match self {
             Self::Ed25519(witness) => witness.key.unwrap_or(account),
-            #[cfg(feature = "v0_5")]
             Self::Ecdsa(name, _) => *name,
-            #[cfg(feature = "v0_5")]
             Self::Ethereum => account,
         }
     }
@@ -54,9 +45,7 @@ impl StoredWitness {
     pub(super) fn work(&self, ed25519: u64) -> u64 {
         match self {
             Self::Ed25519(_) => ed25519,
-            #[cfg(feature = "v0_5")]
             Self::Ecdsa(_, witness) if !matches!(**witness, KeyWitness::Secp256k1 { .. }) => 100,
-            #[cfg(feature = "v0_5")]
             Self::Ecdsa(..) | Self::Ethereum => 60,
         }
     }
@@ -66,9 +55,7 @@ impl BorshSerialize for StoredWitness {
     fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
         match self {
             Self::Ed25519(witness) => witness.serialize(writer),
-            #[cfg(feature = "v0_5")]
             Self::Ecdsa(_, witness) => witness.serialize(writer),
-            #[cfg(feature = "v0_5")]
             Self::Ethereum => ETHEREUM_KIND.serialize(writer),
         }
     }
@@ -81,13 +68,11 @@ impl BorshDeserialize for StoredWitness {
                 let key = (kind == 1).then(|| PublicKey::deserialize_reader(reader)).transpose()?;
                 Ok(Self::Ed25519(Witness { key, signature: Signature::deserialize_reader(reader)? }))
             }
-            #[cfg(feature = "v0_5")]
             kind @ 2..ETHEREUM_KIND => {
                 let witness: KeyWitness = borsh::de::EnumExt::deserialize_variant(reader, kind)?;
                 witness.check_form().map_err(invalid)?;
                 Ok(Self::Ecdsa(witness.name(), Box::new(witness)))
             }
-            #[cfg(feature = "v0_5")]
             ETHEREUM_KIND => Ok(Self::Ethereum),
             kind => {
                 Err(invalid(&format!("a signature has the kind {kind}, which this program does not support")))
@@ -96,7 +81,6 @@ impl BorshDeserialize for StoredWitness {
     }
 }
 
-#[cfg(feature = "v0_5")]
 impl Transaction {
     /// Combines a body with 1 to 16 signatures from distinct keys of any kind, without verifying them.
     ///

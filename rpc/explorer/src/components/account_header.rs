@@ -15,7 +15,6 @@ pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &
         ("Statement", format!("{path}/statement")),
         ("Data entries", format!("{path}/data")),
     ];
-    #[cfg(feature = "v0_5")]
     let places: Vec<_> = places
         .into_iter()
         .chain(labels.has_contracts().then(|| ("Tokens", format!("{path}/tokens"))))

@@ -5,7 +5,6 @@ use crate::error::ExplorerError;
 use maud::{Markup, html};
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::state::{StateError, StateReader};
-#[cfg(feature = "v0_5")]
 use quorate_types::state::{explicit_consent, has_consented, is_independent};
 use quorate_types::{AccountId, OrganisationId};
 
@@ -26,7 +25,6 @@ impl Consent {
         Ok(reader.at_tip(|state| state.judge(Self::in_state(state, id)))?)
     }
 
-    #[cfg(feature = "v0_5")]
     fn in_state(state: &StateAt, id: AccountId) -> Result<Option<Self>, StateError> {
         let account = state.account_entry(id)?.unwrap_or_default();
         let Some(organisation) = account.organisation else { return Ok(None) };
@@ -39,18 +37,6 @@ impl Consent {
             is_implicit: !explicit_consent(state)? && has_consented(state, id, &after_sending)?,
             is_independent: is_independent(state, id, &account)?,
         }))
-    }
-
-    /// Reads the consent in protocol versions 1 and 2, in which every transaction gives it.
-    #[cfg(not(feature = "v0_5"))]
-    fn in_state(state: &StateAt, id: AccountId) -> Result<Option<Self>, StateError> {
-        use quorate_types::state::{StateKey, StateValue};
-        let account = state.account_entry(id)?.unwrap_or_default();
-        let Some(organisation) = account.organisation else { return Ok(None) };
-        let standing = StateReader::get(state, &StateKey::Standing(id))?;
-        let is_given = account.nonce.0 > 0
-            || matches!(standing, Some(StateValue::Standing(standing)) if standing.agreed);
-        Ok(Some(Self { organisation, is_given, is_implicit: true, is_independent: false }))
     }
 
     /// Warns if the account has not consented, and explains the consequences.

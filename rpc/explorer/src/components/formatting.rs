@@ -26,7 +26,6 @@ pub(crate) fn full(hash: &str) -> Markup {
 
 /// Shows the name of a key, with its kind unless it is an Ed25519 key.
 pub(crate) fn signing_key(key: PublicKey) -> Markup {
-    #[cfg(feature = "v0_5")]
     {
         use quorate_types::crypto::KeyKind;
         if let Some(address) = quorate_types::AccountId(key.0).wallet_address() {
@@ -90,7 +89,6 @@ pub(crate) fn grouped(text: &str) -> Markup {
 }
 
 /// Returns the first `characters` of untrusted text, with its hidden characters escaped.
-#[cfg(feature = "v0_5")]
 pub(crate) fn clipped(text: &str, characters: usize) -> String {
     match text.char_indices().nth(characters) {
         Some((end, _)) => format!("{}…", shown(&text[..end])),

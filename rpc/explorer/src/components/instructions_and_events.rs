@@ -4,10 +4,8 @@
 
 use crate::components::formatting::{count, full, readable, short, signing_key};
 use crate::components::labels::Labels;
-#[cfg(feature = "v0_5")]
 use crate::components::{contracts, private_data};
 use maud::{Markup, html};
-#[cfg(feature = "v0_5")]
 use quorate_types::contracts::SERVICE;
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
@@ -21,7 +19,6 @@ pub(crate) const CONDITION: &str = "Condition";
 
 /// Returns a short label for an instruction's type, such as "Create asset".
 pub(crate) fn kind(instruction: &Instruction) -> String {
-    #[cfg(feature = "v0_5")]
     if matches!(instruction, Instruction::CallContract { address: SERVICE, .. }) {
         return "Call service".to_owned();
     }
@@ -132,27 +129,20 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
         Instruction::RequireHeightBelow { height } => {
             html! { "Require that the block height is below " (height) }
         }
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeBefore { time_ms } => {
             html! { "Require that the block time is before " (time_ms.utc()) }
         }
-        #[cfg(feature = "v0_5")]
         Instruction::RequireTimeFrom { time_ms } => {
             html! { "Require that the block time is " (time_ms.utc()) " or later" }
         }
-        #[cfg(feature = "v0_5")]
         Instruction::SetContracts { settings, approvals } => {
             html! { "Set " (contracts::settings(*settings)) (approved(approvals.len())) }
         }
-        #[cfg(feature = "v0_5")]
         Instruction::Ethereum { raw, .. } => contracts::ethereum(labels, actor, raw),
-        #[cfg(feature = "v0_5")]
         Instruction::CallContract { address, value, gas, input } => {
             contracts::call(labels, actor, Some(*address), value.0.into(), *gas, input)
         }
-        #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { kind, id } => contracts::link(labels, *kind, *id),
-        #[cfg(feature = "v0_5")]
         Instruction::RequirePrivate { .. }
         | Instruction::SetVaults { .. }
         | Instruction::SetCollection { .. }
@@ -279,17 +269,12 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
         Event::AdminNamed { account } => html! {
             "The validators appointed " (labels.account(*account)) " as a chain admin"
         },
-        #[cfg(feature = "v0_5")]
         Event::ContractsSet { settings } => html! { "The validators set " (contracts::settings(*settings)) },
-        #[cfg(feature = "v0_5")]
         Event::ContractRan { gas_used, contracts: created, logs, balances, .. } => {
             contracts::ran(labels, *gas_used, created, logs, balances)
         }
-        #[cfg(feature = "v0_5")]
         Event::ContractFailed { gas_used, revert_data } => contracts::failed(labels, *gas_used, revert_data),
-        #[cfg(feature = "v0_5")]
         Event::AddressLinked { address, id } => contracts::linked(labels, *address, *id),
-        #[cfg(feature = "v0_5")]
         Event::VaultsSet { .. }
         | Event::CollectionSet { .. }
         | Event::PrivatePut { .. }
@@ -337,7 +322,6 @@ pub(crate) fn rules(rules: AssetRules) -> String {
 }
 
 #[cfg(test)]
-#[cfg(feature = "v0_5")]
 mod tests {
     use super::*;
     use quorate_types::codec::Bytes;

@@ -5,7 +5,6 @@
 
 use crate::account_names::Names;
 use crate::components::formatting::{decimal, readable, short, shortened};
-#[cfg(feature = "v0_5")]
 use crate::decoder::Decoder;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
@@ -13,7 +12,6 @@ use quorate_rpc_types::account_names::AccountNameView;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
-#[cfg(feature = "v0_5")]
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
@@ -30,7 +28,6 @@ pub(crate) struct Labels<'a> {
     entries: Mutex<BTreeMap<StateKey, Option<StateValue>>>,
     /// Whether the visitor may see only some accounts. Pages then show no account's name or organisation, and offer no proofs.
     pub(crate) is_limited: bool,
-    #[cfg(feature = "v0_5")]
     pub(crate) decoder: Decoder,
 }
 
@@ -44,14 +41,7 @@ pub(crate) struct Unit {
 
 impl<'a> Labels<'a> {
     pub(crate) fn new(reader: &'a Reader, names: &'a Names) -> Self {
-        Self {
-            reader,
-            names,
-            entries: Mutex::default(),
-            is_limited: false,
-            #[cfg(feature = "v0_5")]
-            decoder: Decoder::default(),
-        }
+        Self { reader, names, entries: Mutex::default(), is_limited: false, decoder: Decoder::default() }
     }
 
     pub(crate) fn limited(self, is_limited: bool) -> Self {
@@ -69,19 +59,16 @@ impl<'a> Labels<'a> {
     }
 
     /// Returns whether the chain has ever enabled contracts.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn has_contracts(&self) -> bool {
         self.entry(StateKey::Contracts).is_some()
     }
 
     /// Returns whether the chain has the registry and the escrow, which protocol version 4 installs.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn has_system_contracts(&self) -> bool {
         self.entry(StateKey::Contract(REGISTRY)).is_some()
     }
 
     /// Returns the name of the system contract at an address, if there is one.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn system_name(&self, address: quorate_types::Address) -> Option<&'static str> {
         let name = match address {
             REGISTRY => "system registry",
@@ -100,7 +87,6 @@ impl<'a> Labels<'a> {
     /// Returns an account's name from the protocol, its organisation or the genesis document, or else "account of" and the
     /// name of its organisation.
     pub(crate) fn account_name(&self, id: AccountId) -> Option<String> {
-        #[cfg(feature = "v0_5")]
         if let Some(name) = id.wallet_address().and_then(|address| self.system_name(address)) {
             return Some(name.to_owned());
         }
@@ -118,13 +104,11 @@ impl<'a> Labels<'a> {
     }
 
     /// Returns the address of an account that is a contract.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn contract(&self, id: AccountId) -> Option<quorate_types::Address> {
         id.wallet_address().filter(|address| self.entry(StateKey::Contract(*address)).is_some())
     }
 
     /// Returns the path of an account's page, or of its contract page if it is a contract.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn account_path(&self, id: AccountId) -> String {
         match self.contract(id) {
             Some(address) => format!("/explorer/contracts/{}", address.checksummed()),
@@ -134,7 +118,6 @@ impl<'a> Labels<'a> {
 
     /// Links to an account under its name and both ends of its address. A wallet or contract shows its Ethereum address.
     pub(crate) fn account(&self, id: AccountId) -> Markup {
-        #[cfg(feature = "v0_5")]
         if let Some(address) = id.wallet_address() {
             let contract = self.contract(id).map(|address| self.system_name(address).unwrap_or("contract"));
             let name = contract.map(str::to_owned).or_else(|| self.account_name(id));

@@ -33,7 +33,6 @@ const PLACES: &[(&str, &str)] = &[
     ("Mempool", "/explorer/mempool"),
     ("Network", "/explorer/network"),
     ("Recovery", "/explorer/recovery"),
-    #[cfg(feature = "v0_5")]
     ("Proposals", "/explorer/proposals"),
     ("Parameters", "/explorer/parameters"),
     ("API", "/explorer/api"),

@@ -1,32 +1,24 @@
 //! HTML building blocks that several pages share.
 
 pub(crate) mod account_header;
-#[cfg(feature = "v0_5")]
 pub(crate) mod actions;
 pub(crate) mod block_table;
-#[cfg(feature = "v0_5")]
 pub(crate) mod call_tree;
 pub(crate) mod charts;
 pub(crate) mod consent;
-#[cfg(feature = "v0_5")]
 pub(crate) mod contracts;
-#[cfg(feature = "v0_5")]
 pub(crate) mod decoded;
 pub(crate) mod error_page;
 pub(crate) mod formatting;
 pub(crate) mod forms;
 pub(crate) mod history_charts;
-#[cfg(feature = "v0_5")]
 pub(crate) mod holds;
 pub(crate) mod instructions_and_events;
 pub(crate) mod labels;
 pub(crate) mod layout;
 pub(crate) mod pager;
-#[cfg(feature = "v0_5")]
 pub(crate) mod private_data;
 pub(crate) mod steps;
-#[cfg(feature = "v0_5")]
 pub(crate) mod system_calls;
-#[cfg(feature = "v0_5")]
 pub(crate) mod tokens;
 pub(crate) mod transaction_table;

@@ -154,7 +154,6 @@ pub(crate) fn order_links<'a>(orders: impl IntoIterator<Item = (&'a str, String,
 }
 
 /// Links to both directions of a list that is sorted by time.
-#[cfg(feature = "v0_5")]
 pub(crate) fn time_order_links(path: &str, filters: &Filters) -> Markup {
     let url = |order| filters.without_cursor().with("order", order).url(path);
     let is_oldest_first = filters.is_oldest_first();

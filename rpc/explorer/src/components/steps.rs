@@ -10,7 +10,6 @@ use maud::{Markup, html};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
 };
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::Event;
@@ -82,14 +81,9 @@ impl<'a> Steps<'a> {
     }
 
     /// Returns the movements that the events of the transaction's receipt report, with the references that statements give them.
-    #[cfg_attr(
-        not(feature = "v0_5"),
-        expect(unused_mut, reason = "statements have references only with the feature")
-    )]
     pub(crate) fn moved(&self, events: &[Event]) -> Vec<Moved> {
         let movements = Movement::all_of(&self.body.instructions, events).into_iter();
         let mut all: Vec<_> = movements.map(|movement| Moved { movement, reference: None }).collect();
-        #[cfg(feature = "v0_5")]
         if !self.payments.is_empty() {
             let mut rest = all.iter_mut();
             for step in GrossStep::all_of(self.body, events) {
@@ -188,12 +182,8 @@ fn carried_for(body: &TransactionBody) -> Option<AccountId> {
     is_request.then_some(payer)
 }
 
-#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "deadlines need protocol version 3"))]
 const fn is_deadline(step: &Step) -> bool {
-    #[cfg(feature = "v0_5")]
-    return matches!(step.instruction, Instruction::RequireTimeBefore { .. });
-    #[cfg(not(feature = "v0_5"))]
-    false
+    matches!(step.instruction, Instruction::RequireTimeBefore { .. })
 }
 
 /// Returns the transfer, mint or burn that an instruction causes if it succeeds.

@@ -1,7 +1,6 @@
 //! The table that every list of transactions uses. It has one row for each amount that a transaction moves, and a
 //! further one for its actions, such as forced transfers and changes of holds.
 
-#[cfg(feature = "v0_5")]
 use crate::components::actions;
 use crate::components::formatting::{block_link, count, memo, moment, reference_line, short};
 use crate::components::instructions_and_events::{CONDITION, kind_of_type};
@@ -11,7 +10,6 @@ use crate::components::steps::{Moved, Steps};
 use maud::{Markup, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::IdempotencyKey;
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::instruction::{Instruction, Step};
@@ -42,7 +40,6 @@ pub(crate) struct Summary {
     /// The reference that is shown if there are no movements.
     first_reference: Option<IdempotencyKey>,
     documents: Vec<Digest>,
-    #[cfg(feature = "v0_5")]
     actions: Vec<Action>,
 }
 
@@ -70,7 +67,6 @@ impl Summary {
             movements: Vec::new(),
             first_reference: None,
             documents: steps.iter().filter_map(digest).collect(),
-            #[cfg(feature = "v0_5")]
             actions: Vec::new(),
         };
         if let Some(body) = transaction.body_without_chain() {
@@ -175,7 +171,6 @@ impl Summary {
     }
 
     /// Describes the transaction's actions. If some name the `viewpoint`, the others are left out.
-    #[cfg(feature = "v0_5")]
     fn actions(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Option<Markup> {
         let party = viewpoint.filter(|account| self.actions.iter().any(|action| action.names(*account)));
         let shown = self.actions.iter().filter(|action| party.is_none_or(|party| action.names(party)));
@@ -190,7 +185,6 @@ impl From<&TransactionAnswer> for Summary {
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
-        #[cfg(feature = "v0_5")]
         summary.actions.extend(answer.actions());
         if receipt.status != Outcome::Success {
             summary.documents.clear();
@@ -217,7 +211,6 @@ impl From<&TransactionRow> for Summary {
                 .collect(),
             first_reference: None,
             documents: row.documents.clone(),
-            #[cfg(feature = "v0_5")]
             actions: row.actions.clone(),
         }
     }
@@ -273,10 +266,7 @@ pub(crate) fn transactions(
     summaries: impl IntoIterator<Item = Summary>,
 ) -> Markup {
     let columns = if viewpoint.is_some() { COUNTERPARTY } else { PARTIES };
-    #[cfg(feature = "v0_5")]
     let actions_of = |summary: &Summary| summary.actions(labels, viewpoint);
-    #[cfg(not(feature = "v0_5"))]
-    let actions_of = |_: &Summary| None::<Markup>;
     html! {
         table.transactions {
             caption { (caption) }

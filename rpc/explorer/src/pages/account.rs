@@ -12,13 +12,11 @@ use crate::components::history_charts;
 use crate::components::instructions_and_events::{role_names, status_tag};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, fold, number, table, text};
-#[cfg(feature = "v0_5")]
 use crate::components::{contracts, formatting::full};
 use crate::context::{CHART_INTERVALS, Explorer};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
-#[cfg(feature = "v0_5")]
 use crate::pages::hold_list;
 use crate::pages::{shared_folder, transaction_list, verify};
 use crate::usual_asset::usual_asset;
@@ -58,13 +56,10 @@ pub(crate) async fn page(
     let query = format!("account = {address}");
     let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await?;
     let consent = Consent::read(explorer.reader(), address)?;
-    #[cfg(feature = "v0_5")]
     let holds = match filters.cursor() {
         Some(_) => html! {},
         None => hold_list::preview(&explorer, address).await,
     };
-    #[cfg(not(feature = "v0_5"))]
-    let holds = html! {};
     let assets = explorer.asset_ids().await;
     let labels = explorer.labels();
     let when = html! { (date_field(&filters, "at", "At the end of")) (text_field(&filters, "height", "Or after block", "Height")) };
@@ -168,10 +163,8 @@ async fn chart(
 }
 
 /// Links to an account's organisation. From protocol version 4, it also shows the account's consent.
-#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only version 4 shows the consent"))]
 fn organisation(labels: &Labels<'_>, account: &AccountView, consent: Option<Consent>) -> Markup {
     let Some(id) = account.organisation else { return html! { "none" } };
-    #[cfg(feature = "v0_5")]
     if let Some(consent) = consent.filter(|_| labels.has_system_contracts()) {
         return html! {
             (labels.organisation(id)) " "
@@ -195,7 +188,6 @@ fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option
         ("Next nonce", html! { (account.nonce) }),
         ("As of", as_of(answer.height)),
     ];
-    #[cfg(feature = "v0_5")]
     let rows: Vec<_> = contracts::account_facts(labels, address).into_iter().chain(rows).collect();
     let writes = Filters::default().with("query", format!("account = {address} AND type = 'data_put'"));
     html! {
@@ -208,9 +200,7 @@ fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option
     }
 }
 
-#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only contracts need a lookup"))]
 fn keys(labels: &Labels<'_>, account: &AccountView) -> Markup {
-    #[cfg(feature = "v0_5")]
     if let Some(hash) = contracts::code_hash(labels, account.address) {
         return html! { "none, because this is a contract. Its code has the hash " (full(&hash.to_string())) };
     } else if account.address.wallet_address().is_some() {

@@ -1,6 +1,5 @@
 //! The asset page, `/explorer/assets/{id}`, and the list of the asset's holders, `/explorer/assets/{id}/holders`.
 
-#[cfg(feature = "v0_5")]
 use crate::components::contracts;
 use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{as_of, decimal, full};
@@ -12,7 +11,6 @@ use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
 use crate::listing::{List, Sort};
-#[cfg(feature = "v0_5")]
 use crate::pages::asset_controls;
 use crate::pages::{transaction_list, verify};
 use axum::extract::State;
@@ -55,17 +53,13 @@ pub(crate) async fn holders(
     Ok(with_form("Holders", &header(&explorer, &answer, "Holders").await?, list))
 }
 
-#[cfg_attr(not(feature = "v0_5"), allow(clippy::unused_async, reason = "only the controls need a query"))]
 async fn header(
     explorer: &Explorer,
     answer: &StateAnswer<AssetView>,
     current: &str,
 ) -> Result<Markup, ExplorerError> {
     let asset = &answer.value;
-    #[cfg(feature = "v0_5")]
     let controls = asset_controls::section(explorer, asset.id).await?;
-    #[cfg(not(feature = "v0_5"))]
-    let controls: Option<Markup> = None;
     let labels = explorer.labels();
     let path = format!("/explorer/assets/{}", asset.id);
     let supply = html! {
@@ -86,7 +80,6 @@ async fn header(
         ("Properties", html! { (rules(asset.rules)) }),
         ("As of", as_of(answer.height)),
     ];
-    #[cfg(feature = "v0_5")]
     let rows: Vec<_> = contracts::asset_facts(&labels, asset.id).into_iter().chain(rows).collect();
     Ok(html! {
         h1 { "Asset · " bdi { (labels.asset_text(asset.id)) } }

@@ -2,24 +2,19 @@
 
 pub(crate) mod account;
 pub(crate) mod account_list;
-#[cfg(feature = "v0_5")]
 pub(crate) mod account_tokens;
 pub(crate) mod api_reference;
 pub(crate) mod asset;
-#[cfg(feature = "v0_5")]
 pub(crate) mod asset_controls;
 pub(crate) mod asset_list;
 pub(crate) mod block;
 pub(crate) mod block_list;
 pub(crate) mod consensus;
-#[cfg(feature = "v0_5")]
 pub(crate) mod contract;
 pub(crate) mod data_entry;
 pub(crate) mod data_list;
 pub(crate) mod epochs;
-#[cfg(feature = "v0_5")]
 pub(crate) mod hold;
-#[cfg(feature = "v0_5")]
 pub(crate) mod hold_list;
 pub(crate) mod mempool;
 pub(crate) mod network;
@@ -29,9 +24,7 @@ pub(crate) mod overview;
 pub(crate) mod own_accounts;
 pub(crate) mod parameters;
 pub(crate) mod previous_chain;
-#[cfg(feature = "v0_5")]
 pub(crate) mod private_data;
-#[cfg(feature = "v0_5")]
 pub(crate) mod proposals;
 pub(crate) mod recovery;
 pub(crate) mod search;

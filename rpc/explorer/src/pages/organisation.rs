@@ -45,10 +45,7 @@ pub(crate) async fn page(
     let activity = organisation_list::activity(&explorer, id, &filters, CHART_INTERVALS).await;
     let activity = activity.map(|series| html! { div.card #chart { (history_charts::activity(&series)) } });
     let accounts = account_list::list(&explorer, &path, &filters, Some(id)).await;
-    #[cfg(feature = "v0_5")]
     let private_data = crate::pages::private_data::organisation::sections(&explorer, id).await;
-    #[cfg(not(feature = "v0_5"))]
-    let private_data = html! {};
     let organisation = &answer.value;
     let rows = [
         ("Organisation id", full(&id.to_string())),

@@ -3,7 +3,6 @@
 //! They show only the results of API calls, which apply the limit. They must not read accounts or blocks from the ledger.
 
 use crate::components::account_header::account_header;
-#[cfg(feature = "v0_5")]
 use crate::components::actions;
 use crate::components::error_page::{PageError, notice, with_form};
 use crate::components::formatting::{full, moment};
@@ -87,10 +86,7 @@ fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Markup {
         @if let Some(error) = committed.receipt.error { span.bad { "✗ failed: " (error) } }
         @else { span.ok { "✓ success" } }
     };
-    #[cfg(feature = "v0_5")]
     let actions = actions::cell(labels, answer.actions().iter());
-    #[cfg(not(feature = "v0_5"))]
-    let actions = html! {};
     html! {
         h1 { "Transaction" }
         p.subtitle { (full(&committed.id.to_string())) }

@@ -25,10 +25,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
         [html! { code { (name) } }, html! { (value) }, html! { (what.replace('\n', " ")) }]
     };
     let columns = [text("Parameter"), number("Value"), text("Description")];
-    #[cfg(feature = "v0_5")]
     let settings = settings(&explorer).await?;
-    #[cfg(not(feature = "v0_5"))]
-    let settings = html! {};
     Ok(layout::page(
         "Parameters",
         &html! {
@@ -55,7 +52,6 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
 }
 
 /// Describes the contract settings, and the registry's settings from protocol version 4.
-#[cfg(feature = "v0_5")]
 async fn settings(explorer: &Explorer) -> Result<Markup, PageError> {
     use quorate_rpc_types::system_state::RegistrySettings;
     use quorate_types::contracts::{ESCROW, REGISTRY};

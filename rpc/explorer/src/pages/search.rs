@@ -99,7 +99,6 @@ pub(crate) async fn page(
 }
 
 /// Serves the paths with which wallets link to an explorer (EIP-3091), such as `/tx/{hash}`.
-#[cfg(feature = "v0_5")]
 pub(crate) async fn wallet_link(crate::extractors::Segment(text): crate::extractors::Segment) -> Redirect {
     Redirect::to(&crate::filters::Filters::default().with("q", text).url("/explorer/search"))
 }
@@ -120,7 +119,6 @@ fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Op
     if let Ok(height) = text.parse() {
         return Ok(reader.block(Height(height))?.map(|_| format!("blocks/{height}")));
     }
-    #[cfg(feature = "v0_5")]
     if let Some(place) = by_ethereum_form(reader, text)? {
         return Ok(Some(place));
     }
@@ -131,7 +129,6 @@ fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Op
 }
 
 /// Finds the owner of a `0x` address, or the transaction or block with a `0x` hash.
-#[cfg(feature = "v0_5")]
 fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, ExplorerError> {
     use quorate_rpc_types::contracts::{AnyAddress, EthereumAddressView};
     if let Ok(address) = text.parse() {
@@ -178,7 +175,6 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
         (StateKey::Account(AccountId(hash.0)), "accounts"),
         (StateKey::Asset(AssetId(hash.0)), "assets"),
         (StateKey::Organisation(OrganisationId(hash.0)), "organisations"),
-        #[cfg(feature = "v0_5")]
         (StateKey::Collection(quorate_types::CollectionId(hash.0)), "collections"),
     ];
     for (key, kind) in entries {
@@ -186,7 +182,6 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
             return Ok(Some(format!("{kind}/{hash}")));
         }
     }
-    #[cfg(feature = "v0_5")]
     {
         let id = quorate_types::Word(hash.0);
         if reader.at_tip(|state| state.judge(quorate_types::state::Hold::read(state, id)))?.is_some() {

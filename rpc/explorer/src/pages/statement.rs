@@ -4,7 +4,6 @@
 //! of one response of the API, so that a statement that fits in one response has its totals on every page.
 
 use crate::components::account_header::account_header;
-#[cfg(feature = "v0_5")]
 use crate::components::actions;
 use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{
@@ -293,10 +292,7 @@ fn movements(labels: &Labels<'_>, statement: &Statement, slice: &Slice<'_>) -> M
         ]
     };
     let row = |line: &Line| {
-        #[cfg(feature = "v0_5")]
         let actions = actions::cell(labels, line.actions.iter());
-        #[cfg(not(feature = "v0_5"))]
-        let actions = html! {};
         [
             html! { span.moment { (second(line.timestamp_ms)) } " " small.line { (transaction_link(line.transaction)) } },
             counterparty(labels, line),

@@ -9,13 +9,11 @@ use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::steps::Steps;
 use crate::components::transaction_table::movements;
-#[cfg(feature = "v0_5")]
 use crate::components::{actions, contracts, formatting::with_commands, private_data, tokens};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
-#[cfg(feature = "v0_5")]
 use crate::pages::contract::calls::with_calls;
 use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
@@ -29,7 +27,6 @@ pub(super) fn parse_id_or_hash(text: &str) -> Result<TransactionId, ExplorerErro
     parse_id("id", &text.strip_prefix("0x").map_or_else(|| text.to_owned(), str::to_ascii_lowercase))
 }
 
-#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only contract calls have options"))]
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
@@ -44,12 +41,9 @@ pub(crate) async fn page(
         }
     };
     let id = record.transaction.id();
-    #[cfg(feature = "v0_5")]
     let content =
         with_calls(&explorer, record, filters, move |labels, record| body(labels, record, at, block_link))
             .await?;
-    #[cfg(not(feature = "v0_5"))]
-    let content = body(&explorer.labels(), &record, at, block_link);
     Ok(layout::page(
         "Transaction",
         &html! {
@@ -73,14 +67,8 @@ pub(crate) fn body(
     let body = record.transaction.body();
     let steps = Steps::of(body);
     let moved = steps.moved(&record.receipt.events);
-    #[cfg(feature = "v0_5")]
     let transfers = tokens::transfers_section(labels, &record.receipt);
-    #[cfg(not(feature = "v0_5"))]
-    let transfers = html! {};
-    #[cfg(feature = "v0_5")]
     let actions = actions::section(labels, body.account, &record.receipt.events);
-    #[cfg(not(feature = "v0_5"))]
-    let actions = html! {};
     html! {
         (status(record, &steps))
         (actions)
@@ -116,9 +104,7 @@ fn status(record: &TransactionRecord, steps: &Steps<'_>) -> Markup {
 }
 
 /// Suggests the next step after an error, if there is a specific one.
-#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only private data has advice"))]
 fn advice(error: ExecutionError) -> Markup {
-    #[cfg(feature = "v0_5")]
     if let Some(advice) = private_data::advice(error) {
         return html! { p { (with_commands(advice)) } };
     }
@@ -149,7 +135,6 @@ fn origin(
     if let Some(sponsor) = body.sponsor.filter(|_| steps.carried_for.is_none()) {
         rows.push(("Quota sponsor", labels.account(sponsor)));
     }
-    #[cfg(feature = "v0_5")]
     rows.extend(contracts::transaction_facts(transaction));
     layout::facts(&rows)
 }

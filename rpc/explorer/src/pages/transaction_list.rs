@@ -57,10 +57,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     let assets = explorer.asset_ids().await;
     let is_filtered = filters.has_any(&FILTERS);
     let has_private_data = explorer.has_private_data();
-    #[cfg(feature = "v0_5")]
     let has_actions = explorer.labels().has_system_contracts();
-    #[cfg(not(feature = "v0_5"))]
-    let has_actions = false;
     let fields = html! {
         (text_field(&filters, "memo", "Memo", "Whole words"))
         (text_field(&filters, "reference", "Reference", "Exact text"))
@@ -120,7 +117,6 @@ pub(crate) async fn search(
     call.memo = filters.get("memo").map(str::to_owned);
     call.reference = filters.parse("reference")?;
     call.digest = filters.parse("digest")?;
-    #[cfg(feature = "v0_5")]
     {
         call.collection = filters.parse("collection")?;
         call.commitment = filters.parse("commitment")?;
@@ -134,13 +130,11 @@ pub(crate) async fn search(
     call.limit = Some(PER_PAGE);
     let mut page = explorer.call(&call).await?;
     page.items.iter_mut().for_each(|row| keep_matching_movements(&call, row));
-    #[cfg(feature = "v0_5")]
     page.items.iter_mut().for_each(|row| keep_matching_actions(&call, row));
     if let Some(account) = call.account.filter(|_| call.asset.is_some()) {
         // The API also returns batches in which the account takes part, but only others move the asset.
         let involves = |movement: &Movement| [movement.from, movement.to].contains(&Some(account));
         page.items.retain(|row| {
-            #[cfg(feature = "v0_5")]
             if row.actions.iter().any(|action| action.names(account)) {
                 return true;
             }
@@ -169,7 +163,6 @@ fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
 }
 
 /// Removes the actions that the visitor did not search for, as [`keep_matching_movements`] does.
-#[cfg(feature = "v0_5")]
 fn keep_matching_actions(call: &ListTransactions, row: &mut TransactionRow) {
     use quorate_rpc_types::movements::Action;
     let wanted = words(call.memo.as_deref().unwrap_or_default());

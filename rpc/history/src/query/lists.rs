@@ -9,9 +9,7 @@ use quorate_rpc_types::lists::{
     AccountRow, DataRow, HolderRow, ListAccounts, ListAssets, ListData, ListHolders, ListOrganisations,
     Order, Page,
 };
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::{ListPublishers, PUBLICATION_PREFIX, PublisherRow};
 use quorate_rpc_types::state::{After, Asset, AssetView, Organisation, OrganisationView, StateCall};
 use quorate_types::codec::Bytes;
@@ -190,7 +188,6 @@ impl Query<'_> {
     ///
     /// # Errors
     /// Fails like [`Self::list_assets`].
-    #[cfg(feature = "v0_5")]
     pub fn list_publishers(&self, call: &ListPublishers) -> Result<Page<PublisherRow>> {
         let hash = call.code_hash.to_string();
         let head = Bytes::new(format!("{PUBLICATION_PREFIX}{hash}").into_bytes()).unwrap_or_default();
@@ -210,7 +207,6 @@ impl Query<'_> {
     ///
     /// # Errors
     /// Fails like [`Self::list_assets`], or if the organisation does not exist.
-    #[cfg(feature = "v0_5")]
     pub fn list_collections(&self, call: &ListCollections) -> Result<Page<CollectionRow>> {
         use quorate_types::state::PrivateReader;
         let list = match call.member {

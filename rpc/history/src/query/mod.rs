@@ -1,12 +1,9 @@
 //! Queries of the index. They block on the disk, and each does a bounded amount of work.
 
-#[cfg(feature = "v0_5")]
 mod actions;
 mod blocks;
-#[cfg(feature = "v0_5")]
 mod legacy_hash;
 mod lists;
-#[cfg(feature = "v0_5")]
 mod log_blocks;
 mod past_state;
 mod search;
@@ -14,7 +11,6 @@ mod series;
 mod statement;
 mod statement_proof;
 
-#[cfg(feature = "v0_5")]
 pub use log_blocks::LogBlocks;
 pub use past_state::PastState;
 

@@ -8,12 +8,10 @@ use crate::store::Store;
 use crate::terms::{Postings, Term, TermFinder, words};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::lists::{ListTransactions, Order, Page};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::Cursor;
 use quorate_types::AccountId;
-#[cfg(feature = "v0_5")]
 use quorate_types::contracts::account_address;
 use std::sync::Arc;
 use std::time::Instant;
@@ -45,35 +43,19 @@ impl<'a> Filter<'a> {
         terms.extend(call.receiver.map(Term::receiver));
         terms.extend(call.digest.map(Term::document));
         terms.extend(call.reference.as_ref().map(Term::reference));
-        #[cfg(feature = "v0_5")]
         terms.extend(call.token_holder.map(Term::token_holder));
-        #[cfg(feature = "v0_5")]
         match (call.contract, call.topic) {
             (Some(address), Some(topic)) => terms.push(Term::log(address, topic)),
             (None, Some(_)) => return Err(HistoryError::Invalid("topic also needs contract".to_owned())),
             (address, None) => terms.extend(address.map(Term::contract)),
         }
-        #[cfg(feature = "v0_5")]
         terms.extend(
             call.collection.map(Term::collection).into_iter().chain(call.commitment.map(Term::record)),
         );
-        #[cfg(feature = "v0_5")]
         terms.extend(call.action.map(Term::action).into_iter().chain(call.hold.map(Term::hold)));
         let mut groups: Vec<_> = terms.into_iter().map(|term| vec![term]).collect();
-        groups.extend(call.account.map(|id| {
-            vec![
-                Term::account(id),
-                #[cfg(feature = "v0_5")]
-                Term::party(account_address(id)),
-            ]
-        }));
-        groups.extend(call.asset.map(|id| {
-            vec![
-                Term::asset(id),
-                #[cfg(feature = "v0_5")]
-                Term::token(Action::token_of(id)),
-            ]
-        }));
+        groups.extend(call.account.map(|id| vec![Term::account(id), Term::party(account_address(id))]));
+        groups.extend(call.asset.map(|id| vec![Term::asset(id), Term::token(Action::token_of(id))]));
         Ok(Self { call, words, groups })
     }
 
@@ -82,11 +64,9 @@ impl<'a> Filter<'a> {
     /// and an asset must belong to the same action.
     fn accepts(&self, row: &TransactionRow) -> bool {
         let call = self.call;
-        #[cfg(feature = "v0_5")]
         if self.needs_action() && !row.actions.iter().any(|action| self.is_wanted(action)) {
             return false;
         }
-        #[cfg(feature = "v0_5")]
         if call.memo.is_some() && row.actions.iter().any(|action| self.has_reason(action)) {
             return true;
         }
@@ -100,12 +80,10 @@ impl<'a> Filter<'a> {
         (call.receiver.is_none() && call.memo.is_none()) || row.movements.iter().any(matches)
     }
 
-    #[cfg(feature = "v0_5")]
     const fn needs_action(&self) -> bool {
         self.call.action.is_some() || self.call.hold.is_some()
     }
 
-    #[cfg(feature = "v0_5")]
     fn is_wanted(&self, action: &Action) -> bool {
         self.call.action.is_none_or(|kind| kind == action.kind)
             && self.call.hold.is_none_or(|hold| Some(hold) == action.hold)
@@ -113,7 +91,6 @@ impl<'a> Filter<'a> {
     }
 
     /// Returns whether an action is a forced transfer that matches, with its reason in place of a memo.
-    #[cfg(feature = "v0_5")]
     fn has_reason(&self, action: &Action) -> bool {
         let reason = words(action.reason.as_deref().unwrap_or_default().as_bytes());
         let [from, to] = [action.from, action.to].map(|party| party.map(|party| party.ethereum_address));
@@ -126,7 +103,6 @@ impl<'a> Filter<'a> {
     /// Returns an account whose entries in the ledger's index a search can follow. That index lacks the transactions that name
     /// an account only in an action.
     fn account(&self) -> Option<AccountId> {
-        #[cfg(feature = "v0_5")]
         if self.needs_action() {
             return self.call.sender.or(self.call.receiver);
         }
@@ -270,7 +246,6 @@ impl Query<'_> {
                 }
                 Step::Found(row) => {
                     movements += row.movements.len();
-                    #[cfg(feature = "v0_5")]
                     let row = self.identified(row).inspect(|row| movements += row.actions.len())?;
                     page.items.push(row);
                     position = position.step(reverse);

@@ -5,14 +5,12 @@ use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged, short_hash};
 use crate::rows;
 use crate::terms::{Postings, Term};
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::statement::{
     BalanceAt, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, balance_of,
 };
 use quorate_types::codec::{decode, encode};
 use quorate_types::{Amount, AssetId, Height};
-#[cfg(feature = "v0_5")]
 use quorate_types::{contracts::ESCROW, contracts::account_address, state::ContractReader};
 
 /// A page of an account statement ends early once it has this many movements (debits and credits) and actions,
@@ -50,10 +48,8 @@ impl Progress {
 }
 
 /// Returns the search terms of the transactions that have a line in a statement.
-#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no gross lines"))]
 pub(super) fn terms_of(statement: &Statement, gross: bool) -> Vec<Term> {
     let holding = Term::holding(statement.account, statement.asset);
-    #[cfg(feature = "v0_5")]
     if gross {
         let (token, holder) = (Action::token_of(statement.asset), account_address(statement.account));
         return vec![holding, Term::call_transfer(token, holder)];
@@ -112,11 +108,9 @@ impl Query<'_> {
         let resumed = call.cursor.as_ref().map(|cursor| Progress::from_cursor(cursor, call)).transpose()?;
         let mut statement =
             self.balances(call, resumed.map(|progress| (progress.closing, progress.period_ended)))?;
-        #[cfg(feature = "v0_5")]
         if self.state_at(statement.closing.height)?.code_hash(ESCROW)?.is_some() {
             statement.lists_actions = true;
         }
-        #[cfg(feature = "v0_5")]
         if call.gross {
             statement.start_gross();
         }
@@ -131,24 +125,17 @@ impl Query<'_> {
         let mut postings: Vec<_> = terms_of(&statement, call.gross).into_iter().map(list).collect();
         let mut next = seek_any(&mut postings, Position::new(progress.next.0, progress.next.1))?;
         let mut balance = Some(progress.balance);
-        #[cfg_attr(not(feature = "v0_5"), allow(unused_mut, reason = "only actions take room"))]
         let mut room = PAGE_MOVEMENTS;
         for _ in 0..limit {
             let Some(position) = next.filter(|_| statement.movements.len() < room) else { break };
             let entry = rows::entry(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
-            #[cfg_attr(
-                not(feature = "v0_5"),
-                allow(clippy::match_single_binding, reason = "there are no gross lines")
-            )]
             let after = match balance {
-                #[cfg(feature = "v0_5")]
                 Some(before) if call.gross => {
                     self.append_gross(&mut statement, &entry.row, &entry.steps, before)?
                 }
                 _ => balance.and_then(|before| statement.append(&entry.row, before)),
             };
             balance = after;
-            #[cfg(feature = "v0_5")]
             for action in self.actions_for(&statement, entry.row)? {
                 statement.add_action(position.height(), position.index(), action);
                 room = room.saturating_sub(1);

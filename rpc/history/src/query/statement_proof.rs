@@ -7,7 +7,6 @@ use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
 use quorate_ledger::MerklePaths;
 use quorate_rpc_types::Time;
-#[cfg(feature = "v0_5")]
 use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::statement::{
@@ -30,7 +29,6 @@ const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
 /// The SDKs extend their own time limit by as much.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 /// The first protocol version that has contracts.
-#[cfg(feature = "v0_5")]
 const CONTRACTS_VERSION: u16 = 3;
 
 impl Query<'_> {
@@ -76,7 +74,7 @@ impl Query<'_> {
             return Err(HistoryError::Pruned { first: first.next(), last: self.reader.tip().height });
         }
         let mut evidence = Evidence::default();
-        evidence.gross = call.gross && cfg!(feature = "v0_5");
+        evidence.gross = call.gross;
         evidence.opening = self.boundary(&statement, statement.opening.height, false)?;
         evidence.closing = self.boundary(&statement, statement.closing.height, evidence.gross)?;
         let latest = evidence.latest().cloned().ok_or_else(|| self.pruned(None))?;
@@ -89,7 +87,6 @@ impl Query<'_> {
     }
 
     /// Proves the state at `height`. `with_links` adds the entries that show whether contract calls can move the balance.
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no links"))]
     fn boundary(&self, statement: &Statement, height: Height, with_links: bool) -> Result<Boundary> {
         let state = self.state_at(height)?;
         state.get(&StateKey::Account(statement.account))?;
@@ -108,7 +105,6 @@ impl Query<'_> {
         };
         Counters::read(&state, statement.account, boundary.version())?;
         // Verifiers that know only earlier protocol versions cannot read the key of a link.
-        #[cfg(feature = "v0_5")]
         if with_links && boundary.version() >= CONTRACTS_VERSION {
             statement.is_open_to_calls(&state)?;
         }
@@ -150,7 +146,6 @@ impl Query<'_> {
         let deadline = Instant::now() + EVIDENCE_TIME;
         let mut balance = statement.opening.balance;
         let mut blocks = Vec::new();
-        #[cfg_attr(not(feature = "v0_5"), allow(unused_mut, reason = "only actions have parties"))]
         let mut parties = BTreeSet::<AccountId>::new();
         let mut bytes = 0;
         for positions in
@@ -166,7 +161,6 @@ impl Query<'_> {
                 let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
                 let row =
                     TransactionRow::new(&committed.block.header, position.index(), transaction, receipt);
-                #[cfg(feature = "v0_5")]
                 if gross {
                     let steps = GrossStep::all_of(transaction.body(), &receipt.events);
                     parties.extend(self.call_parties(statement, &row, &steps, balance)?);
@@ -175,7 +169,6 @@ impl Query<'_> {
                 bytes += transaction.bytes().len();
                 bytes +=
                     encode(&(receipt, &proof.transaction_path, &proof.receipt_path, &row.movements)).len();
-                #[cfg(feature = "v0_5")]
                 for action in self.actions_for(statement, row)? {
                     let native = action.parties().filter(|party| party.ethereum_address.is_reserved());
                     parties.extend(native.filter_map(|party| party.account));

@@ -7,7 +7,6 @@ mod chain;
 mod formats;
 mod lifecycle;
 mod limits;
-#[cfg(feature = "v0_5")]
 mod logs;
 mod model;
 mod statements;

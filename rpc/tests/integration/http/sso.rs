@@ -37,7 +37,6 @@ impl Bank {
             provider.publish(&[&key]);
         }
         let clerk = json!({ "when": { "roles": "clerk" }, "read": true });
-        #[cfg(feature = "v0_5")]
         let clerk = with(clerk, &json!({ "private": { "collections": ["all"], "rights": ["read"] } }));
         let settings = json!({
             "issuer": provider.issuer,
@@ -240,7 +239,6 @@ fn a_login_is_bound_to_its_browser_and_returns_only_to_the_explorer() {
     }
 }
 
-#[cfg(feature = "v0_5")]
 #[test]
 fn a_jwt_can_use_private_data_but_a_cookie_cannot() {
     let bank = Bank::start(true);

@@ -100,7 +100,6 @@ impl BlockCall for Tx {
         };
         let found = one.transaction.0.id();
         let is_requested = found == self.id;
-        #[cfg(feature = "v0_5")]
         let is_requested = is_requested
             || one
                 .transaction

@@ -2,7 +2,6 @@
 //! statement.
 
 use quorate_types::AccountId;
-#[cfg(feature = "v0_5")]
 use quorate_types::state::ContractReader;
 use quorate_types::state::{StateError, StateReader};
 
@@ -25,13 +24,12 @@ impl Counters {
     /// [`Boundary::version`](super::Boundary::version) for that state.
     ///
     /// # Errors
-    /// Fails if the state cannot be read, or if `version` needs the feature `v0_5` and this build lacks it.
+    /// Fails if the state cannot be read.
     pub fn read(state: &impl StateReader, account: AccountId, version: u16) -> Result<Self, StateError> {
         let sent = state.account_entry(account)?.map_or(0, |account| account.nonce.0);
         if version < COUNTING_VERSION {
             return Ok(Self { sent, debited_by_others: 0 });
         }
-        #[cfg(feature = "v0_5")]
         {
             // A contract sends no transactions. Its nonce counts the contracts that it has created.
             let code =
@@ -39,7 +37,5 @@ impl Counters {
             let sent = if code.is_some() { 0 } else { sent };
             Ok(Self { sent, debited_by_others: state.debits_by_others(account)? })
         }
-        #[cfg(not(feature = "v0_5"))]
-        Err(StateError::Store(format!("statements of protocol version {version} need the feature v0_5")))
     }
 }

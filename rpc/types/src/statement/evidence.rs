@@ -5,7 +5,6 @@
 //! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce. From
 //! protocol version 3, an omitted debit in another account's transaction shows in a second counter.
 
-#[cfg(feature = "v0_5")]
 mod details;
 
 use super::counters::{COUNTING_VERSION, Counters};
@@ -168,7 +167,6 @@ impl Evidence {
             self.opening.next.as_ref().is_some_and(|first| first.header.version >= COUNTING_VERSION);
         let mut limits = statement.unproven();
         limits.retain(|limit| !is_counted || *limit != UNCOUNTED_DEBITS);
-        #[cfg(feature = "v0_5")]
         limits.extend(details::unproven(self, statement));
         limits
     }
@@ -214,13 +212,10 @@ impl Evidence {
         Ok(statement)
     }
 
-    /// Adds the gross lines and the actions of the proven transactions to the result of [`Self::verify`]. Without the feature
-    /// `v0_5`, it adds nothing.
+    /// Adds the gross lines and the actions of the proven transactions to the result of [`Self::verify`].
     ///
     /// A response with a proof has neither, because the verifiers of release 0.5.0 would reject it.
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no details"))]
     pub fn add_details(&self, statement: &mut Statement) {
-        #[cfg(feature = "v0_5")]
         details::add(self, statement);
     }
 
@@ -249,7 +244,6 @@ impl Evidence {
                 previous = position;
                 let row = TransactionRow::new(&block.header, position.1, &one.transaction.0, &one.receipt.0);
                 counted.sent += u64::from(row.sender == statement.account);
-                #[cfg(feature = "v0_5")]
                 if block.header.version >= COUNTING_VERSION {
                     let debited =
                         quorate_types::receipt::debited_by_others(row.sender, &one.receipt.0.events);

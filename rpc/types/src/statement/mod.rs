@@ -6,7 +6,6 @@
 mod counters;
 mod csv;
 mod evidence;
-#[cfg(feature = "v0_5")]
 mod gross;
 
 pub use counters::Counters;
@@ -16,7 +15,6 @@ pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
 use crate::address::visible;
 use crate::call::call;
 use crate::error::RpcError;
-#[cfg(feature = "v0_5")]
 use crate::movements::Action;
 use crate::movements::{Movement, TransactionRow};
 use crate::time::Time;
@@ -176,7 +174,6 @@ pub struct Line {
     pub reference: Option<String>,
     /// The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect, their
     /// amounts can differ from it. The field is omitted if there are none.
-    #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<Action>,
 }
@@ -212,12 +209,8 @@ impl Line {
 
     /// Describes the movement's actions in one line, with control characters escaped. The line is empty if there are none.
     #[must_use]
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only actions have amounts"))]
     pub fn details(&self, decimals: u8) -> String {
-        #[cfg(feature = "v0_5")]
-        return self.actions.iter().map(|one| one.describe(Some(decimals))).collect::<Vec<_>>().join(" | ");
-        #[cfg(not(feature = "v0_5"))]
-        String::new()
+        self.actions.iter().map(|one| one.describe(Some(decimals))).collect::<Vec<_>>().join(" | ")
     }
 }
 
@@ -280,7 +273,6 @@ impl Statement {
 
     /// Adds an action of the transaction at `height` and `index` to the movement that fits it best, if the action changed this
     /// statement's balance. Call it after [`Self::append`].
-    #[cfg(feature = "v0_5")]
     pub fn add_action(&mut self, height: Height, index: u32, action: Action) {
         let [debited, credited] = action.debited_and_credited();
         let credit = credited == Some(self.account);

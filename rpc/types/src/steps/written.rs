@@ -162,7 +162,6 @@ mod tests {
         assert_eq!((&read[2]["memo"], warnings), (&json!("37"), vec![]));
     }
 
-    #[cfg(feature = "v0_5")]
     #[test]
     fn the_value_of_a_contract_call_is_of_the_native_asset() {
         let call = |value| json!([{ "type": "call_contract", "address": format!("0x{}", "11".repeat(20)), "value": value }]);

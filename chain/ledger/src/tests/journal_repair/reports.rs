@@ -2,7 +2,6 @@
 
 use super::*;
 
-#[cfg(feature = "v0_5")]
 #[test]
 fn verify_does_not_call_a_missing_first_segment_pruned() {
     let mut node = Node::new(3, false);
@@ -67,7 +66,6 @@ fn the_obstacle_of_a_pruned_segment_is_not_reported_for_other_damage() {
     assert_eq!((damage.segments, damage.obstacle), (1, None));
 }
 
-#[cfg(feature = "v0_5")]
 #[test]
 fn damage_that_only_the_compression_meets_is_reported() {
     let mut node = Node::new(3, false);

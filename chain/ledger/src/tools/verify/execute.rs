@@ -10,13 +10,10 @@ use crate::snapshot::Shelf;
 use crate::tools::backup::{BackupError, plant};
 use crate::writer::Opened;
 use quorate_types::block::Block;
-#[cfg(feature = "v0_5")]
 use quorate_types::contracts::SERVICE;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
-#[cfg(feature = "v0_5")]
 use quorate_types::service::ServiceId;
-#[cfg(feature = "v0_5")]
 use quorate_types::transaction::Transaction;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -102,7 +99,6 @@ impl Execution {
                 self.stopped = true;
                 let problem =
                     format!("executing the block again failed: {error}. No later block was executed");
-                #[cfg(feature = "v0_5")]
                 if let (LedgerError::Diverged { .. }, Ok(Some(id))) =
                     (error, ServiceId::of_chain(&opened.reader))
                     && block.transactions.iter().any(calls_service)
@@ -120,7 +116,6 @@ impl Execution {
 }
 
 /// Checks whether a transaction has an operation of the chain's service.
-#[cfg(feature = "v0_5")]
 fn calls_service(transaction: &Transaction) -> bool {
     transaction.body().instructions.iter().any(|step| step.instruction.called_address() == Some(SERVICE))
 }
@@ -131,7 +126,6 @@ pub(super) fn scratch(directory: &Path) -> PathBuf {
     directory.join("verify-scratch")
 }
 
-#[cfg(feature = "v0_5")]
 #[cfg(test)]
 mod tests {
     use super::*;
