@@ -31,8 +31,12 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 
 /// Requests one page of many. It waits and retries if the node asks for that, so that a long download survives a rate limit.
 pub fn fetch<T: DeserializeOwned>(client: &Client, method: &str, params: &Value) -> Result<T, Error> {
+    retry(|| client.call(method, params))
+}
+
+fn retry<T>(request: impl Fn() -> Result<T, ClientError>) -> Result<T, Error> {
     for _ in 1..ATTEMPTS {
-        match client.call(method, params) {
+        match request() {
             Err(ClientError::Rpc(error))
                 if matches!(error.reason(), "busy" | "rate_limited" | "vault_catching_up") =>
             {
@@ -41,12 +45,12 @@ pub fn fetch<T: DeserializeOwned>(client: &Client, method: &str, params: &Value)
             answer => return Ok(answer?),
         }
     }
-    Ok(client.call(method, params)?)
+    Ok(request()?)
 }
 
 /// Makes a typed call as [`fetch`] does.
 pub fn ask<C: Call>(client: &Client, call: &C) -> Result<C::Answer, Error> {
-    fetch(client, C::METHOD, &json!(call))
+    retry(|| client.ask(call))
 }
 
 /// Returns the error for a response that no correct node sends.

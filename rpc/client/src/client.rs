@@ -6,11 +6,12 @@ use quorate_rpc_types::block::{Block, BlockAnswer, BlockView, CommittedView, Tra
 use quorate_rpc_types::node::{Health, HealthOf, Status, StatusOf};
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::submit::SubmittedView;
-use quorate_rpc_types::{RpcError, VALUES_MAX, fits};
+use quorate_rpc_types::{Call, RpcError, VALUES_MAX, fits};
 use quorate_system::resolver::CachingResolver;
 use quorate_types::{AccountId, Height, Transaction, TransactionId};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::io::{BufReader, Read};
 use std::time::Duration;
@@ -43,8 +44,8 @@ pub struct Client {
 }
 
 #[derive(Deserialize)]
-struct Answer<T> {
-    result: Option<T>,
+struct Answer {
+    result: Option<Box<RawValue>>,
     error: Option<RpcError>,
 }
 
@@ -160,18 +161,39 @@ impl Client {
     /// Returns [`ClientError::Unreachable`] if the connection fails or times out, [`ClientError::Rpc`] if the node
     /// returns an error, and [`ClientError::NotANode`] if the response cannot be decoded as a `T`.
     pub fn call<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, ClientError> {
+        let (status, result) = self.send(method, params)?;
+        serde_json::from_slice(result.get().as_bytes())
+            .map_err(|error| self.malformed(method, status, &error))
+    }
+
+    /// Calls the API method that belongs to the request's type, and returns its typed response without verifying it.
+    ///
+    /// The request types are in the [`types`](crate::types) module.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::call`].
+    pub fn ask<C: Call>(&self, call: &C) -> Result<C::Answer, ClientError> {
+        let (status, result) = self.send(C::METHOD, &json!(call))?;
+        C::decode_answer(result.get().as_bytes()).map_err(|error| self.malformed(C::METHOD, status, &error))
+    }
+
+    fn malformed(&self, method: &str, status: u16, error: &serde_json::Error) -> ClientError {
+        // Serde's messages repeat the input, which may be the contents of a private record.
+        let is_private = method.starts_with("private_") && error.is_data();
+        let what =
+            if is_private { "the response has an unexpected form".to_owned() } else { error.to_string() };
+        self.not_a_node(status, what)
+    }
+
+    /// Sends a JSON-RPC request, and returns the HTTP status and the unparsed result.
+    fn send(&self, method: &str, params: &Value) -> Result<(u16, Box<RawValue>), ClientError> {
         let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
         let (status, body) = self.read(self.authorised(self.agent.post(&self.url)).send_json(&request))?;
-        let answer: Answer<T> = serde_json::from_slice(&body).map_err(|error| {
-            // Serde's messages repeat the input, which may be the contents of a private record.
-            let is_private = method.starts_with("private_") && error.is_data();
-            let what =
-                if is_private { "the response has an unexpected form".to_owned() } else { error.to_string() };
-            self.not_a_node(status, what)
-        })?;
+        let answer: Answer =
+            serde_json::from_slice(&body).map_err(|error| self.malformed(method, status, &error))?;
         match (answer.result, answer.error) {
             (_, Some(error)) => Err(error.into()),
-            (Some(result), None) => Ok(result),
+            (Some(result), None) => Ok((status, result)),
             (None, None) => {
                 Err(self
                     .not_a_node(status, "the JSON-RPC response has neither a result nor an error".to_owned()))

@@ -6,7 +6,7 @@ use crate::trust_file::TrustFile;
 use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::proven::{Verified, check_block, check_state};
 use quorate_rpc_types::state::StateCall;
-use quorate_rpc_types::{At, Call, Unproven};
+use quorate_rpc_types::{At, Unproven};
 use quorate_types::proof::{LightClient, Proof, ProofError};
 use quorate_types::{CertifiedHeader, Epoch};
 
@@ -187,17 +187,5 @@ impl VerifyingClient {
             from = ends.last()?.last.header.epoch.next();
         }
         None
-    }
-}
-
-impl Client {
-    /// Calls the API method that belongs to the request's type, and returns its typed response without verifying it.
-    ///
-    /// The request types are in the [`types`](crate::types) module.
-    ///
-    /// # Errors
-    /// Fails in the same cases as [`Self::call`].
-    pub fn ask<C: Call>(&self, call: &C) -> Result<C::Answer, ClientError> {
-        self.call(C::METHOD, &serde_json::json!(call))
     }
 }

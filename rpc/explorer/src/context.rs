@@ -88,7 +88,7 @@ impl Explorer {
         &self,
         params: serde_json::Value,
     ) -> Result<C::Answer, ExplorerError> {
-        serde_json::from_str(&self.backend.query(C::METHOD, params).await?).map_err(unconvertible::<C>)
+        C::decode_answer(self.backend.query(C::METHOD, params).await?.as_bytes()).map_err(unconvertible::<C>)
     }
 
     /// Runs an API method whose response can have megabytes, and parses that on a blocking thread.
@@ -98,7 +98,7 @@ impl Explorer {
     ) -> Result<C::Answer, ExplorerError> {
         let params = serde_json::to_value(call).map_err(unconvertible::<C>)?;
         let json = self.backend.query(C::METHOD, params).await?;
-        self.read(move |_| serde_json::from_str(&json).map_err(unconvertible::<C>)).await
+        self.read(move |_| C::decode_answer(json.as_bytes()).map_err(unconvertible::<C>)).await
     }
 
     /// Returns all assets for a menu, or `None` if the node cannot list them on one page.

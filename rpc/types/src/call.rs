@@ -13,6 +13,14 @@ pub trait Call: Serialize + DeserializeOwned {
     const METHOD: &'static str;
     /// The type of the method's response.
     type Answer: Serialize + DeserializeOwned;
+
+    /// Parses the JSON text of the method's response.
+    ///
+    /// # Errors
+    /// Fails if the text is not a response of this method.
+    fn decode_answer(json: &[u8]) -> serde_json::Result<Self::Answer> {
+        serde_json::from_slice(json)
+    }
 }
 
 /// Defines the request struct of an API method and implements [`Call`] for it. The struct rejects unknown
@@ -28,6 +36,11 @@ macro_rules! call {
         impl $crate::call::Call for $name {
             const METHOD: &'static str = $method;
             type Answer = $answer;
+
+            // Each calling crate would compile its own copy of the default implementation.
+            fn decode_answer(json: &[u8]) -> serde_json::Result<$answer> {
+                serde_json::from_slice(json)
+            }
         }
     };
 }
