@@ -4,6 +4,8 @@
 set -eu
 cd "$(dirname "$0")"
 
+cargo run --quiet --locked --package quorate-rpc-types --features schema --bin schemas > schemas.json.new
+mv schemas.json.new ../types/schemas.json
 cargo run --quiet --locked --package quorate-rpc --example tables openapi > openapi.json.new
 mv openapi.json.new openapi.json
 python3 -B generator/main.py

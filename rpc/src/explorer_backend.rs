@@ -50,7 +50,7 @@ pub(crate) fn routes(
     before: Option<Arc<Before>>,
 ) -> Router<Api> {
     let describe = |call: &Arc<Entry>| {
-        let (params, answer) = (call.params.as_value().clone(), call.answer.as_value().clone());
+        let (params, answer) = (call.schemas.params.clone(), call.schemas.answer.clone());
         CallDescription::new(call.method, call.path, call.posted, params, answer)
     };
     let mut config = ExplorerConfig::default();
@@ -62,7 +62,7 @@ pub(crate) fn routes(
         .as_ref()
         .map(|old| PreviousChain::new(old.name.clone(), old.last, old.is_complete).imported(old.is_import));
     config.calls = calls.entries.values().map(describe).collect();
-    config.schemas = calls.schemas.clone();
+    config.schemas = quorate_rpc_types::schemas::SCHEMAS.named.clone();
     config.commit_timeout = api.commit_timeout;
     config.search_time = SEARCH_TIME_MAX;
     config.first_page_search_time = PAGE_TIME_MAX;
@@ -164,8 +164,7 @@ impl Backend for ApiBackend {
         Box::pin(async move {
             let entry = self.calls.entries.get(method).filter(|entry| entry.scope == Scope::Read);
             let entry = entry.ok_or_else(|| ExplorerError::UnknownPage(format!("method {method:?}")))?;
-            let answer = entry.run(self.api.clone(), Params::Text(&params.to_string()));
-            match answer.await {
+            match entry.run(self.api.clone(), Params::Text(&params.to_string())).await {
                 Ok(answer) => Ok(answer.get().to_owned()),
                 Err(error) => Err(self.with_earliest_time(error).await),
             }

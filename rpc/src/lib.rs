@@ -89,6 +89,7 @@ mod time_limit;
 mod tls;
 mod tokens;
 mod trace_source;
+mod typed_handler;
 mod vault_access;
 mod view;
 mod websocket;

@@ -4,8 +4,7 @@
 use crate::errors::ErrorKind;
 use crate::permission::Scope;
 use crate::route_table::{Calls, Entry};
-use crate::schemas::{for_generators, reference, simplify, type_name};
-use schemars::Schema;
+use crate::schemas::{for_generators, named_schemas, reference, simplify, type_name};
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value, json};
 use std::fmt::Write;
@@ -40,7 +39,7 @@ fn info(version: &str, license: Value) -> Value {
     })
 }
 
-fn description(schema: &Schema) -> String {
+fn description(schema: &Value) -> String {
     let text = schema.get("description").and_then(Value::as_str).unwrap_or_default();
     text.replace('\n', " ")
 }
@@ -84,10 +83,10 @@ fn open_rpc(calls: &Calls, version: &str) -> Value {
         let param = |(name, schema): (&String, &Value)| json!({ "name": name, "required": entry.is_required(name), "schema": schema });
         json!({
             "name": entry.method,
-            "summary": description(&entry.params),
+            "summary": description(&entry.schemas.params),
             "paramStructure": "either",
             "params": entry.parameters().map(param).collect::<Vec<_>>(),
-            "result": { "name": "result", "schema": entry.answer }
+            "result": { "name": "result", "schema": entry.schemas.answer }
         })
     };
     let methods: Vec<_> = calls.entries.values().map(|entry| method(entry)).collect();
@@ -95,7 +94,7 @@ fn open_rpc(calls: &Calls, version: &str) -> Value {
         "openrpc": "1.3.2",
         "info": info(version, json!({ "name": "Apache-2.0", "url": "https://www.apache.org/licenses/LICENSE-2.0" })),
         "methods": methods,
-        "components": { "schemas": calls.schemas }
+        "components": { "schemas": named_schemas() }
     })
 }
 
@@ -110,10 +109,11 @@ fn responses(content: &Value) -> Value {
 /// Describes a call. The schema of a request body is added to `schemas`.
 fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
     let in_path = |name: &str| entry.path.contains(&format!("{{{name}}}"));
-    let answer = if entry.method == "genesis" { reference("GenesisDocument") } else { json!(entry.answer) };
+    let answer =
+        if entry.method == "genesis" { reference("GenesisDocument") } else { json!(entry.schemas.answer) };
     let mut operation = json!({
         "operationId": entry.method,
-        "summary": description(&entry.params),
+        "summary": description(&entry.schemas.params),
         "tags": [if entry.scope == Scope::Submit { "submit" } else { "read" }],
         "responses": responses(&json!({ "application/json": { "schema": answer } }))
     });
@@ -126,7 +126,7 @@ fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
                             instead send its raw bytes as `application/octet-stream`.",
             "content": { "application/json": { "schema": reference(&name) } }
         });
-        let mut request = json!(entry.params);
+        let mut request = json!(entry.schemas.params);
         if let Some(signatures) = request.pointer_mut("/properties/signatures/items") {
             schemas
                 .insert("KeySignature".to_owned(), std::mem::replace(signatures, reference("KeySignature")));
@@ -241,7 +241,8 @@ fn statement_downloads(paths: &mut Map<String, Value>) {
 }
 
 fn open_api(calls: &Calls, version: &str) -> Value {
-    let (mut paths, mut schemas) = (Map::new(), calls.schemas.clone());
+    let mut paths = Map::new();
+    let mut schemas = named_schemas();
     for entry in calls.entries.values() {
         let path = paths.entry(format!("/v1{}", entry.path)).or_insert_with(|| json!({}));
         path[if entry.posted { "post" } else { "get" }] = operation(entry, &mut schemas);
@@ -277,7 +278,7 @@ pub fn call_table() -> String {
             if entry.is_required(name) { format!("`{name}`") } else { format!("`{name}`?") }
         };
         let parameters: Vec<_> = entry.parameters().map(parameter).collect();
-        let (verb, what) = (if entry.posted { "POST" } else { "GET" }, description(&entry.params));
+        let (verb, what) = (if entry.posted { "POST" } else { "GET" }, description(&entry.schemas.params));
         // Writing into a String cannot fail.
         let _ = writeln!(
             table,

@@ -2,7 +2,6 @@
 //! or an unknown name from the request.
 
 use crate::errors::ApiError;
-use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
@@ -17,15 +16,16 @@ const FIXED_MESSAGES: [&str; 7] = [
     "a record can have at most ",
 ];
 
-/// Parses JSON parameters. `is_parameter` recognises the names that the method defines.
-pub(crate) fn parse<C: DeserializeOwned>(
+/// Parses JSON parameters with `decode`. `is_parameter` recognises the names that the method defines.
+pub(crate) fn parse<T>(
     text: &str,
     is_parameter: impl Fn(&str) -> bool,
-) -> Result<C, ApiError> {
+    decode: impl FnOnce(&str) -> serde_json::Result<T>,
+) -> Result<T, ApiError> {
     if !quorate_rpc_types::fits(text.as_bytes()) {
         return Err(ApiError::BadParameters("the parameters have too many JSON values".to_owned()));
     }
-    serde_json::from_str(text).map_err(|error| {
+    decode(text).map_err(|error| {
         let place = parameter_at(text, &error).filter(|name| is_parameter(name));
         let place = place.map_or_else(|| "parameters".to_owned(), |name| format!("parameter `{name}`"));
         ApiError::BadParameters(format!("invalid {place}: {}", cause(&error)))

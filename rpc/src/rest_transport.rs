@@ -18,6 +18,7 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
+use quorate_rpc_types::schemas::SCHEMAS;
 use quorate_types::Height;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -167,8 +168,7 @@ fn typed(schema: Option<&Value>, text: String) -> Value {
 /// Converts the text of a method's parameter to a number or a Boolean if its schema says so, as REST does with a URL.
 #[must_use]
 pub fn typed_parameter(method: &str, name: &str, text: &str) -> Value {
-    let calls = Calls::new();
-    let schema = calls.entries.get(method).and_then(|entry| entry.params.get("properties")?.get(name));
+    let schema = SCHEMAS.calls.get(method).and_then(|call| call.params.get("properties")?.get(name));
     typed(schema, text.to_owned())
 }
 

@@ -7,9 +7,10 @@ use crate::handlers::Api;
 use crate::narrow::Narrow::{Closed, InHandler, Own, Public, Sender};
 use crate::narrow::rules::{CODE, PRIVATE};
 use crate::narrow::rules::{OPERATIONS, OTHERS};
-use crate::narrow::{Narrow, Viewer, rules};
+use crate::narrow::{Narrow, rules};
 use crate::permission::{Allowed, Scope};
-use crate::schemas::{operation_steps, step_input};
+use crate::private_params;
+use crate::typed_handler::{Handler, handler, run_within_limit};
 use quorate_rpc_types::Call;
 use quorate_rpc_types::account_names::AccountName;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
@@ -29,12 +30,13 @@ use quorate_rpc_types::node::{
     UnconfirmedTxs,
 };
 use quorate_rpc_types::private::{
-    CollectionOf, CollectionRecord, CollectionRecords, PrivateDisclose, PrivateErase, PrivateExport,
-    PrivateGet, PrivateImport, PrivateList, PrivateOpen, PrivatePut, PrivateStatus, VaultsOf,
+    CollectionOf, CollectionRecord, CollectionRecords, ListCollections, PrivateDisclose, PrivateErase,
+    PrivateExport, PrivateGet, PrivateImport, PrivateList, PrivateOpen, PrivatePut, PrivateStatus, VaultsOf,
 };
 use quorate_rpc_types::proposals::ListProposals;
 use quorate_rpc_types::publishers::ListPublishers;
 use quorate_rpc_types::recovery::RecoveryOf;
+use quorate_rpc_types::schemas::{CallSchemas, SCHEMAS};
 use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
 use quorate_rpc_types::service::{AvailableServices, ServiceQuery};
 use quorate_rpc_types::state::{
@@ -49,17 +51,11 @@ use quorate_rpc_types::submit::{
 use quorate_rpc_types::sync::{Search, SyncOf};
 use quorate_rpc_types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_rpc_types::traces::TraceTx;
-use schemars::generate::{SchemaGenerator, SchemaSettings};
-use schemars::{JsonSchema, Schema};
-use serde_json::value::{RawValue, to_raw_value};
+use serde_json::value::RawValue;
 use serde_json::{Map, Value};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::pin::Pin;
 use std::sync::Arc;
-
-/// The future that yields a call's JSON response.
-pub(crate) type Answering = Pin<Box<dyn Future<Output = Result<Box<RawValue>, ApiError>> + Send>>;
-type Run = dyn Fn(Api, Params<'_>) -> Answering + Send + Sync;
 
 /// The parameters of a call before they are parsed.
 pub(crate) enum Params<'a> {
@@ -88,23 +84,34 @@ pub(crate) struct Entry {
     /// Whether the REST route is a POST with the parameters in a JSON body.
     pub(crate) posted: bool,
     pub(crate) scope: Scope,
-    /// The reason why a narrow credential cannot make this call, whatever the parameters are.
-    closed: Option<&'static str>,
     pub(crate) lasting: Lasting,
-    /// The JSON Schema of the object of named parameters.
-    pub(crate) params: Schema,
-    pub(crate) answer: Schema,
-    run: Box<Run>,
+    pub(crate) schemas: &'static CallSchemas,
+    handler: Handler,
 }
 
 impl Entry {
-    pub(crate) fn run(&self, api: Api, params: Params<'_>) -> Answering {
-        (self.run)(api, params)
+    /// Parses the parameters, runs the call, and returns its JSON response.
+    pub(crate) async fn run(&self, api: Api, params: Params<'_>) -> Result<Box<RawValue>, ApiError> {
+        let text = match params {
+            Params::Text(text) => Cow::Borrowed(text),
+            Params::Named(_) if self.scope == Scope::Private => {
+                let message = "a private call must have the header Content-Type: application/json";
+                return Err(ApiError::BadParameters(message.to_owned()));
+            }
+            Params::Named(named) => Cow::Owned(Value::Object(named).to_string()),
+        };
+        let request = if self.scope == Scope::Private {
+            let is_parameter = |name: &str| self.parameters().any(|(known, _)| known == name);
+            private_params::parse(&text, is_parameter, |text| self.handler.parse(text))?
+        } else {
+            self.handler.parse(&text).map_err(|error| bad_parameters(&error))?
+        };
+        run_within_limit(request, api).await
     }
 
     /// Checks that a request may make this call. It comes before the parameters are parsed.
     pub(crate) fn authorise(&self, api: &Api, allowed: Allowed) -> Result<(), ApiError> {
-        self.closed.map_or(Ok(()), |reason| api.refuse_narrow(reason))?;
+        self.handler.closed.map_or(Ok(()), |reason| api.refuse_narrow(reason))?;
         if self.scope == Scope::Private {
             return api.private_grant.authenticated().map(drop);
         }
@@ -113,11 +120,11 @@ impl Entry {
 
     /// The parameters in their order, with their schemas.
     pub(crate) fn parameters(&self) -> impl Iterator<Item = (&String, &Value)> {
-        self.params.get("properties").and_then(Value::as_object).into_iter().flatten()
+        self.schemas.params.get("properties").and_then(Value::as_object).into_iter().flatten()
     }
 
     pub(crate) fn is_required(&self, name: &str) -> bool {
-        let required = self.params.get("required").and_then(Value::as_array);
+        let required = self.schemas.params.get("required").and_then(Value::as_array);
         required.is_some_and(|required| required.iter().any(|one| one == name))
     }
 }
@@ -125,16 +132,6 @@ impl Entry {
 /// The table of all API calls, by method name.
 pub(crate) struct Calls {
     pub(crate) entries: BTreeMap<&'static str, Arc<Entry>>,
-    /// The named schemas that the response schemas refer to.
-    pub(crate) schemas: Map<String, Value>,
-}
-
-/// The builder of the table of calls.
-struct Growing {
-    entries: BTreeMap<&'static str, Arc<Entry>>,
-    /// The generator of parameter schemas, which inlines all references.
-    of_params: SchemaGenerator,
-    of_answers: SchemaGenerator,
 }
 
 impl std::fmt::Debug for Calls {
@@ -143,105 +140,54 @@ impl std::fmt::Debug for Calls {
     }
 }
 
-impl Growing {
-    /// Registers a call as a JSON-RPC method and as `GET /v1{path}`.
-    fn read<C, F, Fut>(&mut self, path: &'static str, lasting: Lasting, narrow: Narrow<C>, call: F)
-    where
-        C: Call<Answer: JsonSchema> + JsonSchema + Send + 'static,
-        F: Fn(Api, C) -> Fut + Send + Sync + 'static,
-        Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
-    {
-        self.add(path, false, Scope::Read, lasting, narrow, call);
-    }
-
-    /// Registers a call as a JSON-RPC method and as `POST /v1{path}`.
-    fn post<C, F, Fut>(&mut self, path: &'static str, scope: Scope, narrow: Narrow<C>, call: F)
-    where
-        C: Call<Answer: JsonSchema> + JsonSchema + Send + 'static,
-        F: Fn(Api, C) -> Fut + Send + Sync + 'static,
-        Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
-    {
-        self.add(path, true, scope, Lasting::Never, narrow, call);
-    }
-
-    fn add<C, F, Fut>(
-        &mut self,
-        path: &'static str,
-        posted: bool,
-        scope: Scope,
-        lasting: Lasting,
-        narrow: Narrow<C>,
-        call: F,
-    ) where
-        C: Call<Answer: JsonSchema> + JsonSchema + Send + 'static,
-        F: Fn(Api, C) -> Fut + Send + Sync + 'static,
-        Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
-    {
-        let (closed, schema) = (narrow.closed(), self.of_params.subschema_for::<C>());
-        let (narrow, call) = (Arc::new(narrow), Arc::new(call));
-        let private_schema = (scope == Scope::Private).then(|| schema.clone());
-        let run = move |api: Api, params: Params<'_>| -> Answering {
-            let params = match &private_schema {
-                Some(schema) => parse_private::<C>(params, schema),
-                None => parse::<C>(params),
-            };
-            let (narrow, call) = (Arc::clone(&narrow), Arc::clone(&call));
-            Box::pin(async move {
-                let params = params?;
-                api.check_limit(|viewer| narrow.check(viewer, &params))?;
-                let limited = api.limit.clone().map(|limit| (limit, api.view.reader.clone(), api.height()));
-                let result = call(api, params).await;
-                let answer = match limited {
-                    Some((limit, reader, height)) => {
-                        Viewer::with(&limit, &reader, |viewer| narrow.filter(viewer, result, height))
-                    }
-                    None => result,
-                }?;
-                to_raw_value(&answer).map_err(|error| {
-                    tracing::error!(%error, method = C::METHOD, "cannot encode an API response as JSON");
-                    ApiError::Internal
-                })
-            })
-        };
-        let entry = Entry {
-            method: C::METHOD,
-            path,
-            posted,
-            scope,
-            closed,
-            lasting,
-            params: schema,
-            answer: self.of_answers.subschema_for::<C::Answer>(),
-            run: Box::new(run),
-        };
-        self.entries.insert(C::METHOD, Arc::new(entry));
-    }
-}
-
 impl Calls {
     /// Builds the table of all API calls.
     pub(crate) fn new() -> Self {
-        let answers = SchemaSettings::draft2020_12().for_serialize();
-        let answers = answers.with(|settings| settings.definitions_path = "/components/schemas".into());
-        let params = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
-        let mut calls = Growing {
-            entries: BTreeMap::new(),
-            of_params: params.into_generator(),
-            of_answers: answers.into_generator(),
-        };
+        let mut calls = Self { entries: BTreeMap::new() };
         calls.add_reads();
         calls.add_index_queries();
         calls.add_posts();
         calls.add_private();
-        let operations = operation_steps(&mut calls.of_answers);
-        let mut schemas = calls.of_answers.take_definitions(true);
-        schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"], operations));
-        Self { schemas, entries: calls.entries }
+        calls
+    }
+
+    /// Registers a call as a JSON-RPC method and as `GET /v1{path}`.
+    fn read<C, Fut>(
+        &mut self,
+        path: &'static str,
+        lasting: Lasting,
+        narrow: Narrow<C>,
+        call: fn(Api, C) -> Fut,
+    ) where
+        C: Call<Answer: Send> + Send + 'static,
+        Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
+    {
+        self.add(path, false, Scope::Read, lasting, handler(narrow, call));
+    }
+
+    /// Registers a call as a JSON-RPC method and as `POST /v1{path}`.
+    fn post<C, Fut>(&mut self, path: &'static str, scope: Scope, narrow: Narrow<C>, call: fn(Api, C) -> Fut)
+    where
+        C: Call<Answer: Send> + Send + 'static,
+        Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
+    {
+        self.add(path, true, scope, Lasting::Never, handler(narrow, call));
+    }
+
+    fn add(&mut self, path: &'static str, posted: bool, scope: Scope, lasting: Lasting, handler: Handler) {
+        let method = handler.method;
+        let Some(schemas) = SCHEMAS.calls.get(method) else {
+            unreachable!(
+                "{method} has no schema. Add it to rpc/types/bin/schemas.rs, and run rpc/sdk/build.sh"
+            )
+        };
+        self.entries
+            .insert(method, Arc::new(Entry { method, path, posted, scope, lasting, schemas, handler }));
     }
 }
 
 #[rustfmt::skip]
-impl Growing {
+impl Calls {
     fn add_reads(&mut self) {
         use Lasting::{Always, Never, OnChain};
         self.read("/health", Never, Closed(OPERATIONS), |api, _: HealthOf| async move { Ok(api.health()) });
@@ -313,7 +259,7 @@ impl Growing {
         self.read("/lists/data/{namespace}", Never, Own(|call: &ListData| call.namespace), |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
         self.read("/lists/publishers/{code_hash}", Never, Closed(CODE), |api, call: ListPublishers| api.indexed(move |query| query.list_publishers(&call)));
         self.read("/proposals", Never, Closed(OPERATIONS), |api, _: ListProposals| api.proposals());
-        self.read("/collections", Never, Closed(PRIVATE), |api, call: quorate_rpc_types::private::ListCollections| api.indexed(move |query| query.list_collections(&call)));
+        self.read("/collections", Never, Closed(PRIVATE), |api, call: ListCollections| api.indexed(move |query| query.list_collections(&call)));
     }
 
     fn add_posts(&mut self) {
@@ -348,23 +294,6 @@ impl Growing {
         self.post("/private/export", Scope::Private, Closed(PRIVATE), |api, call: PrivateExport| api.private_export(call));
         self.post("/private/import", Scope::Private, Closed(PRIVATE), |api, call: PrivateImport| api.private_import(call));
     }
-}
-
-fn parse<C: Call>(params: Params<'_>) -> Result<C, ApiError> {
-    let parsed = match params {
-        Params::Text(text) => serde_json::from_str(text),
-        Params::Named(named) => serde_json::from_value(Value::Object(named)),
-    };
-    parsed.map_err(|error| bad_parameters(&error))
-}
-
-fn parse_private<C: Call>(params: Params<'_>, schema: &Schema) -> Result<C, ApiError> {
-    let Params::Text(text) = params else {
-        let message = "a private call must have the header Content-Type: application/json";
-        return Err(ApiError::BadParameters(message.to_owned()));
-    };
-    let is_parameter = |name: &str| schema.get("properties").is_some_and(|known| known.get(name).is_some());
-    crate::private_params::parse(text, is_parameter)
 }
 
 /// Converts a JSON parse error into `bad_parameters`.

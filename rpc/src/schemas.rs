@@ -3,8 +3,8 @@
 //! OpenAPI 3.1 allows all of JSON Schema, but generators need a name for each object, plain enumerations, a discriminator
 //! for each union, and the integer formats that they know.
 
+use quorate_rpc_types::schemas::SCHEMAS;
 use quorate_rpc_types::steps::{amount_fields, byte_fields, default_fields};
-use schemars::SchemaGenerator;
 use serde_json::{Map, Value, json};
 
 /// Returns a reference to a named schema.
@@ -19,10 +19,15 @@ pub(crate) fn type_name(name: &str) -> String {
     name.split('_').map(capitalise).collect()
 }
 
+/// Returns the named schemas that requests and responses refer to.
+pub(crate) fn named_schemas() -> Map<String, Value> {
+    let mut schemas = SCHEMAS.named.clone();
+    schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"], operation_steps()));
+    schemas
+}
+
 /// Returns the schema of each operation of protocol version 4 as a type of step.
-pub(crate) fn operation_steps(generator: &mut SchemaGenerator) -> Vec<Value> {
-    use schemars::JsonSchema;
-    let union = quorate_rpc_types::operations::Operation::json_schema(generator).to_value();
+fn operation_steps() -> Vec<Value> {
     let as_step = |operation: &Value| {
         let mut properties = operation["properties"].clone();
         let is_estimated = properties["type"]["const"] != "call_service";
@@ -41,12 +46,12 @@ pub(crate) fn operation_steps(generator: &mut SchemaGenerator) -> Vec<Value> {
             "required": operation["required"]
         })
     };
-    union["oneOf"].as_array().into_iter().flatten().map(as_step).collect()
+    SCHEMAS.operation["oneOf"].as_array().into_iter().flatten().map(as_step).collect()
 }
 
 /// Derives the schema of a transaction step (instruction) in a request from that of a step in a response, and from
 /// [`operation_steps`].
-pub(crate) fn step_input(step: &Value, operations: Vec<Value>) -> Value {
+fn step_input(step: &Value, operations: Vec<Value>) -> Value {
     let mut input = step.clone();
     if let Some(variants) = input["oneOf"].as_array_mut() {
         variants.extend(operations);

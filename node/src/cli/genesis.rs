@@ -16,12 +16,14 @@ use quorate_procedures::amounts::{Unit, Units, WrittenAmount};
 use quorate_procedures::genesis::{self, Found, succeed, warnings};
 use quorate_procedures::genesis_import::refuse_misfits;
 use quorate_procedures::links::name;
+use quorate_rpc_client::types::schemas::parameter_descriptions;
 use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{RIGHTS, Right};
 use quorate_types::parameters::{LIMITS, ParameterLimits, Parameters};
 use quorate_types::state::Roles;
 use quorate_types::{Amount, Height, TimestampMs};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
@@ -228,11 +230,8 @@ fn import(args: ImportArgs, user: &Terminal) -> Result<(), CliError> {
 /// Prints all chain parameters with their defaults and limits, which come from the parameters' definitions.
 fn parameters(output: Output) -> Result<(), CliError> {
     let defaults = json!(Parameters::default());
-    let schema = json!(schemars::schema_for!(Parameters));
-    let what = |name: &str| {
-        let words = schema["properties"][name]["description"].as_str();
-        words.unwrap_or_default().replace('\n', " ")
-    };
+    let descriptions: BTreeMap<_, _> = parameter_descriptions().collect();
+    let what = |name: &str| &descriptions[name];
     let mut rows = vec![("open", format!("{}\n{}", defaults["open"], what("open")))];
     let mut list = vec![json!({ "name": "open", "default": defaults["open"], "what": what("open") })];
     for ParameterLimits { name, unit, least, greatest, .. } in LIMITS {

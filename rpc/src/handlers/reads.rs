@@ -2,8 +2,11 @@
 
 use crate::errors::ApiError;
 use quorate_ledger::Reader;
+use std::any::Any;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
+
+type BoxedRead = Box<dyn FnOnce(&Reader) -> Result<Box<dyn Any + Send>, ApiError> + Send>;
 
 /// A ledger reader with a limit on concurrent blocking reads.
 #[derive(Clone, Debug)]
@@ -29,6 +32,12 @@ impl Reads {
         &self,
         read: impl FnOnce(&Reader) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
+        let answer = self.run_boxed(Box::new(move |reader| Ok(Box::new(read(reader)?)))).await?;
+        answer.downcast().map(|answer| *answer).map_err(|_| ApiError::Internal)
+    }
+
+    /// Implements [`Self::run`] without its types, so that Tokio's task is compiled once and not for each read.
+    async fn run_boxed(&self, read: BoxedRead) -> Result<Box<dyn Any + Send>, ApiError> {
         let Ok(turn) = Arc::clone(&self.turns).acquire_owned().await else {
             return Err(ApiError::Stopping);
         };

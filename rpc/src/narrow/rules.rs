@@ -60,6 +60,14 @@ pub(crate) enum Narrow<C: Call> {
     InHandler,
 }
 
+impl<C: Call> Clone for Narrow<C> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<C: Call> Copy for Narrow<C> {}
+
 impl<C: Call> Narrow<C> {
     /// Returns the reason why the call is refused whatever its parameters are.
     pub(crate) const fn closed(&self) -> Option<&'static str> {

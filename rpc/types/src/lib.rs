@@ -48,7 +48,7 @@
 //!
 //! # Features
 //!
-//! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents.
+//! The feature `schema` implements `schemars::JsonSchema` for the requests and responses.
 
 pub mod account_names;
 pub mod address;
@@ -83,6 +83,8 @@ pub mod publishers;
 pub mod query_language;
 pub mod recovery;
 mod saved;
+#[doc(hidden)]
+pub mod schemas;
 pub mod search;
 pub mod service;
 pub mod state;

@@ -10,19 +10,14 @@ use crate::context::Explorer;
 use crate::pages::verify;
 use axum::extract::State;
 use maud::{Markup, html};
-use quorate_types::parameters::Parameters;
-use serde_json::Value;
+use quorate_rpc_types::schemas::parameter_descriptions;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
     let answer = explorer.backend.parameters().await?;
     let rules = explorer.backend.rules().await?.value;
     let values = serde_json::json!(answer.value);
-    let schema = schemars::schema_for!(Parameters);
-    let fields = schema.get("properties").and_then(Value::as_object).into_iter().flatten();
-    let row = |(name, field): (&String, &Value)| {
-        let what = field.get("description").and_then(Value::as_str).unwrap_or_default();
-        let value = &values[name];
-        [html! { code { (name) } }, html! { (value) }, html! { (what.replace('\n', " ")) }]
+    let row = |(name, description): (&str, String)| {
+        [html! { code { (name) } }, html! { (values[name]) }, html! { (description) }]
     };
     let columns = [text("Parameter"), number("Value"), text("Description")];
     let settings = settings(&explorer).await?;
@@ -42,7 +37,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
                 }
             }
             (settings)
-            (table("Chain parameters", columns, fields.map(row)))
+            (table("Chain parameters", columns, parameter_descriptions().map(row)))
             p.neighbours {
                 a href="/v1/consensus_params" { "JSON" }
                 (verify::links("consensus_params", ""))
