@@ -153,6 +153,8 @@ def compile_module(module: Module, target_directory: Path) -> bytes:
         "CARGO_ENCODED_RUSTFLAGS": "\x1f".join(flags),
         "CARGO_TARGET_DIR": str(target_directory),
         "CARGO_INCREMENTAL": "0",
+        # The wrapper's path would enter the names of symbols.
+        "RUSTC_WORKSPACE_WRAPPER": "",
     }
     options = ["--lib", "--crate-type", "cdylib", "--profile", module.profile]
     command = ["cargo", "rustc", *module.selection, *options, "--", *module.final_flags]

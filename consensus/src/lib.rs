@@ -138,7 +138,7 @@ mod vote_log;
 pub use evidence::{Evidence, EvidenceKind};
 pub use message::{EpochContext, Message, Outgoing, SealedBlock, Unsigned, Verified};
 pub use record::{DurableState, PersistId, Record};
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub use replica::Mistake;
 pub use replica::{
     CommittedTip, Config, Effect, Halt, InFlight, Input, Lost, OVERDUE_TIMEOUTS, OldEpoch, Peer, Pending,

@@ -34,6 +34,8 @@ pub fn build_target(package: &str, selection: &[&str]) -> io::Result<PathBuf> {
     let (target, profile) = directory.parent().zip(directory.file_name()).ok_or(io::ErrorKind::NotFound)?;
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--quiet", "--package", package, "--target-dir"]).arg(target).args(selection);
+    // With the features of all other builds, Cargo reuses their output.
+    cargo.args(["--package", "quorate-features"]);
     if profile != "debug" {
         cargo.arg("--profile").arg(profile);
     }

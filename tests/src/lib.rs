@@ -1,6 +1,11 @@
 //! Shared test infrastructure of the workspace: a simulated network of consensus cores, scripted schedules,
 //! and simulated power loss.
 
+#[cfg(not(debug_assertions))]
+compile_error!(
+    "these tests inject bugs, which needs debug assertions. Use --profile optimised instead of --release"
+);
+
 pub mod artifacts;
 pub mod bases;
 mod conformance;

@@ -87,7 +87,7 @@ mod tests;
 mod writer;
 
 pub use catalog::{SEGMENTS_OPEN_MAX, Size};
-#[cfg(any(test, feature = "mistakes"))]
+#[cfg(any(test, debug_assertions))]
 pub use compressor::CompressionBug;
 pub use compressor::Compressor;
 pub use disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};

@@ -55,7 +55,6 @@
 //! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
 //! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
 //! - `key-tables` is internal to Quorate's engine and SDKs, and adds nothing to the public API.
-//! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
 
 pub mod block;
 pub mod certificate;

@@ -1,7 +1,6 @@
 //! Bugs that tests inject outside the consensus core, to show that the test suite detects them.
 //!
-//! A bug can be injected only with the feature `mistakes`, which only the test crate enables. This
-//! module is not part of the public API.
+//! A bug can be injected only in a build with debug assertions. This module is not part of the public API.
 
 /// A bug that a test can inject. Each one breaks a numbered protocol rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,13 +37,13 @@ pub enum Mistake {
     RootBeforeSet,
 }
 
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 thread_local! {
     static MADE: std::cell::Cell<Option<Mistake>> = const { std::cell::Cell::new(None) };
 }
 
 /// Injects a bug on the current thread, or removes the injected bug if `mistake` is `None`.
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub fn make(mistake: Option<Mistake>) {
     MADE.set(mistake);
 }
@@ -54,9 +53,9 @@ impl Mistake {
     #[inline]
     #[must_use]
     pub fn is_made(self) -> bool {
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         let made = MADE.get();
-        #[cfg(not(feature = "mistakes"))]
+        #[cfg(not(debug_assertions))]
         let made = None;
         made == Some(self)
     }

@@ -215,7 +215,7 @@ impl Highest {
 
     /// Selects the highest prepared certificate as the new view's starting block (anchor), and a commit
     /// certificate only if there is none. This is an injected bug for tests, which violates R19.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(crate) fn prepared_only<'a>(
         claims: impl IntoIterator<Item = &'a ViewChangeClaims> + Clone,
     ) -> Option<Anchor> {
@@ -231,7 +231,7 @@ impl Highest {
 
     /// Selects the new view's starting block (anchor) by height alone, ignoring views. This is an injected
     /// bug for tests, which violates R19.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(crate) fn by_height<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Anchor> {
         let prepared = |claim: &PrepareClaim| Anchor {
             kind: AnchorKind::Prepared,

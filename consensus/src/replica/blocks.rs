@@ -53,7 +53,7 @@ pub(super) struct Blocks {
     insertions: u64,
     /// An injected bug: the blocks of failed views stay in memory until the table of uncommitted blocks is
     /// full.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(super) never_evicts: bool,
 }
 
@@ -186,7 +186,7 @@ impl Blocks {
     /// Removes the oldest uncommitted blocks outside `keep` from memory, so that no number of failed views
     /// fills the table.
     fn evict_abandoned(&mut self, keep: &BTreeSet<BlockHash>) {
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         if self.never_evicts {
             return;
         }

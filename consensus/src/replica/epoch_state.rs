@@ -34,7 +34,7 @@ pub(super) struct EpochState {
     /// The height of the epoch's last block, once that block is committed (R45).
     pub(super) ended_at: Option<Height>,
     /// Whether this replica's consensus key is new in this epoch.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(super) has_new_key: bool,
 
     /// The pending startup check, which asks peers whether this replica has signed anything that its vote log
@@ -106,7 +106,7 @@ impl EpochState {
             me,
             tip_at: now,
             ended_at: None,
-            #[cfg(feature = "mistakes")]
+            #[cfg(debug_assertions)]
             has_new_key: false,
             recalling: None,
             recorded: Recorded::default(),

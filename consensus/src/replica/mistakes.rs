@@ -1,19 +1,19 @@
-//! Injected bugs, which show that the tests detect a violation of each rule. They are compiled only with the
-//! `mistakes` feature, which only the test crate enables.
+//! Injected bugs, which show that the tests detect a violation of each rule. They are compiled only with
+//! debug assertions.
 
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 use super::blocks::Asked;
 use super::outbox::Withheld;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 use crate::message::{Anchor, AnchorKind, Highest, KeyCertificate, NewViewContents};
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 use quorate_types::{BlockHash, PreparedCertificate};
 
 /// A bug that a test can inject with [`Replica::make`](super::Replica::make), to show that the bug would be
 /// detected.
 ///
-/// This type exists only with the `mistakes` feature. Never enable that feature in production.
-#[cfg(feature = "mistakes")]
+/// This type exists only in builds with debug assertions.
+#[cfg(debug_assertions)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mistake {
     /// The replica forgets its highest prepared certificate when that height is committed (R19).
@@ -117,19 +117,18 @@ pub enum Mistake {
     SetsNeededVoteAside,
 }
 
-/// Evaluates to whether a test has injected the given bug. It is always `false` without the
-/// `mistakes` feature.
+/// Evaluates to whether a test has injected the given bug. It is always `false` without debug assertions.
 macro_rules! mistaken {
     ($replica:expr, $mistake:ident) => {{
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         let made = $replica.mistakes.contains(&$crate::replica::mistakes::Mistake::$mistake);
-        #[cfg(not(feature = "mistakes"))]
+        #[cfg(not(debug_assertions))]
         let made = false;
         made
     }};
 }
 
-#[cfg(not(feature = "mistakes"))]
+#[cfg(not(debug_assertions))]
 impl super::Replica {
     /// Returns `false`, because without injected bugs a ViewChange never omits its prepared certificate.
     pub(super) fn forgets(&self, _: &quorate_types::PreparedCertificate) -> bool {
@@ -155,7 +154,7 @@ impl super::Replica {
     }
 }
 
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 impl super::Replica {
     /// Injects the bug that the blocks of failed views are never evicted from memory (R43). It lasts until
     /// the epoch ends.
@@ -270,7 +269,7 @@ impl super::Replica {
     }
 }
 
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 impl super::EpochState {
     /// Injects a bug into the epoch's tables, if it concerns one of them.
     fn make(&mut self, mistake: Mistake) {
@@ -284,7 +283,7 @@ impl super::EpochState {
     }
 }
 
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 /// Returns the view's starting block (anchor) that a NewView's certificate names, without checking it against
 /// the ViewChange claims.
 fn believed_anchor(contents: &NewViewContents) -> Option<Anchor> {

@@ -75,7 +75,7 @@ mod tests;
 
 pub use accessors::InFlight;
 pub use effect::{Effect, Halt, Input, Lost, OldEpoch, Peer, Pending};
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub use mistakes::Mistake;
 pub use term_limit::OVERDUE_TIMEOUTS;
 
@@ -88,7 +88,7 @@ use quorate_types::block::PROTOCOL_VERSION;
 use quorate_types::parameters::Parameters;
 use quorate_types::{BlockHash, CommitCertificate, Height, ResultHash, TimestampMs, ValidatorIndex, View};
 use std::collections::BTreeMap;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 use std::collections::BTreeSet;
 use term_limit::Overdue;
 use view_state::ViewState;
@@ -264,11 +264,11 @@ pub struct Replica {
     /// The id up to which the driver has confirmed all vote log records as durable.
     persisted: PersistId,
     /// The bugs that a test has injected.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     mistakes: BTreeSet<Mistake>,
     /// An injected wrong number of slow probes (transactions that a backup times until they are proposed)
     /// after which the primary is suspected (R60).
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     slow_probes_needed: Option<u32>,
 }
 

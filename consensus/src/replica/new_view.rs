@@ -87,7 +87,7 @@ impl Replica {
     /// Computes the block from which a view starts from the ViewChange claims, without trusting the
     /// primary (R19, R25).
     pub(super) fn anchor_of(&self, new_view: &NewView) -> Option<Anchor> {
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         if let Some(anchor) = self.mistaken_anchor(&new_view.contents) {
             return Some(anchor);
         }

@@ -17,7 +17,7 @@ use quorate_types::block::PROTOCOL_VERSION;
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Height, View};
 use std::collections::BTreeMap;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 use std::collections::BTreeSet;
 
 impl Replica {
@@ -84,9 +84,9 @@ impl Replica {
             next_ask_sequence: 0,
             last_persist: PersistId(0),
             persisted: PersistId(0),
-            #[cfg(feature = "mistakes")]
+            #[cfg(debug_assertions)]
             mistakes: BTreeSet::new(),
-            #[cfg(feature = "mistakes")]
+            #[cfg(debug_assertions)]
             slow_probes_needed: None,
         };
         replica.take_up(durable, bodies);

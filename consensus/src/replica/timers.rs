@@ -79,7 +79,7 @@ pub(super) struct Timeout {
     /// The number of views that have failed since the last commit.
     failures: usize,
     latencies_ms: VecDeque<u64>,
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(super) never_doubles: bool,
 }
 
@@ -93,7 +93,7 @@ impl Timeout {
             backoff_ms: base_ms,
             failures: 0,
             latencies_ms: VecDeque::new(),
-            #[cfg(feature = "mistakes")]
+            #[cfg(debug_assertions)]
             never_doubles: false,
         }
     }
@@ -127,7 +127,7 @@ impl Timeout {
 
     /// Records a failed view. After more than f consecutive failures, doubles the timeout up to its maximum.
     pub(super) fn failed(&mut self) {
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         if self.never_doubles {
             return;
         }

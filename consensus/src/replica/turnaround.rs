@@ -94,7 +94,7 @@ impl Replica {
         }
         let slow = slow.count_ones();
         let needed = SAMPLES / 2 + 1;
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         let needed = self.slow_probes_needed.unwrap_or(needed);
         if let Some(probe) = last.filter(|_| slow >= needed)
             && self.suspect_naming(probe)

@@ -43,7 +43,7 @@ impl Latest {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Asks {
     latest: BTreeMap<ValidatorIndex, Latest>,
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(super) ask_beats_view_change: bool,
 }
 
@@ -98,7 +98,7 @@ impl Asks {
     }
 
     fn target(&self, latest: &Latest) -> Option<View> {
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         if self.ask_beats_view_change {
             return latest.asked().or_else(|| latest.changing());
         }

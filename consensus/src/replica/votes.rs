@@ -23,9 +23,9 @@ struct Slot {
 pub(super) struct Votes {
     /// The votes, indexed by height and then by validator index.
     slots: BTreeMap<Height, Vec<Slot>>,
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(super) mixes_views: bool,
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub(super) counts_signer_twice: bool,
 }
 
@@ -81,12 +81,12 @@ impl Votes {
         }
     }
 
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     fn mixes(&self, equal_but_for_view: impl FnOnce() -> bool) -> bool {
         self.mixes_views && equal_but_for_view()
     }
 
-    #[cfg(not(feature = "mistakes"))]
+    #[cfg(not(debug_assertions))]
     fn mixes(&self, _: impl FnOnce() -> bool) -> bool {
         false
     }
@@ -191,12 +191,12 @@ impl Votes {
         List::new(twice.into_iter().chain(votes).map(one).collect()).ok()
     }
 
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     fn counted_twice<T>(&self, vote: Option<T>) -> Option<T> {
         vote.filter(|_| self.counts_signer_twice)
     }
 
-    #[cfg(not(feature = "mistakes"))]
+    #[cfg(not(debug_assertions))]
     fn counted_twice<T>(&self, _: Option<T>) -> Option<T> {
         None
     }

@@ -3,7 +3,7 @@
 //! One bug is selected for the whole process. The code that injects it is compiled only for this crate's tests.
 //!
 //! ```console
-//! $ QUORATE_MISTAKE=VotesNotDurable QUORATE_SEEDS=200 cargo test --release -p quorate-engine cluster -- --nocapture
+//! $ QUORATE_MISTAKE=VotesNotDurable QUORATE_SEEDS=200 cargo test --profile optimised -p quorate-engine cluster -- --nocapture
 //! ```
 
 use std::sync::OnceLock;

@@ -28,7 +28,7 @@ pub struct VoteJournal {
     records: usize,
     /// Discards old votes before a compaction.
     forget: fn(&mut DurableState),
-    #[cfg(feature = "test-support")]
+    #[cfg(debug_assertions)]
     skips_sync: bool,
 }
 
@@ -85,13 +85,13 @@ impl VoteJournal {
             state,
             records,
             forget: forget_committed,
-            #[cfg(feature = "test-support")]
+            #[cfg(debug_assertions)]
             skips_sync: false,
         })
     }
 
     /// Injects a bug: records are reported as durable without being synced. Only the engine's tests call this.
-    #[cfg(feature = "test-support")]
+    #[cfg(debug_assertions)]
     #[doc(hidden)]
     pub const fn skip_sync(&mut self) {
         self.skips_sync = true;
@@ -201,7 +201,7 @@ impl VoteJournal {
 
     /// Makes all records durable, and compacts the log if that is due.
     pub(crate) fn sync(&mut self) -> Result<(), LedgerError> {
-        #[cfg(feature = "test-support")]
+        #[cfg(debug_assertions)]
         if self.skips_sync {
             return Ok(());
         }

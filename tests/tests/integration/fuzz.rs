@@ -2,9 +2,9 @@
 //!
 //! ```text
 //! cargo test -p quorate-tests --test integration fuzz::                                  what every run of the tests does
-//! QUORATE_WRITE_CORPUS=1 cargo test --release -p quorate-tests --test integration fuzz::write -- --ignored   rewrites the corpora
+//! QUORATE_WRITE_CORPUS=1 cargo test --profile optimised -p quorate-tests --test integration fuzz::write -- --ignored   rewrites the corpora
 //! QUORATE_FUZZ=replica_step QUORATE_FUZZ_RUNS=1000000 \
-//!     cargo test --release -p quorate-tests --test integration fuzz::campaign -- --ignored --nocapture
+//!     cargo test --profile optimised -p quorate-tests --test integration fuzz::campaign -- --ignored --nocapture
 //! ```
 
 use quorate_tests::fuzz::{self, CORPUS_BYTES_MAX, CORPUS_FILES_MAX, Novelty, Reach, TARGETS};

@@ -15,7 +15,7 @@ fn sound(replicas: usize, window: u64, seeds: std::ops::Range<u64>) {
         let outcome = run(seed, settings);
         assert_eq!(
             outcome.violation, None,
-            "cargo run --release -p quorate-tests --bin sim -- --seed {seed} --replicas {replicas} --window \
+            "cargo run --profile optimised -p quorate-tests --bin sim -- --seed {seed} --replicas {replicas} --window \
              {window} --trace"
         );
         assert!(outcome.height >= 30, "seed {seed} reached height {}", outcome.height);

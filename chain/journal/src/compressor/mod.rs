@@ -31,7 +31,7 @@ const SYNC_BYTES: u64 = 4 * 1024 * 1024;
 const FREE_SEGMENTS_MIN: u64 = 2;
 
 /// A bug that tests inject into a [`Compressor`], to show that they would find it.
-#[cfg(any(test, feature = "mistakes"))]
+#[cfg(any(test, debug_assertions))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CompressionBug {
@@ -48,7 +48,7 @@ pub enum CompressionBug {
 pub struct Compressor {
     shared: Arc<Shared>,
     group_kind: u8,
-    #[cfg(any(test, feature = "mistakes"))]
+    #[cfg(any(test, debug_assertions))]
     bug: Option<CompressionBug>,
 }
 
@@ -62,7 +62,7 @@ impl Journal {
         Compressor {
             shared: self.reader().shared,
             group_kind,
-            #[cfg(any(test, feature = "mistakes"))]
+            #[cfg(any(test, debug_assertions))]
             bug: None,
         }
     }
@@ -70,7 +70,7 @@ impl Journal {
 
 impl Compressor {
     /// Returns this compressor with an injected bug.
-    #[cfg(any(test, feature = "mistakes"))]
+    #[cfg(any(test, debug_assertions))]
     #[must_use]
     pub fn with_bug(self, bug: Option<CompressionBug>) -> Self {
         Self { bug, ..self }
@@ -157,7 +157,7 @@ impl Job<'_> {
         let path = segment_path(&shared.dir, self.number);
         let written = self.write(original.as_ref(), copy.as_ref(), pace);
         let Some(bytes) = written.map_err(Error::io("compress", &path))? else { return Ok(false) };
-        #[cfg(any(test, feature = "mistakes"))]
+        #[cfg(any(test, debug_assertions))]
         match self.compressor.bug {
             Some(CompressionBug::NoSync) => return self.replace(&path, bytes),
             Some(CompressionBug::NoReadBack) => {

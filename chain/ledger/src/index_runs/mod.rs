@@ -30,7 +30,7 @@ mod build;
 mod file;
 #[cfg(test)]
 mod file_tests;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub(super) mod fuzzing;
 pub(super) mod legacy;
 mod merge;

@@ -1,10 +1,10 @@
-//! Bugs that tests inject into the store, to show that the fault tests detect them. Only test builds and
-//! builds with the `mistakes` feature can inject them.
+//! Bugs that tests inject into the store, to show that the fault tests detect them. Only builds
+//! with debug assertions can inject them.
 
 /// A storage rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "mistakes"), allow(unreachable_pub, reason = "only that feature exports it"))]
+#[cfg_attr(not(debug_assertions), allow(unreachable_pub, reason = "only a build with assertions exports it"))]
 pub enum StoreBug {
     /// A store checkpoint lists an index file that is not synced, which breaks R64.
     RunNotSynced,
@@ -22,23 +22,26 @@ pub enum StoreBug {
     OldRunsDroppedBeforeSync,
 }
 
-#[cfg(any(test, feature = "mistakes"))]
+#[cfg(any(test, debug_assertions))]
 thread_local! {
     static INJECTED: std::cell::Cell<Option<StoreBug>> = const { std::cell::Cell::new(None) };
 }
 
 impl StoreBug {
     /// Enables this bug on the current thread, or disables injection for `None`.
-    #[cfg(any(test, feature = "mistakes"))]
-    #[cfg_attr(not(feature = "mistakes"), allow(unreachable_pub, reason = "only that feature exports it"))]
+    #[cfg(any(test, debug_assertions))]
+    #[cfg_attr(
+        not(debug_assertions),
+        allow(unreachable_pub, reason = "only a build with assertions exports it")
+    )]
     pub fn inject(bug: Option<Self>) {
         INJECTED.set(bug);
     }
 
     pub(crate) fn is_injected(self) -> bool {
-        #[cfg(any(test, feature = "mistakes"))]
+        #[cfg(any(test, debug_assertions))]
         let injected = INJECTED.get();
-        #[cfg(not(any(test, feature = "mistakes")))]
+        #[cfg(not(any(test, debug_assertions)))]
         let injected = None;
         injected == Some(self)
     }

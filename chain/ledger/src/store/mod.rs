@@ -17,9 +17,9 @@ mod tree_file;
 
 pub(super) use beside_journal::with_run_directory;
 pub(super) use entries::{Entries, PAGE, behind};
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub use injected_bugs::StoreBug;
-#[cfg(not(feature = "mistakes"))]
+#[cfg(not(debug_assertions))]
 pub(super) use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
 #[cfg(test)]
@@ -29,7 +29,7 @@ pub use run_directory::RunDirectory;
 pub(super) use set_aside::make_room_for_store;
 pub use sled_store::SledStore;
 pub(super) use sled_store::Unopened;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub(super) use sled_store::decode_sled_files;
 pub use tree_file::TreeFile;
 

@@ -39,7 +39,7 @@ use crate::error::LedgerError;
 use crate::locks::{Mutex, RwLock};
 use files::{APPLIED, Layout, Note, found, replace};
 use floor::Floor;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub(crate) use log_format::decode_sled_files;
 use quorate_journal::Lack;
 use sled::IVec;

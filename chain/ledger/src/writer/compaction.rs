@@ -37,7 +37,7 @@ pub(super) struct Compaction {
     thread: Option<(Sender<()>, JoinHandle<()>)>,
     /// An injected bug: the data directory's format version is raised only after data that needs it has been
     /// written (R69).
-    #[cfg(any(test, feature = "mistakes"))]
+    #[cfg(any(test, debug_assertions))]
     raises_format_late: bool,
 }
 
@@ -196,7 +196,7 @@ impl Ledger {
             Some(_) => find_references(block, commit.receipts, commit.changes),
             None => Vec::new(),
         };
-        #[cfg(any(test, feature = "mistakes"))]
+        #[cfg(any(test, debug_assertions))]
         if self.compaction.raises_format_late && !references.is_empty() {
             let appended = journal_records::append_commit(&mut self.journal, commit, &references)?;
             return self.shared.shelf.format.raise(FORMAT_COMPACT).map(|()| appended);
@@ -209,13 +209,13 @@ impl Ledger {
     }
 
     /// Injects a bug: the data format is raised only after a commit that needs it has been appended (R69).
-    #[cfg(any(test, feature = "mistakes"))]
+    #[cfg(any(test, debug_assertions))]
     pub const fn raise_format_late(&mut self) {
         self.compaction.raises_format_late = true;
     }
 
     /// Injects a bug into [`Self::compress_journal`]. Compaction must be on.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     pub fn inject_compression_bug(&mut self, bug: quorate_journal::CompressionBug) {
         if let Some(worker) = &mut self.compaction.worker {
             worker.compressor = worker.compressor.clone().with_bug(Some(bug));

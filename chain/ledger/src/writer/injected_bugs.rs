@@ -1,5 +1,5 @@
-//! A bug that test builds inject to show that the tests detect it. Only the tests' crate enables the feature
-//! `mistakes`.
+//! A bug that test builds inject to show that the tests detect it. Only builds with debug assertions can
+//! inject it.
 
 use super::Ledger;
 use quorate_types::state::{StateError, Version};

@@ -14,7 +14,7 @@
 mod block_state;
 mod commit;
 mod compaction;
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 mod injected_bugs;
 mod journal_sync;
 mod open;
@@ -90,7 +90,7 @@ pub struct Ledger {
     /// A sync that covers the last commit.
     last_commit_sync: Option<JournalSync>,
     workers: Workers,
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     skips_bucket: bool,
     /// The journal positions of the block bodies above the tip. An outage adds about 100 bytes here for each
     /// failed view.

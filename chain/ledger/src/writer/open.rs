@@ -331,7 +331,7 @@ fn start(
         written: 0,
         journal_bytes: 0,
         synced_bytes: 0,
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         skips_bucket: false,
         bodies,
         _threads: Threads::start(options, &write_behind, &scrub)?,

@@ -206,7 +206,7 @@ impl Ledger {
             "the block executor must return one receipt per transaction"
         );
         let version = self.child(base.version, execution.changes)?;
-        #[cfg(feature = "mistakes")]
+        #[cfg(debug_assertions)]
         let version = self.with_injected_bug(base.version, version)?;
         let context = base.context.after(version.changes());
         let workers = self.workers.for_items(execution.receipts.len());

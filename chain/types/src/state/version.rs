@@ -283,7 +283,7 @@ impl Version {
     }
 
     /// Returns this version with the tree of `other`. This injects a bug and exists only for tests.
-    #[cfg(feature = "mistakes")]
+    #[cfg(debug_assertions)]
     #[must_use]
     pub fn rooted_as(&self, other: &Self) -> Self {
         let Inner { parent, changed, .. } = &*self.0;

@@ -188,6 +188,9 @@ impl Disks {
         let keys = HotKeys::all(&config.home).unwrap().remove(0);
         let mut votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
         if makes(Mistake::VotesNotDurable) {
+            #[cfg(not(debug_assertions))]
+            panic!("this bug needs debug assertions, so use --profile optimised");
+            #[cfg(debug_assertions)]
             votes.skip_sync();
         }
         let mut keeper = LocalSigner::new(&config.home, config.genesis.chain_id());

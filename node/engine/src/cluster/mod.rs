@@ -7,8 +7,8 @@
 //! scripted tests on the same machines.
 //!
 //! ```console
-//! $ QUORATE_SEEDS=1000 cargo test --release -p quorate-engine cluster::real_nodes -- --nocapture
-//! $ QUORATE_SEED=17 cargo test --release -p quorate-engine cluster::real_nodes -- --nocapture    # one seed, with its plan
+//! $ QUORATE_SEEDS=1000 cargo test --profile optimised -p quorate-engine cluster::real_nodes -- --nocapture
+//! $ QUORATE_SEED=17 cargo test --profile optimised -p quorate-engine cluster::real_nodes -- --nocapture    # one seed, with its plan
 //! ```
 
 mod byzantine;

@@ -52,7 +52,7 @@ pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     }
     for (number, what) in failures.iter().take(TOLD_MAX) {
         println!(
-            "{what}\n  repeat: cargo run --release -p quorate-tests --bin damage -- crash-images --only {number}"
+            "{what}\n  repeat: cargo run --profile optimised -p quorate-tests --bin damage -- crash-images --only {number}"
         );
     }
     let failed = failures.len();

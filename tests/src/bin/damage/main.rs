@@ -1,9 +1,9 @@
 //! Runs damage campaigns against the ledger: power loss at any write, and corruption in any file.
 //!
 //! ```console
-//! $ cargo run --release -p quorate-tests --bin damage -- crash-images --images 10000 --jobs 2
-//! $ cargo run --release -p quorate-tests --bin damage -- crash-images --only 4711
-//! $ cargo run --release -p quorate-tests --bin damage -- rot --flips 10000 --dir /dev/shm --jobs 2
+//! $ cargo run --profile optimised -p quorate-tests --bin damage -- crash-images --images 10000 --jobs 2
+//! $ cargo run --profile optimised -p quorate-tests --bin damage -- crash-images --only 4711
+//! $ cargo run --profile optimised -p quorate-tests --bin damage -- rot --flips 10000 --dir /dev/shm --jobs 2
 //! ```
 //!
 //! The exit code is 1 if a check failed. `rot` tests one corruption at a time in worker processes, so that it

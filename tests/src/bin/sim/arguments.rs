@@ -151,7 +151,7 @@ impl Arguments {
     pub(crate) fn repeat(&self, seed: u64) -> String {
         let Settings { replicas, window, silent, mutation, .. } = self.settings(seed);
         let mut command = format!(
-            "cargo run --release -p quorate-tests --bin sim -- --seed {seed} --scenario {} --replicas {replicas} \
+            "cargo run --profile optimised -p quorate-tests --bin sim -- --seed {seed} --scenario {} --replicas {replicas} \
              --window {window}",
             self.scenario.name
         );

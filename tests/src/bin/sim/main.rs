@@ -1,9 +1,9 @@
 //! Runs seeds of the simulated network until one violates a rule, then shrinks that run's fault plan.
 //!
 //! ```console
-//! $ cargo run --release -p quorate-tests --bin sim -- --for 10m
-//! $ cargo run --release -p quorate-tests --bin sim -- --seeds 1000 --from 1 --json
-//! $ cargo run --release -p quorate-tests --bin sim -- --seed 42 --plan smaller.json --trace
+//! $ cargo run --profile optimised -p quorate-tests --bin sim -- --for 10m
+//! $ cargo run --profile optimised -p quorate-tests --bin sim -- --seeds 1000 --from 1 --json
+//! $ cargo run --profile optimised -p quorate-tests --bin sim -- --seed 42 --plan smaller.json --trace
 //! ```
 //!
 //! | File | Contents |

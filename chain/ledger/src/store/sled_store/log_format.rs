@@ -120,7 +120,7 @@ pub(super) fn decode_snapshot(file: &[u8]) -> Option<Snapshot> {
 
 /// Passes a fuzzer's bytes to the decoders of sled's log and of its snapshot, to the second with a valid
 /// checksum.
-#[cfg(feature = "mistakes")]
+#[cfg(debug_assertions)]
 pub(crate) fn decode_sled_files(bytes: &[u8]) {
     drop(decode_log(bytes, SEGMENT_HEADER_BYTES));
     drop(decode_snapshot(&[bytes, &[0; 8], &crc32fast::hash(bytes).to_le_bytes()].concat()));

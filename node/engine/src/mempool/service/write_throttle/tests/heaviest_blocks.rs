@@ -1,6 +1,6 @@
 //! Builds the block with the most writes for each kind of instruction.
 //!
-//! `cargo test --release -p quorate-engine heaviest -- --nocapture` prints the cost of each.
+//! `cargo test --profile optimised -p quorate-engine heaviest -- --nocapture` prints the cost of each.
 
 use super::*;
 use quorate_ledger::fixture::commit;
