@@ -23,6 +23,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from rust_tokens import compiled_sources
+
 ROOT = Path(__file__).resolve().parents[1]
 #: The compiler of the modules. It is not in a `rust-toolchain.toml`, so that any later Rust version can build the node.
 TOOLCHAIN = "1.95.0"
@@ -84,29 +86,27 @@ def output(*command: str) -> str:
     return subprocess.check_output(command, cwd=ROOT, text=True).strip()
 
 
-def is_source(path: Path) -> bool:
-    """Checks whether a file below a crate's `src/` directory can affect a module. Tests and editors' files cannot."""
-    is_test = "tests" in path.parts or path.stem == "tests" or path.stem.endswith("_tests")
-    return not is_test and not path.name.startswith(".") and not path.name.endswith("~")
+def settings(manifest: Path, tables: str) -> Iterator[bytes]:
+    """Yields the tables of a manifest whose names match a pattern, without comments and layout."""
+    for table in re.split(r"^(?=\[)", manifest.read_text(encoding="utf-8"), flags=re.MULTILINE):
+        if re.match(rf"\[({tables})", table):
+            yield re.sub(r"#.*|\s", "", table).encode()
 
 
 def inputs(module: Module) -> Iterator[bytes]:
-    """Yields everything that a module depends on. A comment counts too, because panics contain line numbers."""
+    """Yields everything that a module depends on."""
     yield repr((TOOLCHAIN, module)).encode()
-    sections = re.split(r"^(?=\[)", (ROOT / "Cargo.toml").read_text(encoding="utf-8"), flags=re.MULTILINE)
-    for section in sections:
-        if re.match(r"\[(workspace\.package|profile\.(release|dist|wasm|sdk))", section):
-            yield re.sub(r"#.*|\s", "", section).encode()
+    yield from settings(ROOT / "Cargo.toml", r"workspace\.package|profile\.(release|dist|wasm|sdk)")
     options = ["--edges", "normal,build", "--prefix", "none", "--no-dedupe", "--format", "{p} {f}"]
     packages = output("cargo", "tree", *module.selection, *options).replace(f"({ROOT}/", "(./").splitlines()
     for package in sorted(set(packages)):
         yield package.encode()
         if local := re.search(r"\(\./(.+?)\)", package):
             crate = ROOT / local[1]
-            sources = [path for path in crate.glob("src/**/*") if path.is_file() and is_source(path.relative_to(crate))]
-            for path in sorted([*crate.glob("build.rs"), crate / "Cargo.toml", *sources]):
+            yield from settings(crate / "Cargo.toml", "package|lib|features")
+            for path, content in compiled_sources(crate):
                 yield path.relative_to(ROOT).as_posix().encode()
-                yield path.read_bytes()
+                yield content
 
 
 def expected_record(module: Module) -> str:
@@ -148,11 +148,14 @@ def compile_module(module: Module, target_directory: Path) -> bytes:
         f"{ROOT}=/quorate",
         f"{target_directory}=/target",
     ]
-    flags = [*module.flags, *(f"--remap-path-prefix={prefix}" for prefix in prefixes)]
+    # Without the line numbers of panics, which nothing prints, a comment or a test cannot change a module.
+    flags = [*module.flags, "-Zlocation-detail=none", *(f"--remap-path-prefix={prefix}" for prefix in prefixes)]
     variables = {
         "CARGO_ENCODED_RUSTFLAGS": "\x1f".join(flags),
         "CARGO_TARGET_DIR": str(target_directory),
         "CARGO_INCREMENTAL": "0",
+        # This allows the unstable flag, which cannot change because the compiler is pinned.
+        "RUSTC_BOOTSTRAP": "1",
         # The wrapper's path would enter the names of symbols.
         "RUSTC_WORKSPACE_WRAPPER": "",
     }

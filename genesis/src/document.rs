@@ -405,5 +405,4 @@ fn check_accounts(document: &Document) -> Result<(), GenesisError> {
 }
 
 #[cfg(test)]
-#[path = "document_tests.rs"]
 mod tests;
