@@ -4,8 +4,7 @@
 set -eu
 cd "$(dirname "$0")"
 
-cargo run --quiet --locked --package quorate-rpc-types --features schema --bin schemas > schemas.json.new
-mv schemas.json.new ../types/schemas.json
+../types/schemas.sh write
 cargo run --quiet --locked --package quorate-rpc --example tables openapi > openapi.json.new
 mv openapi.json.new openapi.json
 python3 -B generator/main.py

@@ -23,5 +23,5 @@ name = next(name for name in package.namelist() if name.endswith("axe.min.js"))
 (folder / "axe.min.js").write_bytes(package.read(name))
 PYTHON
 fi
-QUORATE_AXE="$folder/axe.min.js" cargo test --locked --workspace --test network "explorer::${1:-}" -- \
+QUORATE_AXE="$folder/axe.min.js" cargo test --locked --profile optimised --workspace --test network "explorer::${1:-}" -- \
     --ignored --nocapture --test-threads 1

@@ -24,7 +24,7 @@ from report import Report
 from rust_tests import Build, RustTest, read_build
 from scheduler import Finished, Job, Scheduler
 from selection import Selection, parse_arguments
-from step import ARTIFACTS, ROOT, TARGET, lanes
+from step import ROOT, TARGET, lanes
 from steps import STEPS
 from tiers import Tier
 from verdicts import Verdict, judge_check, judge_test
@@ -44,7 +44,8 @@ class Run:
     def execute(self) -> None:
         """Runs the steps. Rust tests are added when the test build has ended."""
         jobs = [STEPS[name].job(name) for name in self.selection.steps if STEPS[name].command]
-        self._add(replace(job, command=job.command + self.selection.packages) if job.name == "tools" else job for job in jobs)
+        arguments = {"tools": self.selection.packages, "build": ["--profile", self.selection.profile]}
+        self._add(replace(job, command=job.command + arguments.get(job.name, [])) for job in jobs)
         self.scheduler.run(self._on_finished, lambda: self.report.show_progress(self.scheduler))
 
     def _add(self, jobs: Iterable[Job]) -> None:
@@ -81,9 +82,8 @@ class Run:
                 self.report.add(name, Verdict(name, "skipped", self.obstacles["build"]))
             return
         build = read_build(finished.output(), ROOT)
-        # With these variables, the tests do not call cargo, whose lock another step may hold.
+        # With this variable, the tests do not call cargo, whose lock another step may hold.
         os.environ["QUORATE_PROGRAM"] = build.artifacts["quorate"]
-        os.environ["QUORATE_TEST_SHIM"] = build.artifacts["quorate_shim"]
         jobs = [self._test_job(name, test) for name in steps for test in self._select_tests(name, build)]
         if steps and not jobs:
             reason = "no Rust test of this run matches. An id has the form DIRECTORY:PROGRAM:TEST, and #[ignore] can change the tier."
@@ -108,11 +108,6 @@ class Run:
     def _test_job(self, step: str, test: RustTest) -> Job:
         is_cluster, is_slow = tiers.matches(test, tiers.CLUSTERS), tiers.matches(test, tiers.FULL_ONLY)
         after = [*STEPS[step].prerequisites(), *(["tools"] if test.ignore_reason else [])]
-        environment = test.environment()
-        # Optimised nodes need a fraction of the CPU time. Elsewhere, the tests keep the debug build with its assertions.
-        if is_slow and is_cluster and self.selection.name == "full" and "optimised" in self.selection.steps:
-            after.append("optimised")
-            environment["QUORATE_PROGRAM"] = str(ARTIFACTS["optimised"][0])
         return Job(
             name=test.id if step == "test" else f"{step} {test.id}",
             step=step,
@@ -121,7 +116,7 @@ class Run:
             deadline_seconds=STEPS[step].deadline_seconds,
             nice=5 if is_slow and not is_cluster else 0,
             after=tuple(after),
-            environment={**environment, **STEPS[step].variables()},
+            environment={**test.environment(), **STEPS[step].variables()},
             directory=test.crate,
         )
 
@@ -155,8 +150,6 @@ def main() -> int:
     selection = parse_arguments(sys.argv[1:])
     os.chdir(ROOT)
     os.environ.update(CARGO_TERM_COLOR="never", RUST_BACKTRACE="1")
-    # Cargo.toml has the same setting, but some steps also build earlier releases and other workspaces.
-    os.environ.setdefault("CARGO_INCREMENTAL", "0")
     logs = TARGET / "test-logs" / selection.name
     lock(logs.with_suffix(".lock"))
     if logs.exists() and not selection.resumes:

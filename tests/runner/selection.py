@@ -27,6 +27,8 @@ class Selection:
     #: The tier, or `named`. The directory of the run's logs has this name.
     name: str
     steps: list[str]
+    #: Cargo's profile for the step `build`. A run has only one, so that it compiles each library once.
+    profile: str
     test_tiers: set[Tier]
     #: Only Rust tests whose id contains one of these texts run. An empty list selects all.
     filters: list[str]
@@ -95,6 +97,7 @@ def parse_arguments(arguments: list[str]) -> Selection:
     return Selection(
         name=tier,
         steps=[step for step in STEPS if step in steps],
+        profile="dev" if all(STEPS[step].tier == "quick" for step in steps) else "optimised",
         test_tiers=test_tiers,
         filters=options.filter,
         packages=sorted(packages),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from step import LINTED, RELEASES, SDK_PACKAGES, TARGET, Step
+from step import PREVIOUS_RELEASE, SDK_PACKAGES, Step
 
 HOURS = 3600
 DOCKER = "debootstrap docker-compose docker.io"
@@ -22,33 +22,8 @@ def compiling(summary: str, command: str, environment: dict[str, str] | None = N
     )
 
 
-def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
-    """Returns the steps that build a release and upgrade a network from it."""
-    tests = ["tests:network:release_upgrade::*"]
-    build = f"tests/releases/build.sh {version} {commit}"
-    if version == "0.4.0":
-        tests.append("tests:network:contract_upgrade::a_chain_of_the_previous_release_*")
-    if version == "0.5.0":
-        tests.append("tests:network:version4::the_previous_release_*")
-        build += " pay_many statement"
-    return {
-        f"build-{version}": compiling(f"builds release {version}", build),
-        f"upgrade-{version}": Step(
-            "all",
-            f"a network of release {version} is upgraded under load",
-            tests=tuple(tests),
-            environment={"QUORATE_PREVIOUS_PROGRAM": f"{{{version}}}"},
-        ),
-    }
-
-
 SLOW_STEPS = {
-    # This profile has the settings of `--release`. With the same build directory, the step `optimised` shares its dependencies.
-    "release": compiling(
-        "a build with the full optimisation of a release",
-        "cargo build --locked --profile optimised",
-        {"CARGO_BUILD_BUILD_DIR": str(TARGET), "CARGO_TARGET_DIR": str(TARGET / "fully")},
-    ),
+    "release": compiling("a build with the full optimisation of a release", "cargo build --locked --release"),
     "release-smoke": Step(
         "all",
         "agreement, a killed primary and the ledger tools with the release binary",
@@ -59,42 +34,27 @@ SLOW_STEPS = {
         ),
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
-    **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
-    "clients-0.5.0": Step(
-        "all",
-        "the command line and the SDKs of release 0.5.0 on a chain of protocol version 4, also with a lying node",
-        f"tests/releases/clients.sh {RELEASES['0.5.0']} {{0.5.0}} {{debug}}",
-        lanes=("scripts", "clusters"),
-        packages="python3-venv",
-    ),
+    "build-previous": compiling("builds the previous release", f"tests/releases/build.sh {PREVIOUS_RELEASE}"),
     "simulation-upgrade": Step(
         "all",
         "twenty seeds of the whole-program simulator that upgrade from the previous release",
-        "{simulate} {optimised} --previous {0.5.0} --with upgrade --jobs 1 --seeds 0..20",
+        "{simulate} {optimised} --previous {previous} --with upgrade --jobs 1 --seeds 0..20",
         lanes=("simulation",),
         nice=10,
         deadline_seconds=HOURS,
     ),
-    "model": compiling("all searches of the protocol's model", "cargo run --locked -p quorate-model", LINTED),
-    "features": compiling(
-        "Clippy's lints with all optional features", "cargo check --locked --workspace --all-features", LINTED
-    ),
+    "model": compiling("all searches of the protocol's model", "cargo run --locked -p quorate-model"),
+    "features": compiling("Clippy's lints with all optional features", "cargo clippy --locked --workspace --all-features"),
     "doc": compiling(
         "rustdoc without warnings",
         "cargo doc --locked --workspace --no-deps --all-features",
-        {**LINTED, "RUSTDOCFLAGS": "-D warnings"},
+        {"RUSTDOCFLAGS": "-D warnings"},
     ),
     "otel": compiling(
         "lints of the node alone, with OpenTelemetry", "cargo clippy --locked -p quorate --features otel -- -D warnings"
     ),
     "wasm-reproduced": compiling("the WebAssembly modules, rebuilt byte for byte", "rpc/wasm_modules.py reproduce"),
     "deny": compiling("licences, duplicates, sources and advisories of the dependencies", "tests/dependencies/check.sh"),
-    "semver": compiling(
-        "the public Rust items, compared with the last release",
-        f"tests/releases/semver.sh {[*RELEASES.values()][-1]}",
-        LINTED,
-        packages="jq",
-    ),
     "client-bugs": compiling(
         "bugs in the shared nonces, retries and verdicts, which a test of each client must detect",
         "tests/client-bugs/check.py",
@@ -136,14 +96,14 @@ SLOW_STEPS = {
     "recovery": Step(
         "all",
         "intrusions into each validator in turn, with and without recovery",
-        """sh -c 'tests/hosts/recovery.py "$0" intruded && tests/hosts/recovery.py "$0" unguarded' {debug}""",
+        """sh -c 'tests/hosts/recovery.py "$0" intruded && tests/hosts/recovery.py "$0" unguarded' {optimised}""",
         lanes=("scripts", "hosts"),
         packages="libfaketime",
     ),
     "outside": Step(
         "all",
         "the SDKs installed from git and used with viem, ethers and web3.py, and clients generated from OpenAPI",
-        "tests/sdk/check.sh {debug} -m outside",
+        "tests/sdk/check.sh {optimised} -m outside",
         lanes=("scripts", "clusters", "sdk"),
         packages=SDK_PACKAGES,
         deadline_seconds=HOURS,
@@ -260,7 +220,7 @@ SLOW_STEPS = {
     "gross-lines-long": Step(
         "all",
         "the step `gross-lines` with 10,000 calls, on a chain that release 0.5.0 starts and whose proofs it verifies",
-        "python3 -B tests/books/gross_lines.py {optimised} --calls 10000 --released {0.5.0}",
+        "python3 -B tests/books/gross_lines.py {optimised} --calls 10000 --released {previous}",
     ),
     "heavy-contracts": Step(
         "all",

@@ -14,25 +14,20 @@ from scheduler import Job
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 
-#: Makes one pass both lint and build the workspace's own crates. Every step that uses the test build through cargo needs
-#: this too, because cargo would otherwise compile those crates again.
-LINTED = {"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/rustc-wrapper.sh")}
-
 BROWSER = "chromium chromium-driver fonts-dejavu-core"
 SDK_PACKAGES = f"{BROWSER} curl g++ jq make opensc openssl python3-venv softhsm2 xxd"
 
-#: The releases with their commits, the latest last.
-RELEASES = {"0.1.0": "8c8dc32", "0.4.0": "994d5b9", "0.5.0": "e858b2a"}
+#: The commit of the release from which a network can upgrade node by node.
+PREVIOUS_RELEASE = "a008312d"
 
 #: The placeholders in a step's command and environment, each with its value and the step that builds it.
 ARTIFACTS = {
-    "debug": (TARGET / "debug/quorate", "build"),
-    "examples": (TARGET / "debug/examples", "build"),
-    "sim": (TARGET / "debug/sim", "build"),
-    "simulate": (TARGET / "debug/simulate", "build"),
     "optimised": (TARGET / "optimised/quorate", "optimised"),
-    "release": (TARGET / "fully/optimised/quorate", "release"),
-    **{version: (TARGET / "releases" / version / "quorate", f"build-{version}") for version in RELEASES},
+    "examples": (TARGET / "optimised/examples", "build"),
+    "sim": (TARGET / "optimised/sim", "build"),
+    "simulate": (TARGET / "optimised/simulate", "build"),
+    "release": (TARGET / "release/quorate", "release"),
+    "previous": (TARGET / "releases/previous/quorate", "build-previous"),
     "wycheproof": (TARGET / "checkouts/wycheproof", "get-wycheproof"),
     "execution-apis": (TARGET / "checkouts/execution-apis", "get-execution-apis"),
 }

@@ -3,21 +3,31 @@
 from __future__ import annotations
 
 from slow_steps import SLOW_STEPS
-from step import BROWSER, LINTED, ROOT, SDK_PACKAGES, Step
+from step import BROWSER, SDK_PACKAGES, Step
 
 UNITTEST = "python3 -B -m unittest discover -s"
 
-QUICK_STEPS = {
+#: The node is built first. The scripts that use it wait for much of their time, which the rest of the build then fills.
+BUILDS = {
+    "optimised": Step(
+        "full",
+        "a lightly optimised build of the node, with debug assertions",
+        "cargo build --locked --profile optimised",
+        lanes=("cargo",),
+        nice=3,
+        deadline_seconds=4500,
+    ),
     "build": Step(
         "quick",
-        "one debug build of all binaries, examples and tests, with Clippy's lints",
+        "one build of all binaries, examples and tests, with Clippy's lints",
         "cargo build --locked --workspace --all-targets --message-format=json-render-diagnostics",
         lanes=("cargo",),
-        # The optimised build goes first. The scripts that use it wait for much of their time, which this build then fills.
         nice=12,
         deadline_seconds=4500,
-        environment=LINTED,
     ),
+}
+
+QUICK_STEPS = {
     "fmt": Step("quick", "formatting", "cargo fmt --all --check", lanes=("tests",)),
     "vectors": Step("quick", "golden vectors, recomputed in Python", "python3 -B tests/vectors/check.py", lanes=("tests",)),
     "private-vectors": Step(
@@ -29,6 +39,7 @@ QUICK_STEPS = {
     "runner": Step("quick", "tests of this runner", f"{UNITTEST} tests/runner", lanes=("tests",)),
     "transcript": Step("quick", "the parser of examples", f"{UNITTEST} tests/manual", lanes=("tests",)),
     "speed": Step("quick", "the logic of the speed measurements", f"{UNITTEST} tests/speed", lanes=("tests",)),
+    "wasm-inputs": Step("quick", "which changes make a WebAssembly module stale", f"{UNITTEST} rpc", lanes=("tests",)),
     "build-context": Step("quick", "the files that the image is built from", f"{UNITTEST} tests/package", lanes=("tests",)),
     "test": Step("quick", "the tier's Rust tests, or all of them when it is named", tests=("*",)),
 }
@@ -36,15 +47,6 @@ QUICK_STEPS = {
 #: The longest scripts come first, so that no core is idle at the end of a run.
 FULL_STEPS = {
     "tools": Step("full", "installs the Debian packages that the other steps need", "tests/runner/install.sh", lanes=()),
-    "optimised": Step(
-        "full",
-        "an optimised build of the node, without debug assertions",
-        "cargo build --locked --profile optimised",
-        lanes=(),
-        nice=3,
-        deadline_seconds=4500,
-        environment={"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/optimise-lightly.sh")},
-    ),
     # A simulation keeps a core busy but runs in virtual time, so one runs at a time, and yields to tests with timeouts.
     "simulation-plans": Step(
         "full",
@@ -54,7 +56,6 @@ FULL_STEPS = {
         nice=10,
         deadline_seconds=4500,
     ),
-    # This uses the debug example, because no other step needs an optimised one.
     "simulation-service": Step(
         "full",
         "a replicated service stays linearizable while validators change and recover, in the whole-program simulator",
@@ -105,7 +106,7 @@ FULL_STEPS = {
         lanes=("scripts", "clusters"),
         needs=("build",),
         packages=f"{BROWSER} python3-pip",
-        environment={**LINTED, "QUORATE_PROGRAM": "{optimised}"},
+        environment={"QUORATE_PROGRAM": "{optimised}"},
     ),
     "ethereum": Step(
         "full",
@@ -143,7 +144,7 @@ FULL_STEPS = {
     "names": Step(
         "full",
         "display addresses, display names and references agree in the commands, the API, the search box and SQL",
-        "python3 -B tests/books/names.py {debug}",
+        "python3 -B tests/books/names.py {optimised}",
         packages="postgresql",
     ),
     "index-connections": Step(
@@ -238,13 +239,20 @@ FULL_STEPS = {
     "doctest": Step(
         "full",
         "examples in doc comments",
-        "cargo test --locked --workspace --doc",
+        "cargo test --locked --profile optimised --workspace --doc",
         lanes=("cargo",),
         needs=("build",),
         nice=5,
-        environment=LINTED,
+    ),
+    "schemas": Step(
+        "full",
+        "the committed JSON Schemas match the API's types",
+        "rpc/types/schemas.sh check",
+        lanes=("cargo",),
+        needs=("build",),
+        nice=5,
     ),
 }
 
 #: Within a lane, the steps start in this order.
-STEPS = {**QUICK_STEPS, **FULL_STEPS, **SLOW_STEPS}
+STEPS = {**BUILDS, **QUICK_STEPS, **FULL_STEPS, **SLOW_STEPS}

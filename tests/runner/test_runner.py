@@ -172,12 +172,16 @@ class Selecting(unittest.TestCase):
         with self.assertRaises(SystemExit), contextlib.redirect_stderr(io.StringIO()) as output:
             parse_arguments(["full", "test"])
         self.assertIn("already includes test", output.getvalue())
-        self.assertIn("semver", parse_arguments(["full", "semver"]).steps)
+        self.assertIn("deny", parse_arguments(["full", "deny"]).steps)
 
     def test_a_named_step_brings_its_builds_and_packages(self) -> None:
         selection = parse_arguments(["books"])
-        self.assertEqual(selection.steps, ["tools", "optimised", "books"])
+        self.assertEqual(selection.steps, ["optimised", "tools", "books"])
         self.assertIn("postgresql", selection.packages)
+
+    def test_only_quick_steps_use_the_debug_build(self) -> None:
+        for words, profile in [([], "dev"), (["test"], "dev"), (["sim"], "optimised"), (["full"], "optimised")]:
+            self.assertEqual(parse_arguments(words).profile, profile, words)
 
     def test_a_step_that_is_left_out_is_named_in_the_summary(self) -> None:
         selection = parse_arguments(["api", "fmt", "--except", "optimised"])

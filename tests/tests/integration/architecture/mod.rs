@@ -1,6 +1,7 @@
 //! Checks the dependencies between crates against the table in `docs/internals/architecture.md`, and that modules form no import cycle.
 
 mod imports;
+mod shared_builds;
 
 use imports::{Crate, Parents};
 use std::collections::BTreeSet;
@@ -8,14 +9,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Returns the names of all packages that `package` depends on, directly or indirectly.
-fn dependencies(package: &str) -> BTreeSet<String> {
+/// Returns the output of `cargo tree`, without indentation.
+fn cargo_tree(options: &[&str]) -> String {
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["tree", "--locked", "--edges", "normal", "--prefix", "none", "--format", "{p}"]);
-    cargo.args(["--package", package]).current_dir(env!("CARGO_MANIFEST_DIR"));
+    cargo.args(["tree", "--locked", "--prefix", "none"]).args(options).current_dir(root());
     let output = cargo.output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let text = String::from_utf8(output.stdout).unwrap();
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Returns the names of all packages that `package` depends on, directly or indirectly.
+fn dependencies(package: &str) -> BTreeSet<String> {
+    let text = cargo_tree(&["--edges", "normal", "--package", package]);
     let names = text.lines().filter_map(|line| line.split_whitespace().next());
     let names: BTreeSet<String> = names.map(str::to_owned).collect();
     assert!(names.contains(package), "{text}");
@@ -148,11 +153,8 @@ fn no_crate_has_an_import_cycle_at_any_depth() {
 
 #[test]
 fn the_tests_see_the_network_from_outside_only() {
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["tree", "--locked", "--edges", "normal,dev", "--prefix", "none", "--format", "{p}"]);
-    cargo.args(["--prune", "quorate-features"]);
-    let output = cargo.args(["--package", "quorate-tests"]).current_dir(env!("CARGO_MANIFEST_DIR")).output();
-    let text = String::from_utf8(output.unwrap().stdout).unwrap();
+    let text =
+        cargo_tree(&["--edges", "normal,dev", "--prune", "quorate-features", "--package", "quorate-tests"]);
     assert!(text.contains("quorate-rpc-client"), "{text}");
     assert!(!text.lines().any(|line| line.starts_with("libp2p")), "{text}");
 }
