@@ -14,7 +14,7 @@ command -v "llvm-cov-$llvm" >/dev/null || { echo "skipped: llvm-cov-$llvm is nee
 RUSTC_WORKSPACE_WRAPPER=$PWD/tests/simulation/instrument.sh cargo build --locked --profile optimised --target-dir "$out"
 rm -rf "$out/profiles" "$out/html"
 status=0
-cargo run --locked --release --package quorate-simulation -- "$program" --profiles "$out/profiles" "$@" || status=$?
+cargo run --locked --profile optimised --package quorate-simulation -- "$program" --profiles "$out/profiles" "$@" || status=$?
 
 "llvm-profdata-$llvm" merge --sparse "$out"/profiles/*/*.profraw --output "$out/merged.profdata"
 own=("$program" --instr-profile "$out/merged.profdata" --sources chain consensus genesis node p2p rpc)
