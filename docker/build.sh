@@ -3,6 +3,8 @@
 # wherever the checkout and the Cargo directory are. Arguments are passed to cargo.
 set -e
 unset RUSTFLAGS
+# The path of the wrapper in .cargo/config.toml would enter the names of symbols.
+export RUSTC_WORKSPACE_WRAPPER=
 cd "$(dirname "$0")/.."
 cargo=${CARGO_HOME:-$HOME/.cargo}
 # A new commit alone does not rerun the build script, so the commit is passed explicitly.
