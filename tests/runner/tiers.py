@@ -46,8 +46,6 @@ FULL_ONLY = [
     "tests:integration:bases::r56_r57_machines_come_back_*",
     "tests:integration:damage::crash_images_open_*",
     "tests:integration:damage::rot_in_any_file_*",
-    "tests:integration:power_loss::a_checkpoint_of_the_store_is_a_floor_*",
-    "tests:integration:store_migration::r66_a_power_loss_*",
     # Long simulations.
     "tests:integration:byzantine::contradictions_are_named",
     "tests:integration:byzantine::each_kind_alone",

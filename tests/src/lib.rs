@@ -1,5 +1,5 @@
 //! Shared test infrastructure of the workspace: a simulated network of consensus cores, scripted schedules,
-//! and simulated power loss.
+//! and damaged ledgers.
 
 #[cfg(not(debug_assertions))]
 compile_error!(
@@ -12,7 +12,6 @@ mod conformance;
 pub mod damage;
 mod forge;
 pub mod fuzz;
-pub mod power_loss;
 pub mod schedule;
 pub mod sim;
 mod slot;

@@ -1,11 +1,7 @@
 //! The implementation of `Disk` on the real file system.
 //!
-//! File content is written only through the standard library, and so through the C library, where the tests'
-//! power-loss shim sees every write. `rustix` calls the kernel directly, and is used only for operations that
-//! change no content.
-//!
-//! Syncs must go through the standard library too. On macOS it uses `F_FULLFSYNC`, whereas a plain `fsync` would leave the
-//! data in the drive's volatile cache.
+//! Syncs must go through the standard library, not `rustix`. On macOS it uses `F_FULLFSYNC`, whereas a plain
+//! `fsync` would leave the data in the drive's volatile cache.
 
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::io;

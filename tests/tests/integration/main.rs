@@ -25,5 +25,6 @@ mod power_loss;
 mod schedules;
 mod service;
 mod sim;
+mod simulated_host;
 mod store_migration;
 mod tables;

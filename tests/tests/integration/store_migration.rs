@@ -1,14 +1,13 @@
-//! Tests the migration of a state store from before release 0.5, in a real process that loses power before
-//! each of its syncs.
+//! Tests the migration of a state store from before release 0.5, in a process whose simulated host loses
+//! power at each disk operation.
 
+use crate::simulated_host::{Loss, kill_at, lose_power, simulated, start, sync_disk};
 use quorate_ledger::tools::{self, VerifyOptions};
 use quorate_ledger::{SledStore, Store, Table, move_runs_to_table};
 use quorate_tests::damage::{Folder, Story, small_ledger};
-use quorate_tests::power_loss::{Loss, preload, restore};
 use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
-use std::process::Command;
 
 /// Returns a data directory whose sorted index segments (runs) are rows in the sled database instead of
 /// files, as release 0.4.0 wrote them.
@@ -48,43 +47,50 @@ fn check(story: &Story, data: &Path) -> Result<(), String> {
     Ok(())
 }
 
-/// Migrates the data directory `old` of an earlier release in a process that is killed before one of its
-/// syncs, and then simulates a power loss. Returns whether the process finished first.
-fn migrate_until(story: &Story, old: &Folder, sync: u64, loss: Loss, bug: &str) -> Result<bool, String> {
-    let machine = tempfile::tempdir().unwrap();
-    let (data, shadow) = (machine.path().join("data"), machine.path().join("shadow"));
-    old.write(&data).unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_store_writer"));
-    command.arg(&data).env("QUORATE_SHIM_KILL_AT_SYNC", sync.to_string()).env("QUORATE_STORE_BUG", bug);
-    preload(&mut command, &data, &shadow).unwrap();
-    let status = command.status().unwrap();
-    assert!(status.success() || status.code().is_none(), "sync {sync}: {status}");
-    restore(&data, &shadow, loss).unwrap();
-    check(story, &data).map(|()| status.success())
-}
-
-#[test]
-fn r66_a_power_loss_at_any_point_of_the_migration_needs_no_rebuild() {
-    let (story, old) = old_directory();
-    let rounds = std::env::var("QUORATE_MIGRATION_ROUNDS").map_or(1, |rounds| rounds.parse().unwrap());
-    for round in 0..rounds {
-        let is_finished = |sync: &u64| {
-            let seed = round * 1_000 + sync;
-            let loss = [Loss::Drop, Loss::Tear { seed }, Loss::Names][(round + sync) as usize % 3];
-            migrate_until(&story, &old, *sync, loss, "")
-                .unwrap_or_else(|why| panic!("sync {sync}, {loss:?}: {why}"))
-        };
-        let syncs = (1..).find(is_finished).unwrap();
-        assert!(syncs > 20, "{syncs}");
-        println!("round {round}: {syncs} power losses");
+/// Migrates the data directory `old` of an earlier release in a process that is killed before one of its disk
+/// operations. Returns whether the process finished first.
+fn migrate_until(old: &Folder, data: &Path, operation: u32, options: &[&str]) -> bool {
+    if data.exists() {
+        fs::remove_dir_all(data).unwrap();
     }
+    old.write(data).unwrap();
+    sync_disk();
+    kill_at(operation);
+    let status = start(&[&["migrate-store", data.to_str().unwrap()], options].concat()).wait().unwrap();
+    assert!(status.success() || status.code().is_none(), "operation {operation}: {status}");
+    status.success()
 }
 
 #[test]
+#[ignore = "needs root or user namespaces"]
+fn r66_a_power_loss_at_any_point_of_the_migration_needs_no_rebuild() {
+    simulated(|disk| {
+        let (story, old) = old_directory();
+        let data = disk.join("data");
+        let is_finished = |operation: &u32| {
+            let loss = [Loss::Drop, Loss::Tear, Loss::Names][*operation as usize % 3];
+            let is_finished = migrate_until(&old, &data, *operation, &[]);
+            lose_power(loss);
+            check(&story, &data).unwrap_or_else(|why| panic!("operation {operation}, {loss:?}: {why}"));
+            is_finished
+        };
+        let operations = (1..).find(is_finished).unwrap();
+        assert!(operations > 20, "{operations}");
+        println!("{operations} power losses");
+    });
+}
+
+#[test]
+#[ignore = "needs root or user namespaces"]
 fn r66_dropping_the_old_runs_before_their_files_are_durable_is_found() {
-    let (story, old) = old_directory();
-    let found = migrate_until(&story, &old, u64::MAX, Loss::Drop, "OldRunsDroppedBeforeSync").unwrap_err();
-    assert!(found.contains("index for heights"), "{found}");
+    simulated(|disk| {
+        let (story, old) = old_directory();
+        let data = disk.join("data");
+        assert!(migrate_until(&old, &data, u32::MAX, &["--old-runs-dropped-before-sync"]));
+        lose_power(Loss::Drop);
+        let found = check(&story, &data).unwrap_err();
+        assert!(found.contains("index for heights"), "{found}");
+    });
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! A host's disk: a memory file system, and an image of what a power loss would leave of it.
 //!
-//! The rules are those of `tests/shim`. Syncing a file makes its content and length durable, but not its name.
+//! Syncing a file makes its content and length durable, but not its name.
 //! Syncing a directory makes its entries durable. Writes through `mmap` never become durable.
 
 use super::mounts::mount;

@@ -15,10 +15,12 @@
 //! | `rot.rs` | the `rot` command, which runs in several processes |
 //! | `worker.rs` | a worker process of `rot` |
 //! | `report.rs` | the totals of the workers' verdicts |
+//! | `store_writer.rs` | the processes that the tests of power loss run under the simulated kernel |
 
 mod images;
 mod report;
 mod rot;
+mod store_writer;
 mod worker;
 
 use clap::{Parser, Subcommand};
@@ -41,6 +43,15 @@ enum Campaign {
     /// Run one worker process of the `rot` command.
     #[command(hide = true)]
     RotWorker(worker::Arguments),
+    /// Run a test of power loss under the simulated kernel.
+    #[command(hide = true)]
+    Kernel(quorate_kernel::Options),
+    /// Write to a state store until the process is killed.
+    #[command(hide = true)]
+    WriteStore(store_writer::Writing),
+    /// Migrate the store of an old data directory.
+    #[command(hide = true)]
+    MigrateStore(store_writer::Migration),
 }
 
 fn main() -> ExitCode {
@@ -48,6 +59,9 @@ fn main() -> ExitCode {
         Campaign::CrashImages(arguments) => images::run(&arguments),
         Campaign::Rot(arguments) => rot::run(&arguments),
         Campaign::RotWorker(arguments) => worker::run(&arguments),
+        Campaign::Kernel(options) => return quorate_kernel::run(&options),
+        Campaign::WriteStore(arguments) => store_writer::write(&arguments),
+        Campaign::MigrateStore(arguments) => store_writer::migrate(&arguments),
     };
     match done {
         Ok(true) => ExitCode::SUCCESS,
