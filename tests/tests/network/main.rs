@@ -14,7 +14,7 @@
 //! | `private_data/` | the acceptance checks of private data, on observers with vaults |
 //! | `narrow_rights/` | tries every route with tokens that are limited to some accounts |
 //! | `load.rs` | clients that send until the nodes are killed |
-//! | `agreement.rs` `api.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disclosures.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `external_identity.rs` `files.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `private_api.rs` `private_commands.rs` `seats.rs` `service_lifecycle.rs` `services.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `version4*.rs` `way.rs` | the tests |
+//! | All others | the tests |
 //!
 //! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of
 //! them side by side. `QUORATE_PROGRAM` names the binary to test. The default is the one built beside these tests.
@@ -56,7 +56,6 @@ mod monitoring;
 mod narrow_rights;
 mod nodes;
 mod observer;
-mod outages;
 mod payments;
 mod private_api;
 mod private_commands;

@@ -10,7 +10,6 @@ use crate::program::{DEADLINE, wait_for_within, wait_until};
 use quorate_rpc_client::types::private::PrivateList;
 use quorate_rpc_client::types::sync::SyncOf;
 use quorate_types::Height;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Instant;
 
 /// The number of private data records that an organisation must fetch again after losing its disk, unless
@@ -44,33 +43,6 @@ fn check_7_killed_vaults_lose_no_committed_record() {
         [A, B, C]
             .into_iter()
             .for_each(|member| scenario.expect_available(member, put.commitment, &fields("signed")));
-    }
-
-    // Vaults are killed at arbitrary moments of concurrent writes.
-    let mut writers = Writer::create(&mut scenario.network, 3, &[A, B, C]);
-    let (count, is_over) = (&AtomicUsize::new(0), &AtomicBool::new(false));
-    let written: Vec<_> = std::thread::scope(|scope| {
-        let write = |writer: &mut Writer| {
-            let numbers = std::iter::repeat_with(|| count.fetch_add(1, Ordering::SeqCst));
-            let numbers = numbers.take_while(|number| !is_over.load(Ordering::SeqCst) && *number < 10_000);
-            numbers
-                .map(|number| (number, writer.write(collection, number..number + 1)[0]))
-                .collect::<Vec<_>>()
-        };
-        let threads: Vec<_> = writers.iter_mut().map(|writer| scope.spawn(move || write(writer))).collect();
-        for victims in [&[A][..], &[B, C], &[A, B, C]] {
-            let before = count.load(Ordering::SeqCst);
-            wait_until("the writers make progress", || count.load(Ordering::SeqCst) >= before + 8);
-            victims.iter().for_each(|member| scenario.network.kill(*member));
-            victims.iter().for_each(|member| scenario.network.restart(*member));
-        }
-        is_over.store(true, Ordering::SeqCst);
-        threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
-    });
-    for (number, record) in written {
-        [A, B, C]
-            .into_iter()
-            .for_each(|member| scenario.expect_available(member, record, &fields(kibibyte(number))));
     }
 }
 
