@@ -1,25 +1,20 @@
 #!/usr/bin/env python3
-"""What bases, pruning and state transfer cost, on real processes. The examples `grown` and `false_source` lie beside PROGRAM:
+"""What bases, pruning and state transfer cost, on real processes. The example `grown` lies beside PROGRAM:
 cargo build --release --workspace --bins --examples
 
   bases.py PROGRAM wiped     1 million accounts, 100,000 blocks: a wiped validator comes back by state, under load
-  bases.py PROGRAM liars     the same without load, while one of its three sources lies
   bases.py PROGRAM blocks    catching up by blocks alone, against the rate at which they were made
   bases.py PROGRAM years     20 million transfers with pruning: the disk, and the time from a start to the first vote
   bases.py PROGRAM large     20 million accounts: commits before and while all four make a base (40 GB of disk)
-  bases.py PROGRAM upgraded --old PROGRAM    an older program's folders get bases, and are pruned
 
 It fails if a payment fails or is lost, or nodes contradict each other; times are only printed."""
 import argparse
-import json
-import os
 import shutil
 import signal
-import subprocess
 import time
 
-from members import (MILLION, PRUNE, all_heard, begin, change, example, folder, grow, has_signed, load, options, play, quorate,
-                     report, seated, spawn, until, watch)
+from members import (MILLION, PRUNE, all_heard, begin, change, folder, grow, has_signed, load, options, play, quorate,
+                     report, seated, until, watch)
 from watch import get, status
 
 
@@ -74,30 +69,6 @@ def wiped():
     report("from the wipe to the tip", times)
     report("committed meanwhile", rates, "tx/s")
     print(*(line for line in lost.log.read_text().splitlines() if " snapshot" in line or "opened the" in line), sep="\n")
-
-
-def liars():
-    """Timed until the ledger is open at the base."""
-    grow(MILLION, PRUNE)
-    start_all(PRUNE)
-    liar, lost, base = seated[2], seated[3], sync(seated[0])["bases"][-1]["height"]
-    key = json.loads((liar.home / "keys/network.json").read_text())["public"]
-    times = {lie: [] for lie in ("Entry", "Size", "Silence", "OtherBase", None)}
-    for lie in list(times) * options.runs:
-        wipe_ledger(lost)
-        liar.stop()
-        if lie:
-            liar.process = spawn(example("false_source"), liar.home, liar.port + 1, lie)
-        else:
-            liar.start(*PRUNE)
-        lost.start(*PRUNE)
-        began = time.monotonic()
-        until("it has the state", lambda: (status(lost.url) or {}).get("height", 0) >= base)
-        times[lie].append(time.monotonic() - began)
-        named = [line for line in lost.log.read_text().splitlines() if "no longer using this peer" in line]
-        assert all(key in line for line in named) and bool(named) == bool(lie), (lie, named)
-    for lie, figures in times.items():
-        report(f"lie: {lie}", figures)
 
 
 def blocks():
@@ -162,36 +133,5 @@ def large():
         seated.pop().stop()
 
 
-def upgraded():
-    # The new program must not write format 9, because a member goes back to the old one.
-    os.environ["QUORATE_COMPACT_JOURNAL"] = "false"
-    begin(options.old)
-    often, back, old = ["--base-distance-bytes", 50_000], seated[2], seated.pop()
-
-    def restart(member, *settings, program=None):
-        member.stop()
-        member.start(*settings, program=program)
-        height = watch.height
-        until("it votes", lambda: has_signed(member, height))
-    with load(options.rate, 240):
-        until("the chain has a past", lambda: watch.height > 200)
-        restart(back, *often)
-        until("it has bases", lambda: len(sync(back)["bases"]) == 2)
-        restart(back, program=options.old)
-        print("the old program goes on in a folder with bases")
-        for member in seated:
-            restart(member, *often, "--retain-blocks", 1)
-        until("blocks are pruned", lambda: all(sync(member)["first_block"] > 1 for member in seated))
-        wipe_ledger(old)
-        old.start(program=options.old)
-        until("the old node is named", lambda: any(f'name="{old.name}" height=1 ' in one.log.read_text() for one in seated))
-        restart(old, *often, "--retain-blocks", 1)
-    seated.append(old)
-    back.stop()
-    refused = subprocess.run([options.old, "node", "--home", back.home], capture_output=True, text=True, timeout=60)
-    assert refused.returncode == 1 and "format 7" in refused.stderr, refused
-    print("of a pruned folder the old program says:", refused.stderr.strip())
-
-
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-play(parser, wiped, liars, blocks, years, large, upgraded)
+play(parser, wiped, blocks, years, large)

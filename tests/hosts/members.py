@@ -151,14 +151,11 @@ def play(parser, *stories):
     stories = {story.__name__: story for story in stories}
     parser.add_argument("program")
     parser.add_argument("story", choices=stories)
-    parser.add_argument("--old", help="the older program, for `upgraded`")
     parser.add_argument("--rate", type=int, default=2000, help="transfers a second")
     parser.add_argument("--base-port", type=int, default=28100)
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--past", type=Path, help="keeps the story's chain for the next time; on the disk of temporary files")
     parser.parse_args(namespace=options)
-    if options.story == "upgraded" and not options.old:
-        parser.error("`upgraded` needs --old")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     folder.mkdir(0o700)
     watch.add([Member(index).url for index in range(2)])

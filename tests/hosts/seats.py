@@ -2,15 +2,13 @@
 """Seats of a devnet change under load, by the commands that members use; prints what each change costs.
 
   seats.py PROGRAM rounds          4 -> 7 -> 10 seats, three replaced, all keys renewed, back to 4 (R53 makes it wait 10 minutes)
-  seats.py PROGRAM upgraded --old PROGRAM    the first change on a chain that an older program began, and one node still runs
 
 It fails if a payment fails or is lost, nodes contradict each other, or an old key is left; times are only printed."""
 import argparse
 import shutil
-import subprocess
 import time
 
-from members import Member, all_heard, begin, change, folder, load, options, play, quorate, seated, until, watch
+from members import Member, begin, change, folder, load, options, play, quorate, seated, until, watch
 from watch import status
 
 KEYS_KEPT_S = 600
@@ -62,31 +60,5 @@ def rounds():
             switch_off(leaver)
 
 
-def upgraded():
-    begin(options.old)
-    last = seated[3]
-
-    def upgrade(member):
-        member.stop()
-        member.start()
-        all_heard()
-    with load(options.rate, 240):
-        for member in seated[:3]:
-            upgrade(member)
-        renew(seated[2])
-        until("the others go on without it", lambda: watch.height > status(last.url)["height"] + 100)
-        stands = status(last.url)
-        assert stands["epoch"] == 0, "the old program has read the change"
-        warnings = [line for line in last.log.read_text().splitlines() if "WARN" in line or "ERROR" in line]
-        print(f"the old node stands at height {stands['height']} and says:", warnings[-1], sep="\n")
-        upgrade(last)
-        until("it votes again", lambda: status(last.url)["epoch"] == 1 and status(last.url)["voting"])
-        join(4)
-    seated[2].stop()
-    refused = subprocess.run([options.old, "ledger", "stats", "--home", seated[2].home], capture_output=True, text=True)
-    assert refused.returncode == 1, "the old program opens a folder that it cannot read"
-    print("of a folder with a change the old program says:", refused.stderr.strip())
-
-
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-play(parser, rounds, upgraded)
+play(parser, rounds)

@@ -1,5 +1,4 @@
-//! Byzantine peers that serve false state snapshots. The node's example `false_source` injects the same
-//! faults on a real network.
+//! Byzantine peers that serve false state snapshots.
 
 use quorate_ledger::transfer::{Ask, Offer};
 use quorate_types::codec::{List, decode, encode};
