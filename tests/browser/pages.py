@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How long a node takes for each page of its explorer, as a client on the same machine sees it.
 
-tests/browser/pages.py HOST:PORT      of a node whose genesis has an account; see the example long_chain for a long chain
+tests/browser/pages.py HOST:PORT      of a node whose genesis has an account; see `measure long-chain` for a long chain
 """
 import http.client
 import json

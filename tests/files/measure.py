@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """What a shared folder costs on a devnet of four, through FUSE.
 
-    measure.py PROGRAM against -- COMMAND...     COMMAND, with {} for an empty directory, on the chain and on the example
-                                                 `unreplicated` in turn; the numbers that it prints last are compared, too
+    measure.py PROGRAM against -- COMMAND...     COMMAND, with {} for an empty directory, on the chain and on
+                                                 `measure unreplicated` in turn; the numbers that it prints last are compared, too
     measure.py PROGRAM postmark                  the same with Debian's postmark
     measure.py PROGRAM speed                     a megabyte, bulk beside other clients, strict opens
 """
@@ -31,7 +31,7 @@ def report(what, figures, unit):
 def against(network, command=None):
     plain = network.dir / "plain"
     plain.mkdir(), network.places.add(plain)
-    network.spawn("plain", network.program.parent / "examples/unreplicated", plain, network.dir / "plain.changes").stdout.readline()
+    network.spawn("plain", network.program.with_name("measure"), "unreplicated", plain, network.dir / "plain.changes").stdout.readline()
     places = {"chain": network.mount("chain", 0)[1], "write-behind": network.mount("behind", 0, "--write-behind")[1], "plain": plain}
     figures = {name: [] for name in places}
     for run in range(options.runs):

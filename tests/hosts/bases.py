@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What bases, pruning and state transfer cost, on real processes. The example `grown` lies beside PROGRAM:
-cargo build --release --workspace --bins --examples
+"""What bases, pruning and state transfer cost, on real processes. The program `measure` lies beside PROGRAM:
+cargo build --release && cargo build --release -p quorate-measure
 
   bases.py PROGRAM wiped     1 million accounts, 100,000 blocks: a wiped validator comes back by state, under load
   bases.py PROGRAM blocks    catching up by blocks alone, against the rate at which they were made

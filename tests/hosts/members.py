@@ -85,7 +85,7 @@ def grow(past, settings):
     """Four members with the same ledger. What never changes of it is linked, not copied."""
     made = options.past or folder / "past"
     if not made.exists():
-        command = [example("grown"), "--dir", made, "--base-port", options.base_port, *past, *settings]
+        command = [Path(options.program).with_name("measure"), "grown", "--dir", made, "--base-port", options.base_port, *past, *settings]
         subprocess.run(list(map(str, command)), check=True)
     shutil.copytree(made, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("chain", "state"))
     seated.extend(Member(index) for index in range(4))

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Proactive recovery on real processes. Their common wall clock leaps from turn to turn. The examples `grown` and `thief` lie
-beside PROGRAM: cargo build --release --workspace --bins --examples
+"""Proactive recovery on real processes. Their common wall clock leaps from turn to turn. The program `measure` and the example
+`thief` lie beside PROGRAM: cargo build --release -p quorate -p quorate-measure --bins --example thief
 
   recovery.py PROGRAM table      1 million accounts: the stages of a recovery, and commits before and meanwhile
   recovery.py PROGRAM rounds     recoveries one after the other under load; memory, files and disk

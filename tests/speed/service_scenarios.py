@@ -47,10 +47,10 @@ def peak(program: Path, options: argparse.Namespace) -> Figures:
 
 
 def latency(program: Path, options: argparse.Namespace) -> Figures:
-    """Reports the times of single verified operations and queries of `null_service`, from the client beside the program."""
+    """Reports the times of single verified operations and queries of `null_service`."""
     with Sandbox() as sandbox:
         devnet = start(sandbox, program, options)
-        figures: Figures = json.loads(output_of(program.with_name("service_latency"), devnet.directory, *devnet.urls))
+        figures: Figures = json.loads(output_of(program.parent.with_name("measure"), "service-latency", devnet.directory, *devnet.urls))
     return {"ratio": figures["read_only_ms, 0/0"] / figures["ordered_ms, 0/0"], **figures}
 
 

@@ -15,7 +15,7 @@
 These take an example of the node as PROGRAM:
 
     service-peak     the peaks of null_service with requests and replies of 0/0, 4/0 and 0/4 KiB, and that of transfers
-    service-latency  single operations and queries of null_service. The SDK's example service_latency must be beside it
+    service-latency  single operations and queries of null_service. The program `measure` must be in the directory above
     service-restart  the restart of key_value after ten million operations over its restart after a hundred thousand
 
 Each run is appended to the results file at once. Runs in that file with the same programs and options count towards

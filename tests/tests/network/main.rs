@@ -82,3 +82,6 @@ mod version4_proofs;
 mod version4_shell;
 mod wallet;
 mod way;
+
+// `tests/measure` shares some of these modules, and has its own `artifacts`.
+use quorate_tests::artifacts;

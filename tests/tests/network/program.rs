@@ -1,6 +1,6 @@
 //! Helpers that locate, run and stop the `quorate` binary, and wait for conditions.
 
-use quorate_tests::artifacts;
+use crate::artifacts;
 use rustix::process::{Pid, Signal, kill_process};
 use std::ffi::OsStr;
 use std::fs;
@@ -18,7 +18,7 @@ const LOG_TAIL_BYTES: usize = 4_000;
 /// The directories whose crates, at any depth, are compiled into the binary.
 const SOURCES: [&str; 6] = ["chain", "consensus", "p2p", "rpc", "genesis", "node"];
 /// The directories among those that are not compiled into it. The SDKs' builds write the last three.
-const NOT_SOURCES: [&str; 6] = ["tests", "examples", "benches", "node_modules", "dist", "target"];
+const NOT_SOURCES: [&str; 5] = ["tests", "examples", "node_modules", "dist", "target"];
 
 /// Polls `look` until it returns a value, and fails the test after the deadline.
 pub(crate) fn wait_for<T>(what: &str, look: impl FnMut() -> Option<T>) -> T {

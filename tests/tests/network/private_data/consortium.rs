@@ -1,5 +1,5 @@
-//! A network of real nodes on which organisations run vaults (stores of private data records). The benchmark
-//! `private_data` uses it too.
+//! A network of real nodes on which organisations run vaults (stores of private data records). The command
+//! `measure private-data` uses it too.
 
 use super::member::Member;
 use crate::nodes::Node;

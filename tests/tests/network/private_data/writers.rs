@@ -1,4 +1,4 @@
-//! Accounts that write private data records concurrently. The benchmark `private_data` uses them too.
+//! Accounts that write private data records concurrently. `measure private-data` uses them too.
 
 use super::consortium::{Consortium, commit};
 use super::member::{fields, payment, prepare};
