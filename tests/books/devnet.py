@@ -1,4 +1,4 @@
-"""Starts a devnet and calls its API and the `quorate` program."""
+"""Starts a devnet and calls its API and the `quorate` program. The scripts in other directories use it too."""
 
 from __future__ import annotations
 
@@ -9,10 +9,12 @@ import os
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
+from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
+D = TypeVar("D", bound="Devnet")
 NATIVE = "00" * 32
 #: The first port to try. `tests/run` gives each script a range of its own.
 FIRST_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
@@ -70,14 +72,68 @@ def call(url: str, method: str, **params: Any) -> Any:
 
 
 class Devnet:
-    """A running devnet."""
+    """A devnet in a directory, which runs during a `with` block. It can also stand for one that is already running.
 
-    def __init__(self, program: Path, directory: Path) -> None:
+    `options` go to `quorate devnet`, and `variables` are added to its environment.
+    """
+
+    def __init__(self, program: Path, directory: Path, *options: object, **variables: str) -> None:
         self.program, self.directory = program.resolve(), directory.resolve()
-        self.manifest = json.loads((directory / "devnet.json").read_text())
-        self.urls: list[str] = [validator["rpc"] for validator in self.manifest["validators"]]
-        self.url = self.urls[0]
+        self.options, self.variables = options, variables
         self.genesis = self.directory / "genesis.json"
+        self.log = self.directory.with_suffix(".log")
+
+    def __enter__(self: D) -> D:  # noqa: PYI019 (typing.Self needs Python 3.11)
+        self.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def start(self) -> None:
+        """Starts the validators, and waits until they are ready."""
+        command = list(map(str, [self.program, "devnet", "--dir", self.directory, *self.options]))
+        self.log.parent.mkdir(parents=True, exist_ok=True)
+        with self.log.open("w") as output:
+            self.process = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=ENVIRONMENT | self.variables
+            )
+        try:
+            until("the devnet is ready", lambda: "\nready" in self.log.read_text() or self.process.poll() is not None)
+            assert self.process.poll() is None, self.log.read_text()
+        except BaseException:
+            self.stop()
+            raise
+
+    def stop(self) -> None:
+        """Stops the validators cleanly."""
+        self.process.terminate()
+        self.process.wait(120)
+
+    @property
+    def manifest(self) -> Any:
+        """The current content of `devnet.json`."""
+        return json.loads((self.directory / "devnet.json").read_text())
+
+    @property
+    def pids(self) -> list[int]:
+        """The ids of the validators' current processes."""
+        return [validator["pid"] for validator in self.manifest["validators"]]
+
+    @property
+    def homes(self) -> list[Path]:
+        """The validators' directories."""
+        return [Path(validator["home"]) for validator in self.manifest["validators"]]
+
+    @cached_property
+    def urls(self) -> list[str]:
+        """The URLs of the validators' APIs."""
+        return [validator["rpc"] for validator in self.manifest["validators"]]
+
+    @cached_property
+    def url(self) -> str:
+        """The URL of the first validator's API."""
+        return self.urls[0]
 
     def call(self, method: str, **params: Any) -> Any:
         """Calls a JSON-RPC method of the first validator."""
@@ -92,19 +148,6 @@ class Devnet:
         return run(self.program, *arguments, check=check, env={**ENVIRONMENT, "QUORATE_RPC": self.url})
 
 
-@contextlib.contextmanager
-def started(program: Path, directory: Path, validators: int, port: int, **variables: str) -> Iterator[Devnet]:
-    """Runs a devnet for the duration of a `with` block, with additional environment variables."""
-    log = directory.with_suffix(".log")
-    command = [program, "devnet", "--dir", directory, "--validators", validators, "--base-port", port]
-    with log.open("w") as output:
-        process = subprocess.Popen(
-            list(map(str, command)), stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=ENVIRONMENT | variables
-        )
-    try:
-        until("the devnet is ready", lambda: "\nready" in log.read_text() or process.poll() is not None)
-        assert process.poll() is None, log.read_text()
-        yield Devnet(program, directory)
-    finally:
-        process.terminate()
-        process.wait(60)
+def started(program: Path, directory: Path, validators: int, port: int, **variables: str) -> Devnet:
+    """Returns a devnet for a `with` block, with additional environment variables."""
+    return Devnet(program, directory, "--validators", validators, "--base-port", port, **variables)

@@ -300,7 +300,7 @@ def flood(members: Members, workload: Workload) -> None:
 def withhold_unsafe_quorum(members: Members) -> None:
     """While a validator is down, the approval that would let anybody halt it or the chain is not posted."""
     net = members.net
-    os.kill(net.manifest["validators"][2]["pid"], signal.SIGTERM)
+    os.kill(net.pids[2], signal.SIGTERM)
     until("the validator is missed", lambda: not members.ask("status")["seats"][2]["voting"])
     last = ["--home", members.home(1), "--key", members.keys[1]]
     for proposal, why in ((["--remove", "validator-1"], "validator-2 cannot vote"), (["--rules", 4], "validator-2 is not connected")):

@@ -1,6 +1,6 @@
 """The command line and the SDKs of release 0.5.0 pay, read and verify on a chain of protocol version 4.
 
-`clients.sh` installs the released SDKs, so `quorate` is the released Python package. `Devnet.cli` runs the new program.
+`clients.sh` installs the released SDKs, so `quorate` is the released Python package. `SdkDevnet.cli` runs the new program.
 """
 
 import json
@@ -10,7 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from network import WORK, Devnet, Proxy, run
+from network import WORK, Proxy, SdkDevnet, run
 from quorate import Address, Signer, errors, steps
 
 RELEASED = Path(os.environ["QUORATE_PREVIOUS_PROGRAM"])
@@ -21,7 +21,7 @@ ESCROW = "0x51756f7261746500000000000000000000000002"
 
 def run_at(devnet, url, *command, **options):
     """Runs a client beside a devnet, with the node at `url`, and returns its output."""
-    return run(*command, cwd=devnet.directory, env=devnet.environment(QUORATE_RPC=url), **options).stdout
+    return run(*command, cwd=devnet.cwd, env=devnet.environment(QUORATE_RPC=url), **options).stdout
 
 
 # Each client pays one unit from the first demo account, and returns the balances in a verified statement.
@@ -77,7 +77,7 @@ def for_each_client(*symbols):
 
 @pytest.fixture(scope="module")
 def devnet(tmp_path_factory):
-    with Devnet(tmp_path_factory.mktemp("devnet"), 1, "--protocol-version", "4") as devnet:
+    with SdkDevnet(tmp_path_factory.mktemp("devnet"), 1, "--protocol-version", "4") as devnet:
         yield devnet
 
 
@@ -92,7 +92,7 @@ def register(devnet):
         return json.loads(devnet.cli(*arguments, "--json").stdout)
 
     def send(name, key, *steps):
-        (devnet.directory / "steps.json").write_text(json.dumps(steps))
+        (devnet.cwd / "steps.json").write_text(json.dumps(steps))
         heights[name] = ask("tx", "steps", "steps.json", "--key", key, "--wait")["height"]
 
     def hold(name, asset, amount):

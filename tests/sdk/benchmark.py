@@ -20,7 +20,7 @@ from pathlib import Path
 
 from quorate import Client, Payment, Signer, steps
 
-from network import EXAMPLES, TYPESCRIPT, WORK, Devnet, run
+from network import EXAMPLES, TYPESCRIPT, WORK, SdkDevnet, run
 
 BATCHES, BATCH, READS = 9, 1000, 1000
 
@@ -46,7 +46,7 @@ def python_worker(genesis, key, receiver, url):
 
 
 def main(validators, chosen):
-    with tempfile.TemporaryDirectory() as directory, Devnet(Path(directory), validators) as devnet:
+    with tempfile.TemporaryDirectory() as directory, SdkDevnet(Path(directory), validators) as devnet:
         run("npm", "install", "--prefix", directory, next(WORK.resolve().glob("packages/*.tgz")))
         workers = {
             "Rust": [EXAMPLES / "benchmark"],

@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 
 from adapters import Adapter, command_of
-from network import Devnet, run
+from network import SdkDevnet, run
 
 RUNS = 5
 WORKER = """
@@ -26,7 +26,7 @@ print(called, (time.perf_counter() - began) * 1000)
 """
 
 
-def measure(devnet: Devnet, cache: str, limit: str) -> tuple[float, float]:
+def measure(devnet: SdkDevnet, cache: str, limit: str) -> tuple[float, float]:
     """Returns the seconds until the first call has ended, and the microseconds of a signature."""
     command = [sys.executable, "-c", WORKER, devnet.urls[0], devnet.genesis, devnet.admin.address]
     started = time.time()
@@ -35,7 +35,7 @@ def measure(devnet: Devnet, cache: str, limit: str) -> tuple[float, float]:
     return called - started, signature
 
 
-def first_call(devnet: Devnet, name: str, op: str, arguments: dict[str, object]) -> float:
+def first_call(devnet: SdkDevnet, name: str, op: str, arguments: dict[str, object]) -> float:
     """Returns the seconds from the start of an SDK's adapter until its first call has ended."""
     started = time.perf_counter()
     with Adapter(command_of(name, None)) as sdk:
@@ -45,7 +45,7 @@ def first_call(devnet: Devnet, name: str, op: str, arguments: dict[str, object])
 
 
 def main() -> None:
-    with tempfile.TemporaryDirectory() as directory, Devnet(Path(directory), 1) as devnet:
+    with tempfile.TemporaryDirectory() as directory, SdkDevnet(Path(directory), 1) as devnet:
         devnet.fund()
         print("| Cache | `ulimit -v` | First call, s | Signature, µs |")
         for limit in ("unlimited", "2097152"):

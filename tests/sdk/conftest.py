@@ -7,7 +7,7 @@ import os
 import pytest
 
 from adapters import SDKS, Adapter, command_of
-from network import WORK, Devnet, run
+from network import WORK, SdkDevnet, run
 
 # The SDKs follow the machine's proxy settings, which package managers still need.
 os.environ["no_proxy"] = "127.0.0.1,localhost," + os.environ.get("no_proxy", os.environ.get("NO_PROXY", ""))
@@ -16,7 +16,7 @@ os.environ["no_proxy"] = "127.0.0.1,localhost," + os.environ.get("no_proxy", os.
 @pytest.fixture(scope="session")
 def devnet(tmp_path_factory):
     """Four validators, for the tests that stop none. Each test uses accounts of its own."""
-    with Devnet(tmp_path_factory.mktemp("devnet"), 4, ethereum=True) as devnet:
+    with SdkDevnet(tmp_path_factory.mktemp("devnet"), 4, ethereum=True) as devnet:
         yield devnet
 
 

@@ -9,6 +9,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import threading
 import time
 import urllib.error
@@ -18,6 +19,10 @@ from pathlib import Path
 
 import pytest
 from quorate import Client, Signer
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "books"))
+
+from devnet import Devnet
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ["QUORATE_PROGRAM"])
@@ -80,41 +85,23 @@ def link_package(project, name, version):
     (project / "node_modules" / name).symlink_to(package)
 
 
-class Devnet:
-    """A devnet in `.quorate/devnet` of a directory. It stops at the end of a `with` block."""
+class SdkDevnet(Devnet):
+    """A devnet in `.quorate/devnet` of the commands' working directory `cwd`, with helpers that use the Python SDK."""
 
-    def __init__(self, directory, validators, *options, ethereum=False, program=PROGRAM):
-        self.directory, self.port = directory, free_ports()
-        self.home, log = directory / ".quorate/devnet", directory / "devnet.log"
-        self.urls = [f"http://127.0.0.1:{self.port + 2 * index}" for index in range(validators)]
+    def __init__(self, cwd, validators, *options, ethereum=False, program=PROGRAM):
+        self.cwd, self.port = cwd, free_ports()
         self.ethereum = f"http://127.0.0.1:{self.port + 10}" if ethereum else None
-        options = [*options, "--ethereum-port", str(self.port + 10)] if ethereum else options
-        self.genesis = self.home / "genesis.json"
-        self.keys = [self.home / f"accounts/demo-{number}.json" for number in (1, 2)]
-        with log.open("w") as output:
-            command = [program, "devnet", "--validators", str(validators), "--base-port", str(self.port), *options]
-            self.process = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-        try:
-            until(lambda: "\nready" in log.read_text() or self.process.poll() is not None, 120)
-            assert self.process.poll() is None, log.read_text()
-        except BaseException:
-            self.__exit__()
-            raise
+        options = [*options, "--ethereum-port", self.port + 10] if ethereum else options
+        super().__init__(program, cwd / ".quorate/devnet", "--validators", validators, "--base-port", self.port, *options)
+        self.keys = [self.directory / f"accounts/demo-{number}.json" for number in (1, 2)]
+
+    def start(self):
+        super().start()
         self.admin, self.other = map(Signer.from_file, self.keys)
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.terminate()
-        self.process.wait(60)
-
-    def pid(self, validator):
-        return json.loads((self.home / "devnet.json").read_text())["validators"][validator]["pid"]
 
     @contextlib.contextmanager
     def paused(self, *validators):
-        pids = [self.pid(validator) for validator in validators]
+        pids = [self.pids[validator] for validator in validators]
         try:
             for pid in pids:
                 os.kill(pid, signal.SIGSTOP)
@@ -132,7 +119,7 @@ class Devnet:
         return {**inherited, "PATH": path, "QUORATE_RPC": self.urls[0], "no_proxy": "127.0.0.1", **more}
 
     def cli(self, *arguments, check=True, **variables):
-        return run(PROGRAM, *arguments, check=check, cwd=self.directory, env=self.environment(**variables))
+        return run(PROGRAM, *arguments, check=check, cwd=self.cwd, env=self.environment(**variables))
 
     def rest(self, path, body=None, node=0):
         """Returns the JSON of a REST response, which may be an error, or the text of a page."""

@@ -13,7 +13,7 @@ import pytest
 from quorate import Account, Asset, Client, errors, steps
 
 from adapters import SDKS, Adapter, SdkError
-from network import ROOT, Devnet
+from network import ROOT, SdkDevnet
 
 TABLE = json.loads((ROOT / "tests/amounts/table.json").read_text(encoding="utf-8"))
 ROWS = TABLE["amounts"]
@@ -31,7 +31,7 @@ def check(row: dict[str, str], mode: str, outcome: Outcome) -> None:
 
 
 @pytest.fixture(scope="module")
-def assets(devnet: Devnet) -> dict[str, Asset]:
+def assets(devnet: SdkDevnet) -> dict[str, Asset]:
     """The assets of the table by their symbols. Their issuer is an account of this module."""
     with devnet.client() as client:
         issuer = client.account(devnet.fund())
@@ -42,11 +42,11 @@ def assets(devnet: Devnet) -> dict[str, Asset]:
         return {"UNIT": client.native} | {symbol: client.asset(symbol, issuer=issuer) for symbol in issued}
 
 
-def transfer_step(devnet: Devnet, assets: dict[str, Asset], row: dict[str, str]) -> dict[str, str]:
+def transfer_step(devnet: SdkDevnet, assets: dict[str, Asset], row: dict[str, str]) -> dict[str, str]:
     return {"type": "transfer", "to": devnet.other.address.hex, "asset": assets[row["asset"]].id, "amount": row["text"]}
 
 
-def test_the_api_reads_the_table(devnet: Devnet, assets: dict[str, Asset]) -> None:
+def test_the_api_reads_the_table(devnet: SdkDevnet, assets: dict[str, Asset]) -> None:
     assert len(ROWS) == 200
     for row in ROWS:
         for mode, options in [("step", {}), ("strict", {"strict_amounts": True})]:
@@ -59,7 +59,7 @@ def test_the_api_reads_the_table(devnet: Devnet, assets: dict[str, Asset]) -> No
                 check(row, mode, {"units": answer["instructions"][0]["amount"], "warnings": answer.get("amount_warnings", [])})
 
 
-def test_the_program_looks_up_decimals_and_reports_warnings_in_json(devnet: Devnet, assets: dict[str, Asset], tmp_path: Path) -> None:
+def test_the_program_looks_up_decimals_and_reports_warnings_in_json(devnet: SdkDevnet, assets: dict[str, Asset], tmp_path: Path) -> None:
     def sign(*command: object, **variables: str) -> Outcome:
         (out := tmp_path / "out.tx").unlink(missing_ok=True)
         done = devnet.cli("tx", *command, "--account", devnet.admin.address, "--out", out, "--json", check=False, **variables)
@@ -97,7 +97,7 @@ def test_python_numbers_are_never_ambiguous(caplog: pytest.LogCaptureFixture) ->
     assert caplog.messages == []
 
 
-def test_movements_agree_with_the_statement(devnet: Devnet, client: Client, me: Account, adapter_of: Callable[[str], Adapter]) -> None:
+def test_movements_agree_with_the_statement(devnet: SdkDevnet, client: Client, me: Account, adapter_of: Callable[[str], Adapter]) -> None:
     bank = client.account(devnet.admin)
     bank.send([steps.create_asset("MOVED", 2, 10**6, rules={"mint": True, "burn": True, "freeze": False})])
     asset = client.asset("MOVED", issuer=bank)

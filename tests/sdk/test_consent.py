@@ -5,20 +5,20 @@ import asyncio
 import pytest
 from quorate import AsyncClient, Client, Payment, Signer, errors, steps
 
-from network import Devnet, Proxy
+from network import Proxy, SdkDevnet
 
 WARNING = "this transaction gives its consent"
 
 
 @pytest.fixture(scope="module")
-def organisation(devnet: Devnet) -> str:
+def organisation(devnet: SdkDevnet) -> str:
     name = Signer.generate().public_key
     with devnet.client() as client:
         client.account(devnet.admin).send([steps.register_organisation(name, "stranger")])
     return name
 
 
-def register(devnet: Devnet, organisation: str, *, agreed: bool = False) -> Signer:
+def register(devnet: SdkDevnet, organisation: str, *, agreed: bool = False) -> Signer:
     """Returns the key of a new account of the organisation, which has 100 UNIT."""
     key = Signer.generate()
     with devnet.client() as client:
@@ -27,13 +27,13 @@ def register(devnet: Devnet, organisation: str, *, agreed: bool = False) -> Sign
     return key
 
 
-def pay(devnet: Devnet, client: Client, key: Signer) -> None:
+def pay(devnet: SdkDevnet, client: Client, key: Signer) -> None:
     """Sends a payment. The admin sponsors it, because a new quota is empty."""
     client.account(key).send([steps.transfer(devnet.other, client.native(1))], sponsor=devnet.admin, co_signers=[devnet.admin])
 
 
 def test_a_first_signature_is_warned_of_and_later_ones_cost_no_request(
-    devnet: Devnet, organisation: str, caplog: pytest.LogCaptureFixture
+    devnet: SdkDevnet, organisation: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     key, methods = register(devnet, organisation), []
     proxy = Proxy(devnet.urls[0], lambda request, forward: methods.append(request["method"]) or forward())
@@ -45,7 +45,7 @@ def test_a_first_signature_is_warned_of_and_later_ones_cost_no_request(
     assert (methods.count("account"), methods.count("query_state")) == (1, 1)
 
 
-def test_every_way_to_sign_can_be_refused(devnet: Devnet, client: Client, organisation: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_every_way_to_sign_can_be_refused(devnet: SdkDevnet, client: Client, organisation: str, monkeypatch: pytest.MonkeyPatch) -> None:
     key = register(devnet, organisation)
     payment = [steps.transfer(devnet.other, client.native(1))]
     as_party = [steps.transfer(devnet.other, client.native(1), actor=key)]
@@ -77,7 +77,7 @@ def test_every_way_to_sign_can_be_refused(devnet: Devnet, client: Client, organi
         devnet.client(consent="no")
 
 
-def test_a_node_that_lacks_the_account_does_not_pass_the_check(devnet: Devnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
+def test_a_node_that_lacks_the_account_does_not_pass_the_check(devnet: SdkDevnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
     key = register(devnet, organisation)
     missing = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": "not_found"}}}
     with Proxy(devnet.urls[0], lambda request, forward: missing if request["method"] == "account" else forward()) as proxy:
@@ -89,7 +89,7 @@ def test_a_node_that_lacks_the_account_does_not_pass_the_check(devnet: Devnet, o
     assert caplog.text.count("cannot check") == 2
 
 
-def test_a_failed_check_stops_only_a_client_that_refuses(devnet: Devnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
+def test_a_failed_check_stops_only_a_client_that_refuses(devnet: SdkDevnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
     key = register(devnet, organisation)
     forbidden = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": "forbidden"}}}
     with Proxy(devnet.urls[0], lambda request, forward: forbidden if request["method"] == "account" else forward()) as proxy:

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta, timezone
 import pytest
 from quorate import Signer, encoding, errors, steps
 
-from network import ROOT, Devnet
+from network import ROOT, SdkDevnet
 
 #: `Error("no input")`.
 REVERT_DATA = "08c379a0" + f"{32:064x}{8:064x}" + b"no input".hex().ljust(64, "0")
@@ -47,7 +47,7 @@ def test_the_command_line_deploys_and_calls_for_a_multisig_account(devnet, clien
 
 
 def test_the_command_line_names_the_cause_of_a_mistake(tmp_path):
-    with Devnet(tmp_path, 1, "--contracts", "deployers") as devnet:
+    with SdkDevnet(tmp_path, 1, "--contracts", "deployers") as devnet:
         def tx(*command, key=devnet.keys[0]):
             done = devnet.cli("tx", *command, "--key", key, "--wait", check=False)
             return done.stdout + done.stderr
@@ -108,7 +108,7 @@ def test_the_sdk_calls_atomically_and_exactly_once(devnet, client, me):
 
 
 def test_a_chain_before_version_3_is_named_as_the_cause(tmp_path):
-    with Devnet(tmp_path, 1, "--protocol-version", "2") as old, old.client() as client:
+    with SdkDevnet(tmp_path, 1, "--protocol-version", "2") as old, old.client() as client:
         (key := Signer.generate("p256")).save(path := tmp_path / "key.json")
         own, wallet = ["--key", old.keys[0]], Signer.generate("secp256k1").address.evm
         for cause, command in {

@@ -12,7 +12,7 @@ from urllib.parse import unquote
 import pytest
 
 from guides import blocks, expected_output
-from network import EXAMPLES, ROOT, TYPESCRIPT, Devnet, free_ports, needs, run, until
+from network import EXAMPLES, ROOT, TYPESCRIPT, SdkDevnet, free_ports, needs, run, until
 
 
 @pytest.fixture(scope="module")
@@ -20,7 +20,7 @@ def fresh(tmp_path_factory, node_project):
     """A devnet whose directory has the TypeScript package."""
     directory = tmp_path_factory.mktemp("guides")
     (directory / "node_modules").symlink_to(node_project / "node_modules")
-    with Devnet(directory, 4) as devnet:
+    with SdkDevnet(directory, 4) as devnet:
         yield devnet
 
 
@@ -43,8 +43,8 @@ def test_a_guide_prints_what_it_shows(fresh, page, language, command):
     # A tutorial's blocks are the parts of one program, and the blocks of the other guides are alternatives.
     # The second block of the TypeScript guide needs a browser.
     for program in code[: 1 if language == "js" else None] if is_first else ["\n".join(code)]:
-        (fresh.directory / command[-1]).write_text(program)
-        printed = run(*command, cwd=fresh.directory, env=fresh.environment()).stdout
+        (fresh.cwd / command[-1]).write_text(program)
+        printed = run(*command, cwd=fresh.cwd, env=fresh.environment()).stdout
         assert expected_output(page).search(printed), printed
 
 
@@ -52,7 +52,7 @@ def test_the_rust_guide_is_the_example_and_runs(fresh):
     code = blocks("first-transaction-rust.md", "rust")[0]
     assert code in (ROOT / "rpc/sdk/rust/examples/first_transfer.rs").read_text()
     assert len([line for line in code.split("async fn main", 1)[1].splitlines()[1:-1] if line]) <= 10
-    printed = run(EXAMPLES / "first_transfer", cwd=fresh.directory, env=fresh.environment()).stdout
+    printed = run(EXAMPLES / "first_transfer", cwd=fresh.cwd, env=fresh.environment()).stdout
     assert expected_output("first-transaction-rust.md").search(printed), printed
 
 
@@ -68,11 +68,11 @@ def test_the_browser_page_makes_a_verified_transfer(fresh, tmp_path):
     report = """<script>const report = (text) => fetch("/report?" + encodeURIComponent(text));
     onerror = report; new MutationObserver(() => /paid/.test(document.body?.innerText) && report(document.body.innerText))
       .observe(document, { childList: true, subtree: true });</script>"""
-    (fresh.directory / "page.html").write_text(report + blocks("first-transaction-typescript.md", "html", fresh)[0])
+    (fresh.cwd / "page.html").write_text(report + blocks("first-transaction-typescript.md", "html", fresh)[0])
     options = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking"]
     options += ["--disable-component-update", "--disable-sync", f"--user-data-dir={tmp_path}"]
     options += ["--no-sandbox"] * (os.geteuid() == 0)
-    with ThreadingHTTPServer(("127.0.0.1", free_ports()), functools.partial(Files, directory=fresh.directory)) as server:
+    with ThreadingHTTPServer(("127.0.0.1", free_ports()), functools.partial(Files, directory=fresh.cwd)) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         with subprocess.Popen(["chromium", *options, f"http://127.0.0.1:{server.server_port}/page.html"], stderr=subprocess.DEVNULL) as browser:
             try:
@@ -84,5 +84,5 @@ def test_the_browser_page_makes_a_verified_transfer(fresh, tmp_path):
 
 def test_the_typescript_tests_pass(devnet, node_project):
     tests = [shutil.copy(test, node_project) for test in TYPESCRIPT.glob("test/*.test.js")]
-    variables = {"QUORATE_ROOT": str(ROOT), "QUORATE_DEVNET": str(devnet.home), "QUORATE_BYTE_CHANGES": os.environ.get("QUORATE_BYTE_CHANGES", "500")}
+    variables = {"QUORATE_ROOT": str(ROOT), "QUORATE_DEVNET": str(devnet.directory), "QUORATE_BYTE_CHANGES": os.environ.get("QUORATE_BYTE_CHANGES", "500")}
     assert "# fail 0" in run("node", "--test", "--test-reporter=tap", *tests, env=devnet.environment(**variables), timeout=900).stdout

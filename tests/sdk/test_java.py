@@ -6,28 +6,28 @@ from pathlib import Path
 import pytest
 
 from guides import blocks, expected_output
-from network import ROOT, VAULT, WORK, Devnet, needs, run
+from network import ROOT, VAULT, WORK, SdkDevnet, needs, run
 
 PAGE = "first-transaction-java.md"
 JAR = WORK / "java/target/quorate.jar"
 
 
-def check_guide(devnet: Devnet, jar: Path, directory: Path, additions: list[str], **variables: str) -> None:
+def check_guide(devnet: SdkDevnet, jar: Path, directory: Path, additions: list[str], **variables: str) -> None:
     """Runs the guide's program, with more statements at the end of its `try` block."""
     start, brace, end = blocks(PAGE, "java", devnet)[0].rpartition("        }\n")
     (source := directory / "Pay.java").write_text("".join([start, *additions, brace, end]))
-    printed = run("java", "-XX:TieredStopAtLevel=1", "-cp", jar, source, cwd=devnet.directory, env=devnet.environment(**variables)).stdout
+    printed = run("java", "-XX:TieredStopAtLevel=1", "-cp", jar, source, cwd=devnet.cwd, env=devnet.environment(**variables)).stdout
     assert expected_output(PAGE).search(printed), printed
 
 
-def test_the_java_guide_prints_what_it_shows(devnet: Devnet, tmp_path: Path) -> None:
+def test_the_java_guide_prints_what_it_shows(devnet: SdkDevnet, tmp_path: Path) -> None:
     needs("mvn", "javac")
     program, *examples = blocks(PAGE, "java")
     assert len([line for line in program.splitlines() if line]) <= 15
     check_guide(devnet, JAR, tmp_path, examples)
 
 
-def test_a_java_key_in_softhsm_signs(devnet: Devnet, tmp_path: Path) -> None:
+def test_a_java_key_in_softhsm_signs(devnet: SdkDevnet, tmp_path: Path) -> None:
     needs("mvn", "javac", "softhsm2-util")
     (tokens := tmp_path / "softhsm.conf").write_text(f"directories.tokendir = {tmp_path}\n")
     variables = {"SOFTHSM2_CONF": str(tokens)}
@@ -42,7 +42,7 @@ def test_a_java_key_in_softhsm_signs(devnet: Devnet, tmp_path: Path) -> None:
     check_guide(devnet, JAR, tmp_path, [payment], **variables)
 
 
-def test_java_decodes_the_results_that_no_scenario_reads(devnet: Devnet, tmp_path: Path) -> None:
+def test_java_decodes_the_results_that_no_scenario_reads(devnet: SdkDevnet, tmp_path: Path) -> None:
     needs("mvn", "javac")
     devnet.fund().save(key := tmp_path / "key.json")
     java = ["java", "-ea", "-XX:TieredStopAtLevel=1", "-cp", f"{JAR}:{JAR.parent}/test-classes"]
@@ -51,7 +51,7 @@ def test_java_decodes_the_results_that_no_scenario_reads(devnet: Devnet, tmp_pat
 
 
 @pytest.mark.outside
-def test_java_builds_from_git(devnet: Devnet, tmp_path: Path) -> None:
+def test_java_builds_from_git(devnet: SdkDevnet, tmp_path: Path) -> None:
     needs("mvn", "javac")
     run("git", "clone", "--depth", "1", f"file://{ROOT}", tmp_path / "PATH")
     run("sh", "-ec", blocks(PAGE, "sh")[0], cwd=tmp_path, timeout=900)

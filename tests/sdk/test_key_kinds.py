@@ -104,7 +104,7 @@ def test_the_api_assembles_each_kind_and_a_node_rejects_a_p256_signature_as_a_pa
 def test_the_typescript_signers_pay(devnet, node_project):
     link_package(node_project, "ethers", "6.15.0")
     program = shutil.copy(TYPESCRIPT / "test/key-kinds.js", node_project)
-    assert "4 signers paid" in run("node", program, devnet.home, devnet.urls[0], env=devnet.environment()).stdout
+    assert "4 signers paid" in run("node", program, devnet.directory, devnet.urls[0], env=devnet.environment()).stdout
 
 
 PASSKEY_PAYMENT = """

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from network import WORK, Devnet, run
+from network import WORK, SdkDevnet, run
 
 #: A leak of 24 bytes per call would exceed this.
 GROWTH_BYTES_MAX = 2 * 1024 * 1024
@@ -13,7 +13,7 @@ GROWTH_BYTES_MAX = 2 * 1024 * 1024
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["go", "java"], ids="{}_sdk".format)
 def test_the_live_heap_stays_flat(name, tmp_path):
-    with Devnet(tmp_path, 1) as devnet:
+    with SdkDevnet(tmp_path, 1) as devnet:
         arguments = [devnet.genesis, devnet.keys[1], devnet.fund().address, devnet.urls[0], "memory"]
         samples = json.loads(run(WORK / name / "benchmark", *arguments, timeout=3600).stdout)
     print(f"{name}: live bytes after each 10,000 calls: {samples}")

@@ -16,7 +16,7 @@ GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0"
 
 
 def check_guide(devnet, page, *command):
-    printed = run(*command, cwd=devnet.directory, env=devnet.environment()).stdout
+    printed = run(*command, cwd=devnet.cwd, env=devnet.environment()).stdout
     assert expected_output(page).search(printed), printed
 
 

@@ -11,7 +11,7 @@ import pytest
 from quorate import AsyncClient, PrivateRecord, Proof, Signer, UnexaminedRecord, errors, steps
 
 from guides import blocks
-from network import EXAMPLES, ROOT, TYPESCRIPT, Devnet, Proxy, free_ports, needs, run
+from network import EXAMPLES, ROOT, TYPESCRIPT, Proxy, SdkDevnet, free_ports, needs, run
 
 sys.path.append(str(ROOT / "docs/examples/private"))
 
@@ -24,16 +24,16 @@ SECRET = "marker-4711"
 
 @pytest.fixture(scope="module")
 def devnet(tmp_path_factory):
-    with Devnet(tmp_path_factory.mktemp("private"), 3, "--private") as devnet:
-        devnet.private = json.loads((devnet.home / "devnet.json").read_text())["private"]
-        devnet.token = (devnet.home / "tokens/seller").read_text().strip()
+    with SdkDevnet(tmp_path_factory.mktemp("private"), 3, "--private") as devnet:
+        devnet.private = json.loads((devnet.directory / "devnet.json").read_text())["private"]
+        devnet.token = (devnet.directory / "tokens/seller").read_text().strip()
         yield devnet
 
 
 @pytest.fixture(scope="module")
 def parties(devnet):
     """The seller, the buyer and the outsider."""
-    with samples.connect(devnet.home) as parties:
+    with samples.connect(devnet.directory) as parties:
         yield parties
 
 
@@ -197,7 +197,7 @@ def test_an_organisation_signs_its_descriptor_and_later_terms(parties, views):
 
 
 def test_the_typescript_sdk_uses_a_vault(devnet, node_project):
-    variables = devnet.environment(QUORATE_DEVNET=str(devnet.home), SPARE_PORT=str(free_ports()))
+    variables = devnet.environment(QUORATE_DEVNET=str(devnet.directory), SPARE_PORT=str(free_ports()))
     test = shutil.copy(TYPESCRIPT / "test/private-data.js", node_project)
     assert "# pass 3" in run("node", "--test", "--test-reporter=tap", test, env=variables, timeout=900).stdout
 
@@ -214,13 +214,13 @@ def test_the_guide_runs(devnet, node_project, language, expected):
         interpreter = {"python": [sys.executable], "js": ["node"], "sh": ["bash", "-euo", "pipefail"]}[language]
         command = [*interpreter, node_project / f"private-guide.{language}"]
     variables = devnet.environment(COLLECTION=devnet.private["collection"], TOKEN=devnet.token)
-    assert run(*command, cwd=devnet.directory, env=variables).stdout.split() == expected.split()
+    assert run(*command, cwd=devnet.cwd, env=variables).stdout.split() == expected.split()
     if language == "rust":
-        assert (devnet.directory / "amount.json").stat().st_mode & 0o077 == 0
+        assert (devnet.cwd / "amount.json").stat().st_mode & 0o077 == 0
 
 
 def test_the_port_of_the_private_data_sample_reaches_its_results(devnet, capsys):
-    private_assets.main(devnet.home)
+    private_assets.main(devnet.directory)
     assert capsys.readouterr().out.splitlines() == [
         "assets in the range: asset1 asset2",
         "seller transfers asset1: refused, because no buyer has agreed",
@@ -236,7 +236,7 @@ def test_the_port_of_the_private_data_sample_reaches_its_results(devnet, capsys)
 
 
 def test_the_port_of_the_secured_agreement_sample_reaches_its_results(devnet, capsys):
-    secured_sale.main(devnet.home)
+    secured_sale.main(devnet.directory)
     assert capsys.readouterr().out.splitlines() == [
         "both read: owned by seller, not for sale",
         "seller reads the properties: blue, size 35",

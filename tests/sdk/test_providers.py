@@ -11,7 +11,7 @@ from network import ROOT, TYPESCRIPT, VAULT, WORK, free_ports, run
 
 
 def environment(devnet, **more):
-    return devnet.environment(QUORATE_DEVNET=str(devnet.home), ETH_RPC_URL=devnet.ethereum, VAULT=str(VAULT), **more)
+    return devnet.environment(QUORATE_DEVNET=str(devnet.directory), ETH_RPC_URL=devnet.ethereum, VAULT=str(VAULT), **more)
 
 
 def run_guide(devnet, program, *, with_libraries, **variables):
@@ -22,7 +22,7 @@ def run_guide(devnet, program, *, with_libraries, **variables):
         # The shorter run may have used these salts and idempotency keys on the same devnet.
         code = code.replace("salt=", "salt=1").replace("salt: ", "salt: 1").replace("deposit-", "deposit-1")
     program.write_text(code.replace("http://127.0.0.1:8545", devnet.ethereum).replace("Vault.json", str(VAULT)))
-    return run(interpreter, program, cwd=devnet.directory, env=environment(devnet, **variables)).stdout.split()
+    return run(interpreter, program, cwd=devnet.cwd, env=environment(devnet, **variables)).stdout.split()
 
 
 def run_node_test(devnet, project, name):

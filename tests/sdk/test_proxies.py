@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from quorate import AsyncClient, Client, QuorateError
 
-from network import Devnet, Proxy, free_ports, needs, run
+from network import Proxy, SdkDevnet, free_ports, needs, run
 
 #: `ann:p@ss` in Base64.
 CREDENTIALS = b"proxy-authorization: basic yw5uonbac3m="
@@ -103,7 +103,7 @@ def outcomes(sdk: str, cases: list[dict[str, Any]], node_project: Path) -> list[
 
 @pytest.mark.parametrize("sdk", ["blocking", "async", "node"])
 def test_requests_follow_the_proxy_settings(
-    devnet: Devnet, node_project: Path, proxy: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, sdk: str
+    devnet: SdkDevnet, node_project: Path, proxy: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, sdk: str
 ) -> None:
     needs("openssl")
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:

@@ -12,7 +12,7 @@ from decimal import Decimal
 import pytest
 from quorate import Address, AsyncClient, Client, Proof, Signer, TransactionFile, errors, steps
 
-from network import Devnet, run, until
+from network import SdkDevnet, run, until
 
 
 @pytest.mark.parametrize(("key", "payments"), [(None, 12), ("same", 1)])
@@ -129,7 +129,7 @@ def test_closing_the_client_ends_a_waiting_stream(devnet, client, me):
 
 
 def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotation(tmp_path, node_project):
-    with Devnet(tmp_path, 4) as devnet, devnet.client(devnet.urls[:1], timeout=1) as hasty, devnet.client(devnet.urls[:3]) as client:
+    with SdkDevnet(tmp_path, 4) as devnet, devnet.client(devnet.urls[:1], timeout=1) as hasty, devnet.client(devnet.urls[:3]) as client:
         with devnet.paused(2, 3), pytest.raises(errors.OutcomeUnknown) as unknown:
             hasty.account(devnet.other).transfer(devnet.admin, client.native(1))
         assert not unknown.value.retry_safe
@@ -137,8 +137,8 @@ def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotat
         assert not client.account(devnet.other).skip_nonce(unknown.value.nonce)
         client.account(devnet.admin).transfer(devnet.admin, client.native(1), idempotency_key="before the checkpoint")
 
-        os.kill(devnet.pid(3), signal.SIGKILL)
-        shutil.rmtree(devnet.home / "validator-3", ignore_errors=True)
+        os.kill(devnet.pids[3], signal.SIGKILL)
+        shutil.rmtree(devnet.directory / "validator-3", ignore_errors=True)
         devnet.cli("devnet", "--restart", 3)
         until(lambda: client.api.status()["epoch"] == 1)
         receipt = client.account(devnet.other).transfer(devnet.admin, client.native(1))

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from quorate import Account, CallbackSigner, Client, Proof, _compiler, errors
 
-from network import Devnet, Proxy, run
+from network import Proxy, SdkDevnet, run
 
 pytestmark = pytest.mark.filterwarnings("ignore:.*multi-threaded.*fork:DeprecationWarning")
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="it needs Linux")
@@ -37,7 +37,7 @@ def resident_bytes() -> int:
     return int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE")
 
 
-def test_a_client_works_in_a_child_although_another_thread_was_in_the_core(devnet: Devnet, client: Client) -> None:
+def test_a_client_works_in_a_child_although_another_thread_was_in_the_core(devnet: SdkDevnet, client: Client) -> None:
     def keep_busy() -> None:
         while not finished.is_set():
             client._core.run("sign", seed="11" * 32, messages=["00"] * 20)
@@ -51,7 +51,7 @@ def test_a_client_works_in_a_child_although_another_thread_was_in_the_core(devne
         thread.join()
 
 
-def test_a_child_does_not_wait_for_a_nonce_that_a_thread_of_its_parent_holds(devnet: Devnet, client: Client, me: Account) -> None:
+def test_a_child_does_not_wait_for_a_nonce_that_a_thread_of_its_parent_holds(devnet: SdkDevnet, client: Client, me: Account) -> None:
     def stall(message: bytes) -> bytes:
         has_nonce.set()
         finished.wait()
@@ -70,7 +70,7 @@ def test_a_child_does_not_wait_for_a_nonce_that_a_thread_of_its_parent_holds(dev
 
 
 @linux_only
-def test_memory_is_given_back_after_a_worthless_proof_from_a_file_or_a_node(devnet: Devnet, me: Account) -> None:
+def test_memory_is_given_back_after_a_worthless_proof_from_a_file_or_a_node(devnet: SdkDevnet, me: Account) -> None:
     def hook(request: Any, forward: Any) -> Any:
         return {"result": {"proof": WORTHLESS}} if is_lying and request["method"] == "account" else forward()
 
@@ -88,7 +88,7 @@ def test_memory_is_given_back_after_a_worthless_proof_from_a_file_or_a_node(devn
 
 
 @linux_only
-def test_clients_start_without_a_cache_in_2_gib_and_survive_a_proof_that_exhausts_them(devnet: Devnet) -> None:
+def test_clients_start_without_a_cache_in_2_gib_and_survive_a_proof_that_exhausts_them(devnet: SdkDevnet) -> None:
     program = f"""
 import resource
 resource.setrlimit(resource.RLIMIT_AS, (2 << 30, 2 << 30))

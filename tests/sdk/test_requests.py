@@ -17,7 +17,7 @@ import pytest
 from quorate import AsyncClient, CallbackSigner, PaymentRequest, RequestedPayment, Signer, errors, steps
 
 from guides import blocks
-from network import TYPESCRIPT, Devnet, Proxy, run, until
+from network import TYPESCRIPT, Proxy, SdkDevnet, run, until
 
 HOUR = timedelta(hours=1)
 #: The number of payments that share a transaction.
@@ -27,7 +27,7 @@ PART = 21
 @pytest.fixture(scope="module")
 def devnet(tmp_path_factory):
     """A chain that makes no empty blocks, so its time stands still between transactions."""
-    with Devnet(tmp_path_factory.mktemp("requests"), 1, "--max-idle-ms", "0") as devnet:
+    with SdkDevnet(tmp_path_factory.mktemp("requests"), 1, "--max-idle-ms", "0") as devnet:
         yield devnet
 
 
@@ -162,7 +162,7 @@ def test_pay_submits_no_request_with_a_payment_that_its_file_lacks(devnet, clien
     request = office.approve(office.clerk.request_payments(office.payer, [hidden, shown], HOUR))
     request.save(tmp_path / f"{request.id}.0.json")
     (tmp_path / "pay.csv").write_text(f"to,amount,reference\n{office.supplier.address},1,ROW-1\n")
-    options = ["--asset", "UNIT", "--account", office.payer.address, "--key", devnet.home / "accounts/demo-1.json", "--yes"]
+    options = ["--asset", "UNIT", "--account", office.payer.address, "--key", devnet.directory / "accounts/demo-1.json", "--yes"]
     done = devnet.cli("pay", tmp_path / "pay.csv", *options, "--board", tmp_path, check=False)
     assert "that this file lacks" in done.stderr and office.paid() == 0
 
@@ -416,13 +416,13 @@ def test_the_async_client_and_typescript_share_the_file(devnet, office, node_pro
     asyncio.run(create()).save(path := tmp_path / "request.json")
     office.admin.send([office.key_change([office.keys[1], devnet.other])])
     program = shutil.copy(TYPESCRIPT / "test/requests.js", node_project)
-    assert run("node", "--liftoff-only", program, path, env=devnet.environment(QUORATE_DEVNET=str(devnet.home))).stderr == ""
+    assert run("node", "--liftoff-only", program, path, env=devnet.environment(QUORATE_DEVNET=str(devnet.directory))).stderr == ""
     assert office.client.review_request(PaymentRequest.load(path)).state == "paid" and office.paid() == 2
 
 
 def test_from_version_2_to_a_permissioned_chain_of_version_4(tmp_path):
-    with Devnet(tmp_path, 1, "--protocol-version", "2") as devnet, devnet.client() as client:
-        admin, home = client.account(devnet.admin), devnet.home / "validator-0"
+    with SdkDevnet(tmp_path, 1, "--protocol-version", "2") as devnet, devnet.client() as client:
+        admin, home = client.account(devnet.admin), devnet.directory / "validator-0"
         admin.transfer(devnet.other, client.native(1))
         payment = RequestedPayment("A", devnet.other, client.native(1))
         assert "needs protocol version 3" in str(refusal(admin.request_payments, admin, [payment], HOUR))

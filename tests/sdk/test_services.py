@@ -6,12 +6,12 @@ import pytest
 from quorate import Client, errors, steps
 
 from guides import blocks
-from network import EXAMPLES, ROOT, Devnet, Proxy, free_ports, run
+from network import EXAMPLES, ROOT, Proxy, SdkDevnet, free_ports, run
 
 
 @pytest.fixture(scope="module")
 def devnet(tmp_path_factory):
-    with Devnet(tmp_path_factory.mktemp("services"), 4, program=EXAMPLES / "key_value") as devnet:
+    with SdkDevnet(tmp_path_factory.mktemp("services"), 4, program=EXAMPLES / "key_value") as devnet:
         yield devnet
 
 

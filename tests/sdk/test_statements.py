@@ -141,7 +141,7 @@ def test_an_iterator_discards_the_page_of_a_node_that_is_behind(books: SimpleNam
 
 
 def test_the_rust_example_prints_a_statement_and_a_list(devnet, books):
-    printed = run(EXAMPLES / "statement", books.me, cwd=devnet.directory, env=devnet.environment()).stdout
+    printed = run(EXAMPLES / "statement", books.me, cwd=devnet.cwd, env=devnet.environment()).stdout
     assert "received 1000, balance 1000" in printed
     assert "not proven: " in printed
     assert all(receipt.id in printed for receipt in books.receipts)

@@ -7,7 +7,7 @@ import time
 import pytest
 from quorate import Signer, errors, steps
 
-from network import Devnet, until
+from network import SdkDevnet, until
 
 NATIVE = "00" * 32
 
@@ -30,7 +30,7 @@ def reason(response):
 
 
 def key_file(devnet, signer):
-    signer.save(path := devnet.directory / f"{signer.public_key}.json")
+    signer.save(path := devnet.cwd / f"{signer.public_key}.json")
     return path
 
 
@@ -179,7 +179,7 @@ def test_equal_prepared_payments_are_distinct_and_decoding_describes_them(devnet
 
 
 def test_a_command_with_an_idempotency_key_pays_once_after_a_time_out(tmp_path):
-    with Devnet(tmp_path, 4) as devnet:
+    with SdkDevnet(tmp_path, 4) as devnet:
         payee = Signer.generate()
         command = ["tx", "transfer", "--key", devnet.keys[1], "--to", payee.address, "--idempotency-key", "INV-7", "--amount"]
         with devnet.paused(2, 3):
@@ -195,7 +195,7 @@ def test_a_command_with_an_idempotency_key_pays_once_after_a_time_out(tmp_path):
 def test_proof_verify_accepts_responses_that_were_fetched_with_prove(devnet, client, me):
     receipt = me.send([steps.put_data(me, "k", "v"), steps.anchor_document("cd" * 32, 1)])
     validator = devnet.rest("/v1/validators")["validators"][0]
-    height, path = receipt.height, devnet.directory / "response.json"
+    height, path = receipt.height, devnet.cwd / "response.json"
     client.api.account(me)
     for route, method in {
         f"accounts/{me.address}": "account",
@@ -233,7 +233,7 @@ def test_assets_with_one_symbol_show_their_issuers(devnet, client):
         client.api.account(payer)
         assert re.search(rf"EUR</a> \(issued by <a href=./explorer/accounts/{issuer.public_key}", devnet.rest(f"/explorer/transactions/{receipt.id}"))
         assert f"50.00 EUR issued by {issuer.address}" in devnet.cli("query", "tx", receipt.id).stdout
-        client.account(payer).prepare([steps.transfer(issuer, eur("5.25"))]).save(path := devnet.directory / f"eur-{number}.tx")
+        client.account(payer).prepare([steps.transfer(issuer, eur("5.25"))]).save(path := devnet.cwd / f"eur-{number}.tx")
         offline, online = devnet.cli("tx", "sign", path), devnet.cli("tx", "sign", path, "--online")
         assert f"5.25 EUR issued by {issuer.address} (525 units)" in offline.stdout
         assert "never expires" in offline.stderr and "decimals" in offline.stderr and "decimals" not in online.stderr

@@ -12,15 +12,15 @@ import pytest
 from quorate import Client, Signer, TransactionFile, encoding, errors, steps
 
 from guides import blocks
-from network import TYPESCRIPT, Devnet, Proxy, run
+from network import TYPESCRIPT, Proxy, SdkDevnet, run
 
 PREIMAGE = bytes(range(32))
 
 
 @pytest.fixture(scope="module")
-def devnet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Devnet]:
+def devnet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SdkDevnet]:
     """A chain that the command line has upgraded from version 3, on which the SDK has refused a call of the escrow."""
-    with Devnet(tmp_path_factory.mktemp("version-4"), 1, ethereum=True) as devnet, devnet.client() as client:
+    with SdkDevnet(tmp_path_factory.mktemp("version-4"), 1, ethereum=True) as devnet, devnet.client() as client:
         admin = client.account(devnet.admin)
         early = [steps.pay_hold(PREIMAGE, gas=90_000)]
         with pytest.raises(errors.InvalidInput, match="needs protocol version 4"):
@@ -28,17 +28,17 @@ def devnet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Devnet]:
         admin.send([steps.link_address("account", devnet.other)])
         file = {"chain_id": client.chain_id(), "body": encoding.encode(client.chain_id(), admin, 1, early)["body"], "signatures": {}, "says": {}}
         assert "Do not sign" in str(client.review(TransactionFile(json.dumps(file))))
-        devnet.cli("validator", "upgrade", "--home", devnet.home / "validator-0", "--out", "own.yes", "--key", devnet.keys[0])
+        devnet.cli("validator", "upgrade", "--home", devnet.directory / "validator-0", "--out", "own.yes", "--key", devnet.keys[0])
         yield devnet
 
 
-def test_the_guide_pays_a_hold(devnet: Devnet, client: Client) -> None:
+def test_the_guide_pays_a_hold(devnet: SdkDevnet, client: Client) -> None:
     (code,) = (block for block in blocks("sdks.md", "python", devnet) if "create_hold" in block)
     names = {"secrets": secrets, "client": client, "alice": client.account(devnet.admin), "bob": client.account(devnet.other)}
     exec(code, globals() | names)  # noqa: S102 (the code is the manual's)
 
 
-def test_a_short_deadline_needs_an_option(devnet: Devnet, client: Client) -> None:
+def test_a_short_deadline_needs_an_option(devnet: SdkDevnet, client: Client) -> None:
     deadline = datetime.now(timezone.utc) + timedelta(minutes=9)
     create = steps.create_hold(client.native(5), devnet.other, deadline, digest=hashlib.sha256(PREIMAGE).hexdigest())
     claim = steps.claim_hold(encoding.hold_id(create, devnet.admin), PREIMAGE)
@@ -54,7 +54,7 @@ def test_a_short_deadline_needs_an_option(devnet: Devnet, client: Client) -> Non
             assert hasty.submit(file).id == client.submit(file).id
 
 
-def test_a_claim_that_may_fail_is_not_sent(devnet: Devnet, client: Client) -> None:
+def test_a_claim_that_may_fail_is_not_sent(devnet: SdkDevnet, client: Client) -> None:
     admin = client.account(devnet.admin)
     create = steps.create_hold(client.native(5), devnet.other, "2999-01-01", digest=hashlib.sha256(PREIMAGE).digest())
     hold = encoding.hold_id(create, admin)
@@ -76,7 +76,7 @@ def test_a_claim_that_may_fail_is_not_sent(devnet: Devnet, client: Client) -> No
     assert not any(secret.hex() in json.dumps(requests) for secret in (PREIMAGE, PREIMAGE[::-1]))
 
 
-def test_an_issuer_controls_its_asset(devnet: Devnet, client: Client) -> None:
+def test_an_issuer_controls_its_asset(devnet: SdkDevnet, client: Client) -> None:
     issuer = client.account(devnet.admin)
     issuer.send([steps.create_asset("BOND", 2, 900, rules={"mint": False, "burn": False, "freeze": True})])
     bond = client.asset("BOND", issuer=issuer)
@@ -96,7 +96,7 @@ def test_an_issuer_controls_its_asset(devnet: Devnet, client: Client) -> None:
         client.account(devnet.other).send([steps.pause_asset(bond, paused=False, gas=200_000)])
 
 
-def test_the_rest_of_a_seized_hold_needs_an_option(devnet: Devnet, client: Client) -> None:
+def test_the_rest_of_a_seized_hold_needs_an_option(devnet: SdkDevnet, client: Client) -> None:
     issuer = client.account(devnet.admin)
     issuer.send([steps.create_asset("BILL", 0, 9, rules={"mint": False, "burn": False, "freeze": True})])
     bill = client.asset("BILL", issuer=issuer)
@@ -112,7 +112,7 @@ def test_the_rest_of_a_seized_hold_needs_an_option(devnet: Devnet, client: Clien
         assert content.account(devnet.admin).send(claim).actions[0]["type"] == "hold_claimed"
 
 
-def test_only_a_step_gives_consent(devnet: Devnet, client: Client, caplog: pytest.LogCaptureFixture) -> None:
+def test_only_a_step_gives_consent(devnet: SdkDevnet, client: Client, caplog: pytest.LogCaptureFixture) -> None:
     key, bank = Signer.generate(), Signer.generate().public_key
     admin = client.account(devnet.admin)
     admin.send([steps.register_organisation(bank, "bank"), steps.register_account(key, ["member"], organisation=bank)])
@@ -133,6 +133,6 @@ def test_only_a_step_gives_consent(devnet: Devnet, client: Client, caplog: pytes
     assert caplog.messages == []
 
 
-def test_the_typescript_sdk_and_its_reader(devnet: Devnet, node_project: Path) -> None:
+def test_the_typescript_sdk_and_its_reader(devnet: SdkDevnet, node_project: Path) -> None:
     program = shutil.copy(TYPESCRIPT / "test/version-4.js", node_project)
-    assert run("node", program, env=devnet.environment(QUORATE_DEVNET=str(devnet.home), ETH_RPC_URL=devnet.ethereum)).stderr == ""
+    assert run("node", program, env=devnet.environment(QUORATE_DEVNET=str(devnet.directory), ETH_RPC_URL=devnet.ethereum)).stderr == ""

@@ -134,8 +134,8 @@ def quorate(options: argparse.Namespace) -> System:
     # The load bounds the backlog itself, and would pause for a second after each rejection.
     node_settings = {"history": False, "mempool_wait_ms": 0, **quorate_devnet.DEFAULT_BUDGET}
 
-    def start(sandbox: Sandbox) -> quorate_devnet.Devnet:
-        return quorate_devnet.Devnet(sandbox, options.quorate, options.quorate, options.port, 4, node_settings)
+    def start(sandbox: Sandbox) -> quorate_devnet.MeasuredDevnet:
+        return quorate_devnet.MeasuredDevnet(sandbox, options.quorate, options.quorate, options.port, 4, node_settings)
 
     def trial(settings: Settings, seconds: int) -> Figures:
         with Sandbox() as sandbox:
@@ -154,7 +154,7 @@ def quorate(options: argparse.Namespace) -> System:
     return System("Quorate", summary, version, Measurement(peak_and_latency, FIRST_IN_FLIGHT, IN_FLIGHT, trial), None)
 
 
-def is_idle(devnet: quorate_devnet.Devnet) -> bool:
+def is_idle(devnet: quorate_devnet.MeasuredDevnet) -> bool:
     """Checks whether a devnet commits nothing for a second."""
     before = devnet.committed()
     time.sleep(1)

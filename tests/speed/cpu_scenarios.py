@@ -16,7 +16,7 @@ import method
 import quorate_devnet
 from method import Figures
 from processes import Failed, Sandbox, confined, cpu_seconds, thread_seconds
-from quorate_devnet import Devnet
+from quorate_devnet import MeasuredDevnet
 
 #: The number of runs in which `threads` adjusts the load to the wanted block size.
 ATTEMPTS = 4
@@ -24,11 +24,11 @@ ATTEMPTS = 4
 BLOCK_TOLERANCE = 0.15
 
 
-def start(sandbox: Sandbox, program: Path, options: argparse.Namespace, *devnet_options: object, **more_settings: object) -> Devnet:
+def start(sandbox: Sandbox, program: Path, options: argparse.Namespace, *devnet_options: object, **more_settings: object) -> MeasuredDevnet:
     """Starts a devnet of the program with the settings of the command line. The client is always the new program."""
     names = ("history", "workers", "memory_bytes", "retain_blocks")
     settings = {name: value for name in names if (value := getattr(options, name)) is not None} | more_settings
-    devnet = Devnet(sandbox, program, options.program, options.port, options.validators, settings, *devnet_options)
+    devnet = MeasuredDevnet(sandbox, program, options.program, options.port, options.validators, settings, *devnet_options)
     if options.timeout_ms:
         devnet.change_parameters({"timeout_base_ms": options.timeout_ms})
     return devnet
@@ -48,7 +48,7 @@ def shares(threads: Mapping[tuple[str, str], float], total: float) -> Figures:
     return {name: round(share, 3) for name, share in sorted(figures.items(), key=lambda item: -item[1]) if share >= 0.001}
 
 
-def profile(devnet: Devnet, options: argparse.Namespace, in_flight: int) -> Figures:
+def profile(devnet: MeasuredDevnet, options: argparse.Namespace, in_flight: int) -> Figures:
     """Measures the threads of the validator whose busiest thread has the largest share."""
     ceiling = options.ceiling // 3 if options.mix == "erc20" else options.ceiling
     bench = quorate_devnet.saturate(devnet, ceiling, options.seconds, in_flight, "--mix", options.mix)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from method import Figures
 from processes import MIB, Failed, disk_bytes, memory_bytes, output_of
-from quorate_devnet import Devnet
+from quorate_devnet import MeasuredDevnet
 
 SAMPLE_SECONDS = 3
 #: A run ends with a failure when less disk space than this is free.
@@ -50,7 +50,7 @@ def written_bytes(path: Path) -> int:
 class Sampler:
     """Samples the first validator's disk use and the largest resident memory of any validator."""
 
-    def __init__(self, devnet: Devnet, work: Callable[[], float]) -> None:
+    def __init__(self, devnet: MeasuredDevnet, work: Callable[[], float]) -> None:
         self.devnet, self.work = devnet, work
         self.samples: list[Figures] = []
         self.began = time.monotonic()
@@ -91,7 +91,7 @@ class Sampler:
         return figures
 
 
-def final_sizes(devnet: Devnet, transaction_bytes: float) -> Figures:
+def final_sizes(devnet: MeasuredDevnet, transaction_bytes: float) -> Figures:
     """Stops the devnet, and returns the size of the store over its live bytes and of the journal over the transactions' bytes."""
     data = devnet.homes[0] / "data"
     # Merges and the compression of the last closed segment go on for a while after the load.

@@ -9,7 +9,7 @@ import quorate_devnet
 from cpu_scenarios import start
 from method import Figures
 from processes import MIB, Sandbox, cpu_seconds, memory_bytes
-from quorate_devnet import Bench, Devnet
+from quorate_devnet import Bench, MeasuredDevnet
 
 #: The shortest interval over which a capacity is measured, in seconds.
 CAPACITY_SECONDS = 60
@@ -34,7 +34,7 @@ def offered_rate(program: Path, options: argparse.Namespace) -> tuple[float, int
     return peak, round(peak * options.fraction)
 
 
-def offer(devnet: Devnet, options: argparse.Namespace, rate: int, *more: object) -> Bench:
+def offer(devnet: MeasuredDevnet, options: argparse.Namespace, rate: int, *more: object) -> Bench:
     """Starts an open loop with the accounts and the length of the command line."""
     return Bench(devnet, rate, options.seconds, "--accounts", options.accounts, "--mix", options.mix, *more)
 

@@ -14,7 +14,7 @@ from growth import Sampler, final_sizes
 from load_scenarios import offer, offered_rate
 from method import Figures
 from processes import MIB, Failed, Http, Sandbox, output_of
-from quorate_devnet import Bench, Devnet
+from quorate_devnet import Bench, MeasuredDevnet
 
 #: The p99 latency below which a rate counts as sustained.
 SUSTAINED_P99_MS = 500
@@ -23,7 +23,7 @@ LARGE_VALUE_BYTES = 16384
 FILES, FILE_BYTES = 8, 4 * MIB
 
 
-def commit_all(devnet: Devnet, count: int, in_flight: int, *options: object) -> Bench:
+def commit_all(devnet: MeasuredDevnet, count: int, in_flight: int, *options: object) -> Bench:
     """Starts a closed loop that commits about `count` transactions as fast as it can."""
     seconds = -(-count // 1_000_000)
     return Bench(devnet, count // seconds, seconds, "--in-flight", in_flight, "--clients", 4, *options)

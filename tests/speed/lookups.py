@@ -21,7 +21,7 @@ from statistics import median
 import method
 from method import Figures
 from processes import Failed, Http, Sandbox, machine, program, run_script, until
-from quorate_devnet import Bench, Devnet, with_settings
+from quorate_devnet import Bench, MeasuredDevnet, with_settings
 
 BLOCKS = 5
 LARGE = 2000
@@ -32,7 +32,7 @@ REPEATS = 20
 RATE, PAUSE_SECONDS = 4000, 0.6
 
 
-def commit(devnet: Devnet, api: Http, rate: int, seconds: int, *options: object, pauses: bool = False) -> dict[int, int]:
+def commit(devnet: MeasuredDevnet, api: Http, rate: int, seconds: int, *options: object, pauses: bool = False) -> dict[int, int]:
     """Runs a load, and returns the number of transactions in each new block. `pauses` interrupts the second validator."""
     before = api.json("/v1/status")["height"]
     bench = Bench(devnet, rate, seconds, *options, first_only=True)
@@ -48,7 +48,7 @@ def commit(devnet: Devnet, api: Http, rate: int, seconds: int, *options: object,
     return {height: api.json(f"/v1/blocks/{height}/header")["header"]["transaction_count"] for height in heights}
 
 
-def fill(devnet: Devnet, api: Http) -> tuple[list[list[str]], list[list[str]]]:
+def fill(devnet: MeasuredDevnet, api: Http) -> tuple[list[list[str]], list[list[str]]]:
     """Fills the first journal segment, and returns the ids in some small and some large blocks. The first of each is spare."""
     counts = commit(devnet, api, (BLOCKS + 2) * SMALL_SPACING, 1, "--in-flight", 1, "--accounts", 10, "--clients", 1)
     small = [height for height, count in counts.items() if count == 1][::SMALL_SPACING]
@@ -116,7 +116,7 @@ def main() -> None:
     rows = [["Segment", "Lookup", "Small block, µs", "Large block, µs", "Ratio"]]
     with Sandbox() as sandbox:
         settings = {"compact_journal": False, "history": False, "scrub_interval_s": 0}
-        devnet = Devnet(sandbox, options.program, options.program, options.port, 2, settings)
+        devnet = MeasuredDevnet(sandbox, options.program, options.program, options.port, 2, settings)
         kinds = fill(devnet, Http(options.port))
         config, segment = devnet.homes[0] / "config.toml", devnet.homes[0] / "data/journal/chain/0000000001.journal"
         plain = segment.stat().st_ino

@@ -7,24 +7,29 @@
     measure.py PROGRAM copies     how often a validator receives a transaction, at each of --rates
     measure.py PROGRAM way        when a lone transfer has come how far, by the validators' logs
 
-The examples `lone` and `floor` must lie in examples/ beside each program, as cargo puts them:
+The program `measure` must lie beside PROGRAM, as cargo puts it:
 
-    cargo build --release && cargo build --release -p quorate-tests --example lone --example floor
+    cargo build --release && cargo build --release -p quorate-measure
 """
 import argparse
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import time
 import urllib.request
 from collections import defaultdict
+from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
 from statistics import median
+
+from processes import Sandbox
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "books"))
+
+from devnet import started
 
 
 def said(*command):
@@ -34,56 +39,38 @@ def said(*command):
     return json.loads(done.stdout)
 
 
-class Devnet:
-    def __init__(self, program, **environment):
-        self.program, self.environment = program, {**os.environ, **environment}
+@contextmanager
+def running(program, **variables):
+    inherited = {name: value for name, value in os.environ.items() if name.startswith("QUORATE_")}
+    with Sandbox() as sandbox:
+        with started(program, sandbox.directory / "devnet", options.validators, options.port, **inherited | variables) as devnet:
+            yield devnet
 
-    def __enter__(self):
-        self.dir = Path(tempfile.mkdtemp(prefix="quorate-speed-"))
-        self.start()
-        return self
 
-    def __exit__(self, failure, *_):
-        self.stop()
-        if failure in (None, KeyboardInterrupt):
-            shutil.rmtree(self.dir)
-        else:
-            print(f"the logs are in {self.dir}", file=sys.stderr)
+def kill(devnet):
+    for pid in devnet.pids:
+        os.kill(pid, signal.SIGKILL)
+    devnet.stop()
 
-    def start(self):
-        """Until the devnet says that it is ready."""
-        command = [self.program, "devnet", "--dir", self.dir, "--base-port", options.port, "--validators", options.validators]
-        self.process = subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True,
-                                        env=self.environment)
-        if not any(line.startswith("ready") for line in self.process.stdout):
-            sys.exit(f"FAILED: {' '.join(map(str, command))}")
-        self.seats = json.loads((self.dir / "devnet.json").read_text())["validators"]
 
-    def stop(self):
-        self.process.terminate()
-        self.process.wait()
+def transfers(devnet, count):
+    return said(options.program.with_name("measure"), "lone", "--network", devnet.directory / "devnet.json", "--count", count, "--json")
 
-    def kill(self):
-        for seat in self.seats:
-            os.kill(seat["pid"], signal.SIGKILL)
-        self.stop()
 
-    def lone(self, count):
-        return said(self.program.parent / "examples/lone", "--network", self.dir / "devnet.json", "--count", count, "--json")
+def bench(devnet, rate, *more):
+    """With the bytes that a validator has received for a transaction of another's client."""
+    time.sleep(1)
+    bench = [devnet.program, "bench", "--network", devnet.directory, "--clients", options.validators, "--json", *more]
+    # The first run funds the accounts.
+    said(*bench, "--rate", min(rate, 100), "--duration", 1)
+    before, run = bytes_received(devnet), said(*bench, "--rate", rate, "--duration", options.seconds)
+    return {**run, "bytes_received": (bytes_received(devnet) - before) / run["committed"] / (options.validators - 1)}
 
-    def bench(self, rate, *more):
-        """With the bytes that a validator has received for a transaction of another's client."""
-        time.sleep(1)
-        bench = [self.program, "bench", "--network", self.dir, "--clients", options.validators, "--json", *more]
-        # The first run funds the accounts.
-        said(*bench, "--rate", min(rate, 100), "--duration", 1)
-        before, run = self.bytes_received(), said(*bench, "--rate", rate, "--duration", options.seconds)
-        return {**run, "bytes_received": (self.bytes_received() - before) / run["committed"] / (options.validators - 1)}
 
-    def bytes_received(self):
-        """By all validators, of each other."""
-        lines = (line for seat in self.seats for line in urllib.request.urlopen(seat["rpc"] + "/metrics").read().decode().splitlines())
-        return sum(float(line.split()[-1]) for line in lines if line.startswith("quorate_p2p_") and "received_bytes_total" in line)
+def bytes_received(devnet):
+    """By all validators, of each other."""
+    lines = (line for url in devnet.urls for line in urllib.request.urlopen(url + "/metrics").read().decode().splitlines())
+    return sum(float(line.split()[-1]) for line in lines if line.startswith("quorate_p2p_") and "received_bytes_total" in line)
 
 
 def in_turn(contenders, unit=""):
@@ -110,29 +97,29 @@ def at_each_rate(measure):
 
 def lone():
     def measure(program):
-        with Devnet(program) as devnet:
+        with running(program) as devnet:
             # All connect, and the first block takes a lease.
-            time.sleep(1), devnet.lone(10)
-            return devnet.lone(options.count)
-    floor = [options.program.parent / "examples/floor", "--validators", options.validators, "--count", options.count, "--json"]
+            time.sleep(1), transfers(devnet, 10)
+            return transfers(devnet, options.count)
+    floor = [options.program.with_name("measure"), "floor", "--validators", options.validators, "--count", options.count, "--json"]
     in_turn({**programs(measure), "floor": lambda: said(*floor)})
 
 
 def restart():
     def measure(program):
         figures = {}
-        with Devnet(program) as devnet:
-            for name, end in [("stopped_ms", devnet.stop), ("killed_ms", devnet.kill)]:
-                devnet.lone(10), end(), devnet.start()
-                figures[name] = devnet.lone(1)["max_ms"]
+        with running(program) as devnet:
+            for name, end in [("stopped_ms", devnet.stop), ("killed_ms", lambda: kill(devnet))]:
+                transfers(devnet, 10), end(), devnet.start()
+                figures[name] = transfers(devnet, 1)["max_ms"]
         return figures
     in_turn(programs(measure))
 
 
 def rates():
     def measure(program, rate):
-        with Devnet(program) as devnet:
-            run = devnet.bench(rate, "--accounts", 2000)
+        with running(program) as devnet:
+            run = bench(devnet, rate, "--accounts", 2000)
             validators = [process for process in run["processes"] if process["name"].startswith("validator")]
             return {**{key: run[key] for key in ["p50_ms", "p99_ms", "max_ms", "committed_per_s", "lost"]},
                     **{key: run[key] for key in run.keys() & {"pause_ms"}},
@@ -146,21 +133,21 @@ def rates():
 def copies():
     """Votes come with every block, whatever it holds. So it counts what a byte more in each transaction adds."""
     def measure(program, rate):
-        with Devnet(program) as devnet:
-            small, large = (devnet.bench(rate, "--accounts", 200, "--mix", "data", "--payload", size) for size in (1, 1025))
+        with running(program) as devnet:
+            small, large = (bench(devnet, rate, "--accounts", 200, "--mix", "data", "--payload", size) for size in (1, 1025))
             return {"copies": (large["bytes_received"] - small["bytes_received"]) / 1024, "bytes_received": large["bytes_received"],
                     "p50_ms": large["p50_ms"]}
     at_each_rate(measure)
 
 
 def way():
-    with Devnet(options.program, QUORATE_LOG="warn,quorate::way=trace", QUORATE_LOG_JSON="true") as devnet:
+    with running(options.program, QUORATE_LOG="warn,quorate::way=trace", QUORATE_LOG_JSON="true") as devnet:
         time.sleep(1)
-        whole = devnet.lone(options.count)["p50_ms"]
+        whole = transfers(devnet, options.count)["p50_ms"]
         time.sleep(1)
         events = []
         for index in range(options.validators):
-            for line in (devnet.dir / f"validator-{index}/node.log").read_text().splitlines():
+            for line in (devnet.directory / f"validator-{index}/node.log").read_text().splitlines():
                 event = json.loads(line)
                 if event["target"] == "quorate::way":
                     at = datetime.fromisoformat(event["timestamp"].replace("Z", "+00:00")).timestamp()
@@ -180,8 +167,8 @@ def way():
 
 def program(text):
     path = Path(text).resolve()
-    if not (path.parent / "examples/lone").exists():
-        raise argparse.ArgumentTypeError(f"there is no examples/lone beside {text}: see --help")
+    if not path.with_name("measure").exists():
+        raise argparse.ArgumentTypeError(f"there is no program `measure` beside {text}: see --help")
     return path
 
 
@@ -189,7 +176,7 @@ stories = {story.__name__: story for story in [lone, restart, rates, copies, way
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("program", type=program)
 parser.add_argument("story", choices=stories)
-parser.add_argument("--old", type=program, help="another version, measured in turn")
+parser.add_argument("--old", type=Path, help="another version, measured in turn")
 parser.add_argument("--validators", type=int, default=4)
 parser.add_argument("--runs", type=int, default=5)
 parser.add_argument("--count", type=int, default=200, help="lone transfers of a run")

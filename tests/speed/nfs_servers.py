@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from nfs_client import Export
 from processes import Http, Sandbox, output_of, require_free_ports, until
-from quorate_devnet import Devnet
+from quorate_devnet import MeasuredDevnet
 
 VALIDATORS, QUORUM = 4, 3
 
@@ -57,7 +57,7 @@ class Relay:
         self.sandbox, self.program = sandbox, program
         self.port = port + 2 * VALIDATORS
         require_free_ports(range(self.port, self.port + 4))
-        self.devnet = Devnet(sandbox, program, program, port, VALIDATORS, {"history": False})
+        self.devnet = MeasuredDevnet(sandbox, program, program, port, VALIDATORS, {"history": False})
         self.pids = self.devnet.pids
         self.genesis = ["--genesis", self.devnet.directory / "genesis.json"]
         options = ["--key", self.devnet.key, "--rpc", ",".join(self.devnet.urls)]

@@ -35,7 +35,7 @@ from processes import (
     run_script,
     until,
 )
-from quorate_devnet import Devnet
+from quorate_devnet import MeasuredDevnet
 from targets import positive
 
 FIRST_PORT = int(os.environ.get("QUORATE_TEST_PORT", "27900"))
@@ -68,7 +68,7 @@ def arguments() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def start_nodes(devnet: Devnet, groups: list[Path]) -> list[subprocess.Popen[bytes]]:
+def start_nodes(devnet: MeasuredDevnet, groups: list[Path]) -> list[subprocess.Popen[bytes]]:
     """Starts the validators of a stopped devnet in their groups, and waits until they are ready."""
     commands = [cgroups.inside(group, [devnet.program, "node", "--home", devnet.homes[index]]) for index, group in enumerate(groups)]
     nodes = [devnet.sandbox.spawn(f"node-{index}", command) for index, command in enumerate(commands)]
@@ -81,7 +81,7 @@ def get(url: str, path: str) -> tuple[int, bytes]:
     return Http(urlsplit(url).port or 0).send("GET", path)
 
 
-def start_round(devnet: Devnet, funder: str, clients: int) -> subprocess.Popen[bytes]:
+def start_round(devnet: MeasuredDevnet, funder: str, clients: int) -> subprocess.Popen[bytes]:
     """Starts a load generator that offers all its transactions within a second, and repeats the rejected ones."""
     target = [word for url in devnet.urls for word in ("--rpc", url)]
     senders = ["--key", devnet.directory / f"accounts/{funder}.json", "--accounts", ACCOUNTS, "--clients", clients]
@@ -89,7 +89,7 @@ def start_round(devnet: Devnet, funder: str, clients: int) -> subprocess.Popen[b
     return devnet.sandbox.spawn(funder, [devnet.client, "bench", *target, *senders, *load])
 
 
-def report(devnet: Devnet, nodes: list[subprocess.Popen[bytes]]) -> str:
+def report(devnet: MeasuredDevnet, nodes: list[subprocess.Popen[bytes]]) -> str:
     """Describes the validators' resident memory, and the largest one's parts of at least 5 MiB."""
     resident = [memory_bytes(node.pid, "VmRSS") // MIB for node in nodes]
     metrics = get(devnet.urls[resident.index(max(resident))], "/metrics")[1].decode()
@@ -97,14 +97,14 @@ def report(devnet: Devnet, nodes: list[subprocess.Popen[bytes]]) -> str:
     return f"{resident} MiB: " + ", ".join(f"{part} {size}" for part, size in sorted(parts.items()) if size >= 5)
 
 
-def check_alive(devnet: Devnet, nodes: list[subprocess.Popen[bytes]]) -> None:
+def check_alive(devnet: MeasuredDevnet, nodes: list[subprocess.Popen[bytes]]) -> None:
     """Fails if a validator has ended. The status of one that the kernel has killed is -9."""
     for index, node in enumerate(nodes):
         if node.poll() is not None:
             raise Failed(f"validator {index} has ended with status {node.returncode}: {cause(devnet.sandbox.read(f'node-{index}.log'))}")
 
 
-def overload(devnet: Devnet, nodes: list[subprocess.Popen[bytes]], options: argparse.Namespace) -> None:
+def overload(devnet: MeasuredDevnet, nodes: list[subprocess.Popen[bytes]], options: argparse.Namespace) -> None:
     """Keeps the load generators running, and watches the validators."""
     rounds: dict[str, subprocess.Popen[bytes]] = {}
     began = advanced = time.monotonic()
@@ -148,7 +148,7 @@ def main() -> None:
         sandbox = stack.enter_context(Sandbox())
         # Without early rejections the mempool fills, which is the worst case for memory.
         settings = {"memory_bytes": options.budget_mib * MIB, "retain_blocks": 1000, "mempool_wait_ms": 0}
-        devnet = Devnet(sandbox, options.program, options.client or options.program, options.port, VALIDATORS, settings)
+        devnet = MeasuredDevnet(sandbox, options.program, options.client or options.program, options.port, VALIDATORS, settings)
         devnet.stop()
         try:
             overload(devnet, start_nodes(devnet, groups), options)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import math
 import signal
+import sys
 import time
 from collections.abc import Mapping
 from pathlib import Path
@@ -13,7 +14,11 @@ from urllib.parse import urlsplit
 
 import method
 from method import Figures
-from processes import Failed, Http, Sandbox, output_of, require_free_ports, stop, until
+from processes import Failed, Http, Sandbox, cause, output_of, require_free_ports, until
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "books"))
+
+from devnet import Devnet  # type: ignore[import-not-found]
 
 #: The time that a benchmark may take to fund its accounts and sign its transactions.
 PREPARATION_SECONDS = 3600
@@ -36,20 +41,19 @@ def with_settings(config: str, settings: Mapping[str, object]) -> str:
     return "\n".join([*(f"{key} = {json.dumps(value)}" for key, value in settings.items()), *kept, ""])
 
 
-class Devnet:
+class MeasuredDevnet(Devnet):  # type: ignore[misc]
     """A running devnet on a new chain. `client` is the program that generates the load, and `options` go to `quorate devnet`."""
 
     def __init__(
         self, sandbox: Sandbox, program: Path, client: Path, port: int, validators: int, settings: Mapping[str, object], *options: object
     ) -> None:
-        self.sandbox, self.program, self.client = sandbox, program, client
-        self.directory = sandbox.directory / "devnet"
+        super().__init__(program, sandbox.directory / "devnet", "--base-port", port, "--validators", validators, *options)
+        self.sandbox, self.client = sandbox, client
         self.key = self.directory / "accounts/demo-1.json"
         self.settings = supported(program, settings)
-        self.command = [program, "devnet", "--dir", self.directory, "--base-port", port, "--validators", validators, *options]
         if settings.get("memory_bytes") == DEFAULT_BUDGET["memory_bytes"]:
             # A node with this budget uses huge pages, which a devnet would turn off.
-            self.command = ["env", "MIMALLOC_ALLOW_THP=1", *self.command]
+            self.variables["MIMALLOC_ALLOW_THP"] = "1"
         require_free_ports(range(port, port + 2 * validators))
         # The devnet writes the configuration at its first start, and keeps it afterwards.
         self.start()
@@ -60,17 +64,12 @@ class Devnet:
         self.start()
 
     def start(self) -> None:
-        """Starts the validators, and waits until they are ready."""
-        self.process = self.sandbox.spawn("devnet", self.command)
-        self.sandbox.wait_for_text(self.process, "devnet.out", "\nready")
-        validators = json.loads((self.directory / "devnet.json").read_text())["validators"]
-        self.pids: list[int] = [validator["pid"] for validator in validators]
-        self.urls: list[str] = [validator["rpc"] for validator in validators]
-        self.homes = [Path(validator["home"]) for validator in validators]
-
-    def stop(self) -> None:
-        """Stops the validators cleanly."""
-        stop(self.process)
+        """Starts the validators, which run until the sandbox ends."""
+        try:
+            super().start()
+        except AssertionError as error:
+            raise Failed(f"the devnet has not started: {cause(str(error))}") from error
+        self.sandbox.started.append(self.process)
 
     def change_parameters(self, changes: Mapping[str, object]) -> None:
         """Changes parameters of the chain, with the approval of all validators."""
@@ -98,7 +97,7 @@ class Devnet:
 class Bench:
     """A running `quorate bench`, which first funds its accounts and signs its transactions."""
 
-    def __init__(self, devnet: Devnet, rate: int, seconds: float, *options: object, first_only: bool = False) -> None:
+    def __init__(self, devnet: MeasuredDevnet, rate: int, seconds: float, *options: object, first_only: bool = False) -> None:
         self.devnet = devnet
         target = ["--rpc", devnet.urls[0], "--key", devnet.key] if first_only else ["--network", devnet.directory]
         command = [devnet.client, "bench", "--json", *target, "--rate", rate, "--duration", math.ceil(seconds)]
@@ -140,7 +139,7 @@ class Bench:
         return result
 
 
-def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS) -> Bench:
+def saturate(devnet: MeasuredDevnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS) -> Bench:
     """Starts a closed loop that lasts at least for a warm-up and `seconds`, at no more than `ceiling` transactions a second."""
     # The preparation takes fewer transactions than this, so a higher count shows that the load has begun.
     preparation = 200 + 3 * accounts // FUNDED_TOGETHER + (accounts if "erc20" in options else 0)
@@ -157,7 +156,7 @@ def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *opti
 
 
 def peak(
-    devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS, at_least: int = 0
+    devnet: MeasuredDevnet, ceiling: int, seconds: float, in_flight: int, *options: object, accounts: int = method.KEYS, at_least: int = 0
 ) -> Figures:
     """Measures the peak rate of transfers, for longer than `seconds` if `at_least` of them take longer. `options` go to `quorate bench`."""
     signed_seconds = max(seconds, 1.05 * at_least / ceiling)
@@ -168,7 +167,7 @@ def peak(
     return figures
 
 
-def latency(devnet: Devnet, count: int) -> Figures:
+def latency(devnet: MeasuredDevnet, count: int) -> Figures:
     """Measures single transfers that are sent to the primary."""
     for singles in (method.WARM_UP_SINGLES, count):
         rate = method.SINGLES_PER_SECOND

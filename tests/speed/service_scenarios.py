@@ -14,7 +14,7 @@ from cpu_scenarios import start
 from long_scenarios import commit_all
 from method import Figures
 from processes import Sandbox, output_of
-from quorate_devnet import Devnet
+from quorate_devnet import MeasuredDevnet
 
 OPERATION_GAS = 21_000
 #: The options of `quorate bench` for each pair of a request's and a reply's size in KiB, with the exact gas limit.
@@ -54,7 +54,7 @@ def latency(program: Path, options: argparse.Namespace) -> Figures:
     return {"ratio": figures["read_only_ms, 0/0"] / figures["ordered_ms, 0/0"], **figures}
 
 
-def restart_seconds(devnet: Devnet) -> float:
+def restart_seconds(devnet: MeasuredDevnet) -> float:
     """Returns the median time from the start of a stopped devnet until it has executed an operation."""
     times = []
     for _ in range(RESTARTS):

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from processes import Failed, Sandbox, output_of, require_free_ports
-from quorate_devnet import Devnet
+from quorate_devnet import MeasuredDevnet
 
 HERE = Path(__file__).parent
 PORT = int(os.environ.get("QUORATE_TEST_PORT", "21000"))
@@ -44,7 +44,7 @@ class ShortRuns(unittest.TestCase):
     def test_erc20_on_a_devnet_where_gas_is_free(self) -> None:
         program = Path(os.environ["QUORATE_PROGRAM"])
         with Sandbox() as sandbox:
-            Devnet(sandbox, program, program, PORT, 4, {}, "--ethereum-port", ETHEREUM_PORT)
+            MeasuredDevnet(sandbox, program, program, PORT, 4, {}, "--ethereum-port", ETHEREUM_PORT)
             self.assertGreater(erc20(sandbox, 4)["peak_per_s"], 0)
 
     def test_erc20_on_anvil_where_gas_has_a_price(self) -> None:

@@ -167,7 +167,7 @@ class Targets(unittest.TestCase):
         def peak(*arguments: object) -> Figures:
             return {"peak_per_s": 900 if arguments[-1] == "controlled" else 1000, "replica_cpu_us": 40}
 
-        with patch("cpu_scenarios.Devnet") as devnet, patch("quorate_devnet.peak", peak):
+        with patch("cpu_scenarios.MeasuredDevnet") as devnet, patch("quorate_devnet.peak", peak):
             figures = cpu_scenarios.controls(Path(sys.executable), targets.arguments([sys.executable, "controls"]))
         self.assertEqual(figures["ratio"], 0.9)
         self.assertEqual([call.args[-2:] for call in devnet.call_args_list], [("--protocol-version", 4)] * 2)

@@ -9,19 +9,19 @@ import pytest
 from quorate import encoding, steps
 
 from adapters import fails
-from network import EXAMPLES, VAULT, Devnet
+from network import EXAMPLES, VAULT, SdkDevnet
 
 
 @pytest.fixture(scope="module")
 def service_chain(tmp_path_factory):
     """A chain of protocol version 4 with the example service."""
-    with Devnet(tmp_path_factory.mktemp("service"), 1, program=EXAMPLES / "key_value") as devnet:
+    with SdkDevnet(tmp_path_factory.mktemp("service"), 1, program=EXAMPLES / "key_value") as devnet:
         yield devnet
 
 
 @pytest.fixture(scope="module")
 def private_chain(tmp_path_factory):
-    with Devnet(tmp_path_factory.mktemp("private"), 3, "--private") as devnet:
+    with SdkDevnet(tmp_path_factory.mktemp("private"), 3, "--private") as devnet:
         yield devnet
 
 
@@ -61,7 +61,7 @@ def test_a_service_is_called_and_queried(adapter, service_chain):
 
 
 def test_a_private_record_is_written_found_and_disclosed(adapter, private_chain):
-    home, number = private_chain.home, {"number": secrets.token_hex()}
+    home, number = private_chain.directory, {"number": secrets.token_hex()}
     collection = json.loads((home / "devnet.json").read_text())["private"]["collection"]
     vault = {"url": private_chain.urls[0], "token": (home / "tokens/seller").read_text().strip(), "collection": collection}
     adapter.use(private_chain, private_chain.urls[2])

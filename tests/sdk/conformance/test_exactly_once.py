@@ -11,7 +11,7 @@ import pytest
 from quorate import Signer
 
 from adapters import SDKS, Adapter, command_of
-from network import Devnet, Proxy
+from network import Proxy, SdkDevnet
 
 PAYMENTS = int(os.environ.get("QUORATE_PAYMENTS", "200"))
 KILLS = int(os.environ.get("QUORATE_KILLS", "3"))
@@ -41,7 +41,7 @@ def kill_validator(devnet, killed):
     if killed:
         devnet.cli("devnet", "--restart", killed[-1])
     killed.append(alive if killed[-1:] == [primary] else primary)
-    os.kill(devnet.pid(killed[-1]), signal.SIGKILL)
+    os.kill(devnet.pids[killed[-1]], signal.SIGKILL)
 
 
 @pytest.mark.parametrize("name", [*SDKS, "python_async"], ids="{}_sdk".format)
@@ -57,7 +57,7 @@ def test_every_payment_is_made_exactly_once(name, tmp_path, request):
         lost[request["method"]] += 1
         return None
 
-    with Devnet(tmp_path, 4) as devnet, contextlib.ExitStack() as stack:
+    with SdkDevnet(tmp_path, 4) as devnet, contextlib.ExitStack() as stack:
         urls = [stack.enter_context(Proxy(url, lose)).url for url in devnet.urls]
         wanted, paid, killed = [str(number) for number in range(PAYMENTS)], {}, []
         for life in range(KILLS + 1):
