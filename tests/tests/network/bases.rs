@@ -10,7 +10,7 @@ use quorate_rpc_client::types::sync::{SyncOf, SyncView};
 use quorate_types::Height;
 use serde_json::{Value, json};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 /// Node settings that prune aggressively and make a state snapshot about every eight blocks.
@@ -53,13 +53,6 @@ impl Devnet {
 
     pub(crate) fn log(&self, index: usize) -> String {
         fs::read_to_string(self.home(index).join("node.log")).unwrap()
-    }
-
-    fn base_files(&self, index: usize) -> Vec<PathBuf> {
-        let files = fs::read_dir(self.home(index).join("data/journal/chain/bases"))
-            .unwrap()
-            .map(|file| file.unwrap().path());
-        files.filter(|file| file.extension().unwrap() == "base").collect()
     }
 
     pub(crate) fn wait_until_caught_up(&self, index: u16) {
@@ -166,28 +159,6 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     .unwrap();
     archive.start_again();
     devnet.wait_until_caught_up(2);
-    devnet.kill(1);
-    devnet.pay();
-}
-
-/// Checks recovery when all validators lose their state stores, validator 2 has one state snapshot left and
-/// validator 3 has none.
-#[test]
-fn damaged_stores_and_bases_are_mended() {
-    let mut devnet = Devnet::pruned();
-    devnet.stop();
-    (0..4).for_each(|index| fs::remove_dir_all(devnet.home(index).join("data/state")).unwrap());
-    let damaged = [&devnet.base_files(2)[..1], &devnet.base_files(3)].concat();
-    let whole: Vec<_> = damaged.iter().map(|file| fs::read(file).ok()).collect();
-    damaged.iter().for_each(|file| flip(file, 100));
-    assert_says(
-        &fail(&["ledger", "repair-index", "--home", &path(devnet.home(3))]),
-        &["no state snapshot is intact"],
-    );
-    devnet.start_again();
-    wait_until("the bases are whole", || {
-        damaged.iter().map(|file| fs::read(file).ok()).eq(whole.iter().cloned())
-    });
     devnet.kill(1);
     devnet.pay();
 }

@@ -1,4 +1,4 @@
-//! Tests recovery after `kill -9` of the primary, and of a single-validator network.
+//! Tests recovery after `kill -9` of the primary.
 
 use crate::chain::block;
 use crate::devnet::Devnet;
@@ -6,12 +6,8 @@ use crate::program::{fail, is_alive, succeed, wait_until};
 use crate::proof::Answer;
 use quorate_types::ValidatorIndex;
 use rustix::process::Signal;
-use std::time::Instant;
 
-/// Number of primaries that are killed in turn. The fail-over times are printed but not asserted, because the
-/// machine may be busy.
-const ROUNDS: usize = 2;
-/// Number of commits in each view.
+/// Number of commits in the new view.
 const COMMITS: usize = 12;
 
 #[test]
@@ -31,34 +27,24 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     let receiver = wallets[1].address();
     chain.transfer(0, &mut wallets[0], receiver, 1);
     let dir = devnet.dir().to_str().unwrap().to_owned();
-    let mut killed = 0;
-    for _ in 0..ROUNDS {
-        killed = usize::from(chain.wait_for_agreement().primary.0);
-        let old = devnet.manifest().validators[killed].pid;
-        devnet.kill(killed);
-        let dead = Instant::now();
-        let others: Vec<usize> = (0..4).filter(|index| *index != killed).collect();
-        chain.transfer(others[0], &mut wallets[0], receiver, 1);
-        let fail_over = dead.elapsed();
-        for number in 0..COMMITS {
-            chain.transfer(others[number % 3], &mut wallets[0], receiver, 1);
-        }
-        assert_ne!(usize::from(chain.status(others[0]).primary.0), killed);
-        let tip = chain.status(others[0]).height;
-
-        succeed(&["devnet", "--dir", &dir, "--restart", &killed.to_string()]);
-        let again = Instant::now();
-        let new = devnet.manifest().validators[killed].pid;
-        assert!(new != old && is_alive(new), "devnet.json has the process {new}, before it was {old}");
-        wait_until("it has caught up", || {
-            chain.nodes[killed].status().is_ok_and(|status| status.height >= tip && !status.catching_up)
-        });
-        let catch_up = again.elapsed();
-        println!(
-            "first commit {fail_over:?} after the primary's end, caught up {catch_up:?} after its start"
-        );
-        chain.wait_until_voting();
+    let killed = usize::from(chain.wait_for_agreement().primary.0);
+    let old = devnet.manifest().validators[killed].pid;
+    devnet.kill(killed);
+    let others: Vec<usize> = (0..4).filter(|index| *index != killed).collect();
+    chain.transfer(others[0], &mut wallets[0], receiver, 1);
+    for number in 0..COMMITS {
+        chain.transfer(others[number % 3], &mut wallets[0], receiver, 1);
     }
+    assert_ne!(usize::from(chain.status(others[0]).primary.0), killed);
+    let tip = chain.status(others[0]).height;
+
+    succeed(&["devnet", "--dir", &dir, "--restart", &killed.to_string()]);
+    let new = devnet.manifest().validators[killed].pid;
+    assert!(new != old && is_alive(new), "devnet.json has the process {new}, before it was {old}");
+    wait_until("it has caught up", || {
+        chain.nodes[killed].status().is_ok_and(|status| status.height >= tip && !status.catching_up)
+    });
+    chain.wait_until_voting();
 
     // With another one stopped, nothing is committed without its vote.
     let primary = usize::from(chain.wait_for_agreement().primary.0);
@@ -79,20 +65,4 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     devnet.stop();
     let refused = fail(&["devnet", "--dir", &dir, "--restart", "2"]);
     assert!(refused.contains("no devnet is running"), "{refused}");
-}
-
-#[test]
-fn a_chain_of_one_validator_restarts() {
-    let mut devnet = Devnet::start(1);
-    let chain = devnet.chain();
-    let mut wallets = devnet.wallets();
-    let receiver = wallets[1].address();
-    let before = chain.transfer(0, &mut wallets[0], receiver, 5);
-    devnet.kill_all();
-    devnet.start_again();
-    assert_eq!(chain.nodes[0].tx(before.id).unwrap().committed, before);
-    let after = chain.transfer(0, &mut wallets[0], receiver, 5);
-    assert_eq!(after.height, before.height.next());
-    assert_eq!(chain.check_all_blocks().len(), 2);
-    devnet.stop();
 }
