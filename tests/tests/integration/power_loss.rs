@@ -95,32 +95,35 @@ fn the_snapshot_that_an_opening_writes_is_durable_before_any_checkpoint() {
 struct Load {
     keys: usize,
     value_bytes_max: usize,
-    /// The number of disk operations from one checkpoint to the next, roughly.
+    /// The number of disk operations over which the power losses are spread. It exceeds the number from one
+    /// checkpoint to the next.
     operations: u32,
 }
 
-const SMALL_VALUES: Load = Load { keys: 6_000, value_bytes_max: 150, operations: 120 };
-const LARGE_VALUES: Load = Load { keys: 300, value_bytes_max: 40_000, operations: 600 };
+const SMALL_VALUES: Load = Load { keys: 6_000, value_bytes_max: 150, operations: 240 };
+const LARGE_VALUES: Load = Load { keys: 300, value_bytes_max: 40_000, operations: 1_400 };
 
 /// Writes to the store in a process that is killed `operations` disk operations after its first checkpoint.
-/// Returns the round of the last checkpoint that the process reported.
-fn write_store(load: &Load, operations: u32, options: &[&str]) -> u64 {
+/// Returns the rounds of the first and the last checkpoint that the process reported.
+fn write_store(load: &Load, operations: u32, options: &[&str]) -> [u64; 2] {
     let sizes = [load.keys, load.value_bytes_max].map(|number| number.to_string());
     let mut writer = start(&[&["write-store", "state", &sizes[0], &sizes[1]], options].concat());
-    let mut lines = BufReader::new(writer.stdout.take().unwrap()).lines().map(Result::unwrap);
+    let mut lines =
+        BufReader::new(writer.stdout.take().unwrap()).lines().map(|line| line.unwrap().parse().unwrap());
     let first = lines.next().expect("the writer ended before its first checkpoint");
     kill_at(operations);
     let last = lines.last().unwrap_or(first);
     assert_eq!(writer.wait().unwrap().code(), None, "the writer ended before it was killed");
-    last.parse().unwrap()
+    [first, last]
 }
 
 /// Repeatedly cuts the power while a store is written, and reports any data that is lost although a
 /// checkpoint covered it.
 fn lose_power_repeatedly(disk: &Path, load: &Load, loss: Loss, options: &[&str]) -> Result<(), String> {
+    let mut has_passed_a_checkpoint = false;
     for number in 0..STORE_LOSSES {
-        let noted = write_store(load, number * load.operations / STORE_LOSSES, options);
-        println!("loss {number} after round {noted}");
+        let [first, noted] = write_store(load, number * load.operations / STORE_LOSSES, options);
+        has_passed_a_checkpoint |= noted > first;
         lose_power(loss);
         let failed = |error| format!("loss {number}: {error}");
         let store = SledStore::open(&disk.join("state"), 1 << 20).map_err(failed)?;
@@ -132,6 +135,7 @@ fn lose_power_repeatedly(disk: &Path, load: &Load, loss: Loss, options: &[&str])
             return Err(format!("loss {number}: {old} of {} keys are older than round {noted}", found.len()));
         }
     }
+    assert!(has_passed_a_checkpoint, "all losses came before the next checkpoint. Raise `operations`");
     Ok(())
 }
 
