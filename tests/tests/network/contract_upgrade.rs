@@ -8,7 +8,6 @@ use crate::evm::{COUNTER, EthereumWallet, init_code};
 use crate::load::Load;
 use crate::nodes::Node;
 use crate::program::{assert_says, fail, program, run, succeed, text, wait_until};
-use crate::release_upgrade::previous_program;
 use crate::seats::path;
 use quorate_genesis::Genesis;
 use quorate_types::codec::Bytes;
@@ -19,7 +18,6 @@ use quorate_types::transaction::TransactionBody;
 use quorate_types::{AccountId, Height, Instruction};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::Path;
 
 const EVM_CHAIN_ID: u64 = 1_234_567_890;
 
@@ -33,39 +31,29 @@ struct Consortium {
 
 #[test]
 fn a_chain_of_version_2_enables_contracts_and_keeps_their_state() {
-    Consortium::start(program(), "--protocol-version 2").upgrade(false, 3);
+    Consortium::start().upgrade(3);
 }
 
 #[test]
 fn a_chain_reaches_version_4_under_load_and_keeps_it() {
-    Consortium::start(program(), "--protocol-version 2").upgrade(false, 4);
-}
-
-#[test]
-#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.4.0` runs it"]
-fn a_chain_of_the_previous_release_is_upgraded_under_load_and_runs_a_contract() {
-    Consortium::start(&previous_program(), "").upgrade(true, 3);
+    Consortium::start().upgrade(4);
 }
 
 impl Consortium {
-    fn start(program: &Path, options: &str) -> Self {
-        let mut devnet = Devnet::start_with(program, 4, options);
+    fn start() -> Self {
+        let mut devnet = Devnet::start_with(program(), 4, "--protocol-version 2");
         devnet.stop();
-        let nodes = (0..4).map(|index| Node::start_release(program, &devnet.home(index))).collect();
+        let nodes = (0..4).map(|index| Node::start(&devnet.home(index))).collect();
         let chain = devnet.chain();
         chain.wait_until_voting();
         assert_eq!(chain.genesis.rules(), 2);
         Self { nodes, wallet: EthereumWallet::new([7; 32], &chain, EVM_CHAIN_ID), chain, devnet }
     }
 
-    fn upgrade(mut self, replaces_programs: bool, version: u16) {
+    fn upgrade(mut self, version: u16) {
         let (chain, mut counter) = (self.devnet.chain(), None);
         let mut load = Load::fund(&chain, &mut self.devnet.wallets());
         let payments = load.during(&chain, |wait_for_payments| {
-            for index in (0..4).filter(|_| replaces_programs) {
-                wait_for_payments(20);
-                self.replace_program(index);
-            }
             self.activate_contracts();
             counter = Some(self.deploy_with_the_role());
             if version == 4 {
@@ -102,18 +90,6 @@ impl Consortium {
             "validator approve --home ~0 --out @draft.yes --rpc {} {options}",
             self.devnet.url(0)
         ))
-    }
-
-    fn replace_program(&mut self, index: usize) {
-        assert_eq!(self.chain.status(index).version, "0.4.0");
-        if index == 3 {
-            wait_until("the proposal warns about the old validator", || {
-                text(&run(&self.approve("--protocol-version 3"))).contains("validator-3 runs release 0.4.0")
-            });
-        }
-        self.nodes[index].stop();
-        self.nodes[index] = Node::start(&self.devnet.home(index));
-        self.chain.wait_until_voting();
     }
 
     fn activate_contracts(&self) {

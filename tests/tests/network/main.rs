@@ -13,6 +13,7 @@
 //! | `light.rs` | genuine and forged proofs around a validator set change, and the commands that check them |
 //! | `private_data/` | the acceptance checks of private data, on observers with vaults |
 //! | `narrow_rights/` | tries every route with tokens that are limited to some accounts |
+//! | `stored_releases.rs` `release_upgrade.rs` | the data of each release, and a rolling upgrade from the previous one |
 //! | `load.rs` | clients that send until the nodes are killed |
 //! | All others | the tests |
 //!
@@ -72,6 +73,7 @@ mod service_lifecycle;
 mod services;
 mod signer;
 mod statements;
+mod stored_releases;
 mod succession;
 mod tools;
 mod version4;

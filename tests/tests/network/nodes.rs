@@ -9,6 +9,7 @@ use std::process::{Child, Stdio};
 pub(crate) struct Node {
     home: PathBuf,
     program: PathBuf,
+    options: Vec<String>,
     running: Option<Child>,
 }
 
@@ -20,7 +21,12 @@ impl Node {
 
     /// Starts a node with the given binary.
     pub(crate) fn start_release(program: &Path, home: &Path) -> Self {
-        let mut node = Self { home: home.to_owned(), program: program.to_owned(), running: None };
+        Self::start_with(program, home, Vec::new())
+    }
+
+    /// Starts a node with the given binary and more options.
+    pub(crate) fn start_with(program: &Path, home: &Path, options: Vec<String>) -> Self {
+        let mut node = Self { home: home.to_owned(), program: program.to_owned(), options, running: None };
         node.start_again();
         node
     }
@@ -35,7 +41,7 @@ impl Node {
         assert!(self.running.is_none());
         let log = OpenOptions::new().create(true).append(true).open(self.home.join("node.log")).unwrap();
         let mut command = command_of(&self.program);
-        command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof");
+        command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof").args(&self.options);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log);
         self.running = Some(command.spawn().unwrap());
     }

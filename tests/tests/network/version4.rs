@@ -1,13 +1,9 @@
-//! Tests the vote for protocol version 4, and the validators of release 0.5.0 around it. `tests/releases/test_clients.py` tests
-//! the clients of that release.
+//! Tests the vote for protocol version 4.
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::files::proxy;
-use crate::load::Load;
-use crate::nodes::Node;
-use crate::program::{assert_says, fail, is_alive, program, run, succeed, text, wait_until};
-use crate::release_upgrade::previous_program;
+use crate::program::{assert_says, fail, program, run, succeed, text};
 use serde_json::{Value, json};
 
 const KEY: &str = "--key @net/accounts/demo-1.json";
@@ -114,98 +110,4 @@ fn a_devnet_is_ready_after_its_vote_and_keeps_contracts_off() {
     assert_eq!(ask(&devnet, "validator upgrade")["complete"], true);
     assert_eq!(ask(&devnet, "query contract-settings")["mode"], "off");
     assert_says(&succeed(&online(&devnet, "query settings")), &["30000 bytes", "20 ms"]);
-}
-
-/// Starts four validators of the previous release, each in a process that the test can replace.
-fn start_previous_release() -> (Devnet, Vec<Node>) {
-    let previous = previous_program();
-    let mut devnet = Devnet::start_with(&previous, 4, "");
-    devnet.stop();
-    let nodes = (0..4).map(|index| Node::start_release(&previous, &devnet.home(index))).collect();
-    devnet.chain().wait_until_voting();
-    (devnet, nodes)
-}
-
-/// Replaces a validator's program with this release, and waits until validator 0 knows the releases of all validators.
-fn replace_program(devnet: &Devnet, nodes: &mut [Node], index: usize) {
-    nodes[index].stop();
-    nodes[index] = Node::start(&devnet.home(index));
-    let chain = devnet.chain();
-    chain.wait_until_voting();
-    wait_until("the releases are known", || {
-        let seats = ask(devnet, "validator status")["seats"].take();
-        (0..4).all(|index| seats[index]["program"] == chain.status(index).version)
-    });
-}
-
-/// Waits until validator 3 exits, and checks that it has asked for a newer release.
-fn assert_stops_at_version_4(devnet: &Devnet, node: &mut Node) {
-    wait_until("the old program exits", || !is_alive(node.pid()));
-    node.wait();
-    assert_says(&devnet.log(3), &["protocol version 4", "Install a newer release"]);
-}
-
-/// Executes all blocks of the stopped validator 3 again, including those that the previous release has written. Returns
-/// their number.
-fn replay(devnet: &Devnet) -> u64 {
-    let report = succeed(&command_line(devnet, "ledger verify --execute --json --home @net/validator-3"));
-    let report: Value = serde_json::from_str(&report).unwrap();
-    assert_eq!((&report["whole"], &report["executed_to"]), (&json!(true), &report["height"]), "{report}");
-    report["height"].as_u64().unwrap()
-}
-
-#[test]
-#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.5.0` runs it"]
-fn the_previous_release_reaches_version_4_under_load() {
-    let (devnet, mut nodes) = start_previous_release();
-    let chain = devnet.chain();
-    let mut load = Load::fund(&chain, &mut devnet.wallets());
-    let senders = load.addresses();
-    let funds = chain.sum_of_balances(0, &senders[..1]);
-    let payments = load.during(&chain, |wait_for_payments| {
-        for index in 0..4 {
-            wait_for_payments(20);
-            if index == 3 {
-                let refusal = fail(&online(&devnet, &approve_next(&devnet)));
-                assert_says(&refusal, &["validator-3 runs release 0.5.0"]);
-            }
-            replace_program(&devnet, &mut nodes, index);
-        }
-        upgrade(&devnet);
-        wait_for_payments(20);
-    });
-    println!("{} payments were committed during the upgrade", payments.len());
-
-    let blocks = chain.check_all_blocks();
-    assert_eq!([&blocks[0], blocks.last().unwrap()].map(|block| block.header.version), [3, 4]);
-    // Each acknowledged payment has used one nonce, and has moved one unit to the first sender.
-    let sent: Vec<_> =
-        senders.iter().map(|sender| chain.nodes[3].account(*sender).unwrap().nonce.0).collect();
-    assert_eq!(sent.iter().sum::<u64>(), payments.len() as u64);
-    assert_eq!(chain.sum_of_balances(3, &senders[..1]), funds + u128::from(sent[1..].iter().sum::<u64>()));
-
-    // The old program refuses the directory, and leaves it intact.
-    nodes.iter_mut().for_each(Node::stop);
-    assert_stops_at_version_4(&devnet, &mut Node::start_release(&previous_program(), &devnet.home(3)));
-    assert!(replay(&devnet) >= blocks.len() as u64);
-}
-
-#[test]
-#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.5.0` runs it"]
-fn the_previous_release_stops_after_the_vote_and_this_one_catches_up() {
-    let (devnet, mut nodes) = start_previous_release();
-    (0..3).for_each(|index| replace_program(&devnet, &mut nodes, index));
-    ask(&devnet, &format!("{} --without validator-3", approve_next(&devnet)));
-    assert_stops_at_version_4(&devnet, &mut nodes[3]);
-
-    let chain = devnet.chain();
-    let mut wallets = devnet.wallets();
-    let receiver = wallets[0].address();
-    chain.transfer(0, &mut wallets[1], receiver, 1);
-    replace_program(&devnet, &mut nodes, 3);
-    // Without validator 2, a block commits only if validator 3 computes the same result.
-    nodes[2].stop();
-    let last = chain.transfer(3, &mut wallets[1], receiver, 1);
-    nodes[3].stop();
-    assert!(replay(&devnet) >= last.height.0);
 }
