@@ -7,5 +7,6 @@ mod client_logic;
 mod config_check;
 mod input;
 mod interruption;
+mod manual;
 mod notify;
 mod ownership;

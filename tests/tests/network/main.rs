@@ -13,6 +13,7 @@
 //! | `light.rs` | genuine and forged proofs around a validator set change, and the commands that check them |
 //! | `private_data/` | the acceptance checks of private data, on observers with vaults |
 //! | `narrow_rights/` | tries every route with tokens that are limited to some accounts |
+//! | `manual.rs` | runs the Rust examples of the manual |
 //! | `stored_releases.rs` `release_upgrade.rs` | the data of each release, and a rolling upgrade from the previous one |
 //! | `load.rs` | clients that send until the nodes are killed |
 //! | All others | the tests |
@@ -53,6 +54,7 @@ mod keep;
 mod last_blocks;
 mod light;
 mod load;
+mod manual;
 mod monitoring;
 mod narrow_rights;
 mod nodes;
