@@ -73,7 +73,6 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     if has_failed
         && ever(Fault::FileDamage)
         && node.logged(OTHER_FORMAT, started).is_some()
-        && !node.is_previous()
         && !node.home.join("data/state/runs").exists()
     {
         count("node: exited with a damaged format number");

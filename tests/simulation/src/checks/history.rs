@@ -20,8 +20,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 /// The faults after which the history may start at a state snapshot instead of the oldest block.
-const GAP_FAULTS: [Fault; 5] =
-    [Fault::FileDamage, Fault::LedgerReplaced, Fault::Reindexed, Fault::Previous, Fault::Cloned];
+const GAP_FAULTS: [Fault; 4] = [Fault::FileDamage, Fault::LedgerReplaced, Fault::Reindexed, Fault::Cloned];
 /// The time for which a failed system call may cause internal errors.
 const AFTERMATH: Duration = Duration::from_secs(5);
 /// The message of a request for a past state that finds damage in the index. Later requests fail with `behind`.
@@ -78,7 +77,7 @@ pub fn check_refusal(node: &Node, request: impl Display, needs: Needs, error: &R
         "bad_parameters" => ("wrong-error", error.message.starts_with("no proof is available")),
         _ => ("wrong-error", false),
     };
-    if !is_truthful && !node.has_suffered(&[Fault::Previous, Fault::Reindexed], asked) {
+    if !is_truthful && !node.has_suffered(&[Fault::Reindexed], asked) {
         fail(check, format_args!("{} refuses {request}, which needs {needs:?}: {error}", node.name));
     }
     count(format_args!("refusal: {}", error.reason()));

@@ -7,11 +7,10 @@ use std::time::Duration;
 
 /// The messages that blame a proposal. The logs are searched, because a restart resets the metric.
 const REJECTIONS: [&str; 2] = ["refused a proposed block", "far more disk writes than its size justifies"];
-/// The faults with which a node may propose an invalid block, or misjudge a valid one.
-const EXCUSES: [Fault; 2] = [Fault::StoreDamage, Fault::Previous];
 
 pub(crate) fn check(world: &World) {
-    if world.has_ever_suffered(&EXCUSES) {
+    // A node with a damaged store may propose an invalid block, or misjudge a valid one.
+    if world.has_ever_suffered(&[Fault::StoreDamage]) {
         return;
     }
     for node in world.nodes() {

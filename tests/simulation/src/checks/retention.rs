@@ -161,9 +161,7 @@ fn require_pruning(node: &Node, Sample { policy, sync, .. }: &Sample) -> Result 
         return Err("it keeps blocks below its older snapshot".into());
     }
     // Otherwise the segments have other sizes or numbers.
-    if node.has_synced_state(Duration::ZERO)
-        || node.has_ever_suffered(&[Fault::LedgerReplaced, Fault::Previous])
-    {
+    if node.has_synced_state(Duration::ZERO) || node.has_ever_suffered(&[Fault::LedgerReplaced]) {
         return Ok(());
     }
     let pruned_bytes = sync.first_block.0.saturating_sub(OVERLAP_BLOCKS) * BLOCK_BYTES_MIN;

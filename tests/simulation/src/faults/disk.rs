@@ -186,10 +186,6 @@ struct Faulty {
 impl Faulty {
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
-        // The previous release repairs less damage, and loses data after some errors.
-        if node.is_previous() && self.faults.count.is_some() {
-            return Ok(());
-        }
         let _imposed = impose(&node.name, Request::Disk(self.faults.clone()))?;
         sleep_ms(self.for_ms);
         node.collect_incidents();

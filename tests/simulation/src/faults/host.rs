@@ -85,10 +85,6 @@ impl Activity for Lack {
     }
 
     fn run(&self, world: &World) -> Result {
-        // In the previous release, these shortages cause panics and change the results of contracts.
-        if !matches!(self.of, Resource::MemoryBudget) && world.node(&self.node)?.is_previous() {
-            return Ok(());
-        }
         let plenty = Shortage::default();
         let (fault, shortage) = match self.of {
             Resource::Threads => (Fault::Threads, Shortage { threads: true, ..plenty }),

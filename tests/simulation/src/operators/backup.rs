@@ -48,8 +48,7 @@ impl Activity for Backup {
 /// Creates a backup of a running node, and returns its height. Returns `None` if a fault has prevented that.
 pub(super) fn create(node: &Node, path: &str) -> Result<Option<Height>> {
     let asked = now();
-    // In the previous release, pruning can make the command fail.
-    let Some(status) = node.client.status().ok().filter(|_| !node.is_previous()) else { return Ok(None) };
+    let Ok(status) = node.client.status() else { return Ok(None) };
     let is_replaced =
         || node.has_suffered(&[Fault::LedgerReplaced, Fault::Cloned], asked) || node.has_synced_state(asked);
     let arguments = format!("backup create --home . --to {path}");

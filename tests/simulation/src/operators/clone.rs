@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use std::fs;
 use std::time::Duration;
 
-pub(super) const TWIN: &str = "twin";
+const TWIN: &str = "twin";
 /// The time for which the original stays suspended while its twin starts. The twin votes only if it has missed no vote.
 const HEAD_START: Duration = Duration::from_secs(1);
 

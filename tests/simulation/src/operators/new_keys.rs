@@ -5,7 +5,6 @@ use crate::Result;
 use crate::plan::ARCHIVE;
 use crate::world::World;
 use crate::world::node::Node;
-use crate::world::programs;
 use crate::world::suffering::Fault;
 use crate::world::timeline::count;
 
@@ -20,8 +19,6 @@ pub fn replace(world: &World, node: &Node) -> Result<bool> {
     }
     let _reconfiguring = node.suffer(Fault::Reconfigured);
     node.forget_old_votes();
-    // The previous release cannot start with new keys beside a corrupt vote log.
-    node.set_program(programs::CURRENT);
     let renew =
         format!("validator renew --home . {} --rpc {}", node.rotation_options(), world.node(ARCHIVE)?.url());
     let options = persist(world, &format!("replacing the keys of {}", node.name), || {

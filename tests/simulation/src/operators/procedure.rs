@@ -1,6 +1,5 @@
 //! The parts that the procedures of the manual share.
 
-use super::clone::TWIN;
 use super::stranded_validator;
 use crate::Result;
 use crate::checks::recovery;
@@ -71,12 +70,6 @@ pub(super) fn first_start_options(world: &World) -> Result<String> {
 pub(super) fn start_options(result: &Value) -> Result<String> {
     let options: Vec<String> = serde_json::from_value(result["start_with"].clone())?;
     Ok(options.join(" "))
-}
-
-/// Checks whether a node runs the previous release, in which a rotation can cut a running validator off.
-pub(super) fn has_previous_release(world: &World) -> bool {
-    // A twin is never upgraded, and lives only while its original has the same program.
-    world.nodes().iter().any(|node| node.name != TWIN && node.is_previous())
 }
 
 /// Runs a command on the node's host. It may fail only because of a fault, or if `is_excused` says so.

@@ -1,11 +1,11 @@
 //! The votes for protocol version 4 and for a service, as in `docs/operating/upgrades.md` and `docs/building/services.md`.
 
 use super::governance::{self, Proposal, TURN};
-use super::procedure::{has_previous_release, persist};
+use super::procedure::persist;
 use crate::plan::ARCHIVE;
 use crate::world::World;
 use crate::world::node::Node;
-use crate::world::timeline::{count, sleep_ms};
+use crate::world::timeline::count;
 use crate::{Result, lock};
 use quorate_rpc_types::system_state::RegistrySettings;
 use serde_json::Value;
@@ -13,11 +13,8 @@ use serde_json::Value;
 /// The greatest number of proposals that the upgrade needs.
 const PROPOSALS: usize = 3;
 
-/// Waits until no node runs the previous release, and then takes the chain of `members` to version 4. It starts no service.
+/// Takes the chain of `members` to version 4. It starts no service.
 pub(crate) fn vote_for_version_4(world: &World, members: impl Fn() -> Result<Vec<&'static Node>>) {
-    while has_previous_release(world) {
-        sleep_ms(100);
-    }
     let is_done = |report: &Value| report["complete"] == true || report["remaining"][0]["name"] == "service";
     upgrade(world, "the vote for version 4", members, is_done);
     count("operator: protocol version 4");

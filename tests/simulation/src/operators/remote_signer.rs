@@ -74,7 +74,7 @@ impl Activity for RemoteSigner {
 
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
-        let is_supported = || node.launch().supervisor.is_none() && !node.is_previous();
+        let is_supported = || node.launch().supervisor.is_none();
         let Some(_reservation) = node.reserve().filter(|_| is_supported()) else { return Ok(()) };
         let _restarting = (node.suffer(Fault::Exit), node.suffer(Fault::RemoteSigner));
         node.stop();

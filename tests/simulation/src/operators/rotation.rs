@@ -1,6 +1,6 @@
 //! The key rotation of a running validator, as in `docs/operating/key-rotation.md`.
 
-use super::procedure::{has_previous_release, persist};
+use super::procedure::persist;
 use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
@@ -54,7 +54,7 @@ impl Activity for Rotation {
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
         let calm = self.is_careful.then(|| await_calm(world)).flatten();
-        if has_previous_release(world) || !node.claim_rotation() {
+        if !node.claim_rotation() {
             return Ok(());
         }
         let _rotating = (node.suffer(Fault::Reconfigured), node.suffer(Fault::Stall));

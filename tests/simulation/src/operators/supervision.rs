@@ -1,6 +1,6 @@
 //! A proactive recovery, as in `docs/operating/proactive-recovery.md`.
 
-use super::procedure::{has_previous_release, persist};
+use super::procedure::persist;
 use crate::Result;
 use crate::activity::Activity;
 use crate::faults::any_crash;
@@ -94,7 +94,8 @@ impl Activity for ProactiveRecovery {
     fn run(&self, world: &World) -> Result {
         let node = world.node(&self.node)?;
         let Some(_reservation) = node.reserve_within(RESERVE_LIMIT) else { return Ok(()) };
-        if has_previous_release(world) || !node.claim_rotation() {
+        // A supervisor would refuse the program of a later upgrade.
+        if node.is_previous() || !node.claim_rotation() {
             return Ok(());
         }
         let _supervised = node.suffer(Fault::Reconfigured);

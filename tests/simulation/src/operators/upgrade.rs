@@ -4,11 +4,9 @@ use crate::Result;
 use crate::activity::Activity;
 use crate::plan::{Choose, Plan};
 use crate::world::genesis::Genesis;
-use crate::world::suffering::Fault;
 use crate::world::timeline::{count, sleep_ms, wait_until};
 use crate::world::{World, programs};
 use quorate_kernel::Random;
-use quorate_kernel::control::{Request, request};
 use quorate_rpc_types::node::HealthStatus;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -48,13 +46,8 @@ impl Activity for Upgrade {
     }
 
     fn run(&self, world: &World) -> Result {
-        let nodes = self.nodes.iter().map(|name| world.node(name)).collect::<Result<Vec<_>>>()?;
-        let old: Vec<_> = nodes.into_iter().map(|node| (node, node.suffer(Fault::Previous))).collect();
-        // The previous release does not sync the name of a new data directory, so an early power loss would erase it.
-        for (node, _) in &old {
-            request(&node.name, &Request::Sync)?;
-        }
-        for (node, _is_old) in old {
+        for name in &self.nodes {
+            let node = world.node(name)?;
             sleep_ms(self.pause_ms);
             let Some(_reservation) = node.reserve_within(RESERVE_LIMIT) else {
                 node.set_program(programs::CURRENT);

@@ -118,8 +118,7 @@ impl Activity for MismatchedVault {
     fn run(&self, world: &World) -> Result<Vec<Pending>> {
         let Some(vault) = world.vault(&self.node) else { return Ok(Vec::new()) };
         let node = vault.node;
-        // The previous release destroys keys or records in this case.
-        let Some(_reservation) = node.reserve().filter(|_| !node.is_previous()) else {
+        let Some(_reservation) = node.reserve() else {
             return Ok(Vec::new());
         };
         // Each copy has a record more than the one before, so that any mixture is a mismatch.

@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The faults that cannot make a node return to an earlier block.
-const HARMLESS: [Fault; 8] = [
+const HARMLESS: [Fault; 7] = [
     Fault::Network,
     Fault::Stop,
     Fault::Freeze,
@@ -28,7 +28,6 @@ const HARMLESS: [Fault; 8] = [
     Fault::Clock,
     Fault::MemoryPressure,
     Fault::Reindexed,
-    Fault::Previous,
 ];
 
 /// The number of fetched blocks that may share a sync of the journal.

@@ -23,7 +23,7 @@ use std::time::Duration;
 pub const REQUEST_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The time in which a full disk has room again.
 pub const SPACE_LIMIT: Duration = Duration::from_secs(20);
-/// The settings that are passed in the environment, because the previous release rejects them in its file.
+/// The settings that are passed in the environment. List a new one here, which the previous release would reject in its file.
 const IN_ENVIRONMENT: [&str; 3] = ["journal_segment_bytes", "checkpoint_blocks", "relaying"];
 /// The port on which nodes listen for their peers.
 pub const P2P_PORT: u16 = 26601;

@@ -54,8 +54,6 @@ pub enum Fault {
     Reconfigured,
     /// An operator turned the history on or off.
     Reindexed,
-    /// The node ran the previous release, with its known faults.
-    Previous,
     /// The node depended on a remote signer, which may have failed.
     RemoteSigner,
     /// A second node ran with the same keys.
@@ -131,10 +129,9 @@ impl Node {
             && !self.has_suffered(&[Fault::Crash], since)
     }
 
-    /// Checks whether the node has a reason to report damage. A failed read counts as an unreadable sector, and the
-    /// previous release mistakes shortages for damage.
+    /// Checks whether the node has a reason to report damage. A failed read counts as an unreadable sector.
     pub fn may_report_damage(&self) -> bool {
-        self.has_ever_suffered(Fault::DAMAGE) || self.has_ever_suffered(&[Fault::IoError, Fault::Previous])
+        self.has_ever_suffered(Fault::DAMAGE) || self.has_ever_suffered(&[Fault::IoError])
     }
 
     /// Returns the [time](now) at which the last of these faults ended, or zero if there was none.

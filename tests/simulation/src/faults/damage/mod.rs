@@ -99,9 +99,7 @@ impl Damage {
         let stopped = self.stopped.iter().map(|name| world.node(name)).collect::<Result<Vec<_>>>()?;
         let running = self.victims(world).filter(|node| !self.stopped.contains(&node.name));
         let nodes = running.chain(stopped.iter().copied());
-        // The previous release does not repair its journal.
-        let reservations: Option<Vec<_>> =
-            nodes.map(|node| node.reserve().filter(|_| !node.is_previous())).collect();
+        let reservations: Option<Vec<_>> = nodes.map(|node| node.reserve()).collect();
         let is_everywhere = self.stopped.iter().any(|name| name == ARCHIVE);
         if reservations.is_none() || !(is_everywhere || world.is_archive_complete()) {
             return Ok(false);

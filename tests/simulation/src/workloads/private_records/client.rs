@@ -283,7 +283,7 @@ fn tolerate<T>(vault: &Vault, result: std::result::Result<T, Error>) -> Option<T
         fail("sdk-error", error);
     }
     let node = vault.node;
-    let is_damaged = || node.has_ever_suffered(&[Fault::VaultDamage, Fault::FileDamage, Fault::Previous]);
+    let is_damaged = || node.has_ever_suffered(&[Fault::VaultDamage, Fault::FileDamage]);
     if error.reason() == Some("internal") && !may_fail_internally(node, now()) && !is_damaged() {
         fail("wrong-error", format_args!("the vault of {}: {error}", node.name));
     }

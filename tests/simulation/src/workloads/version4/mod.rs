@@ -45,7 +45,7 @@ const TRANSACTIONS_PER_ROUND: usize = 6;
 /// The factor by which holds expire sooner than the generator has chosen, so that their deadlines pass within a run.
 const HASTE: u64 = 15;
 
-/// Votes for version 4 once no node runs the previous release. Each round then sends several transactions at once, and
+/// Votes for version 4. Each round then sends several transactions at once, and
 /// one on memberships. All rounds run, even after the other workloads have ended.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Version4 {
