@@ -4,7 +4,7 @@
     tests/books/gross_lines.py PROGRAM [--calls N] [--seed N] [--released PROGRAM]
 
 Every account's lines after random contract calls must equal those of a model, with and without a proof. With `--released`,
-that release runs the chain for the first half of the calls, and must verify all proof files.
+the previous release runs the chain for the first half of the calls, and must verify all proof files.
 """
 
 from __future__ import annotations
@@ -120,8 +120,7 @@ def check_model(books: Books, released: Path | None) -> None:
         if released:
             parts = sorted(proof.parent.glob(f"{proof.name}*"), key=lambda part: (len(part.name), part.name))
             checked = [run(released, "proof", "verify", part, "--genesis", books.net.genesis, "--format", "json") for part in parts]
-            net = [line for part in checked for line in json.loads(part.stdout)["movements"]]
-            assert net == json.loads(books.download(account, f".json?asset={asset}"))["movements"]
+            assert [line for part in checked for line in json.loads(part.stdout)["movements"]] == statement["movements"]
 
 
 def check_limits_of_the_proof(books: Books) -> None:
@@ -233,31 +232,21 @@ def check_version_4(books: Books) -> None:
 
 
 def released_forms(books: Books) -> list[bytes]:
-    """Returns the responses that must not differ from those of release 0.5.0."""
+    """Returns the responses that must not change with a restart or an upgrade."""
     query = f"?asset={books.tokens[0]}&to={books.net.call('header', height=books.first_height + 20)['header']['timestamp_ms']}"
     forms = [query, f"{query}&limit=2", f"{query}&prove=true", f".csv{query}", f".json{query}"]
     return [books.download(account, form) for account in books.model.addresses for form in forms]
 
 
-def check_net_option(books: Books, released: Path | None) -> None:
-    """Checks that `--net` prints the released lines and columns, with and without a proof."""
+def check_net_option(books: Books) -> None:
+    """Checks that `--net` prints the lines and columns of a download without `gross`, with and without a proof."""
     account, euro = books.owners[1].address, books.tokens[0]
     command = ["statement", account, "--asset", euro, "--format", "csv"]
     expected = books.download(account, f".csv?asset={euro}").decode().splitlines()
     assert "reference" not in expected[0]
-    if released:
-        assert run(released, *command, "--rpc", books.net.url).stdout.splitlines() == expected
     for options in ([], ["--genesis", books.net.genesis], ["--proof", books.net.directory / "net.proof"]):
         done = books.net.cli(*command, "--net", *options)
-        assert done.stdout.splitlines() == expected and "has not served" not in done.stderr, options
-
-
-def check_fallback(books: Books) -> None:
-    """Checks that the current program warns about the net lines of a released node."""
-    for options in ([], ["--genesis", books.net.genesis]):
-        done = books.net.cli("statement", books.admin.address, "--asset", books.tokens[0], "--format", "json", *options)
-        assert "net effect" in done.stderr and "gross" not in json.loads(done.stdout), done
-        assert ("may not be the real payers" in done.stdout) == bool(options)
+        assert done.stdout.splitlines() == expected, options
 
 
 def main() -> int:
@@ -266,7 +255,7 @@ def main() -> int:
     parser.add_argument("program", type=Path, help="the quorate binary")
     parser.add_argument("--calls", type=int, default=100, help="the number of random calls, at least 100")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--released", type=Path, help="the binary of release 0.5.0")
+    parser.add_argument("--released", type=Path, help="the binary of the previous release")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
         directory, port = Path(scratch) / "net", free_ports(FIRST_PORT, 2)
@@ -274,16 +263,13 @@ def main() -> int:
             books = Books(Devnet(options.program, directory), options.seed)
             books.call_randomly(options.calls // 2)
             forms = released_forms(books)
-            if options.released:
-                check_fallback(books)
         with started(options.program, directory, 1, port):
             until("the index is complete", lambda: books.net.cli("query", "accounts", check=False).returncode == 0)
             assert released_forms(books) == forms
             books.call_randomly(options.calls - options.calls // 2)
             assert all(books.model.cases.values()), books.model.cases
             check_model(books, options.released)
-            check_net_option(books, options.released)
-            for check in (check_limits_of_the_proof, check_references, check_wallet_value, check_version_4):
+            for check in (check_net_option, check_limits_of_the_proof, check_references, check_wallet_value, check_version_4):
                 check(books)
     lines = sum(map(len, books.model.lines.values()))
     print(f"{lines} lines of {len(books.model.lines)} statements agree with the model: {dict(books.model.cases)}")

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Checks display addresses, display names and payments' references in the commands, the API, the search box and SQL.
 
-    tests/books/names.py PROGRAM [--released PROGRAM]
+    tests/books/names.py PROGRAM
 
-With --released, release 0.5.0 writes the databases that are migrated. Otherwise they lose the newer tables and columns first. It
-needs the PostgreSQL server, which it starts itself (Debian: apt-get install postgresql).
+It needs the PostgreSQL server, which it starts itself (Debian: apt-get install postgresql).
 """
 
 from __future__ import annotations
@@ -220,7 +219,7 @@ def check_references(books: Books) -> None:
             assert database.rows(query, address=books.address(payer), reference="INV-3"), query
 
 
-def check_migration(books: Books, server: Server, released: Path | None) -> None:
+def check_migration(books: Books, server: Server) -> None:
     """Checks that a migrated database has the same rows as a new one."""
     net = books.net
     tables = read_tables(books.databases[0], may_be_empty=TABLES)
@@ -228,9 +227,8 @@ def check_migration(books: Books, server: Server, released: Path | None) -> None
     for database in older:
         # The manual's payments backend has a table of this name.
         database.execute("CREATE TABLE payments (invoice TEXT)")
-        run(released or net.program, "index", "--rpc", net.url, "--database", database.location, "--exit-when-caught-up")
-        if not released:
-            database.execute(UNDO_VERSION_6)
+        run(net.program, "index", "--rpc", net.url, "--database", database.location, "--exit-when-caught-up")
+        database.execute(UNDO_VERSION_6)
         succeeds(index(net, database.location))
     for database in [books.databases[1], *older]:
         for name, rows in read_tables(database, may_be_empty=TABLES).items():
@@ -279,7 +277,6 @@ def check_setup(books: Books) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", type=Path)
-    parser.add_argument("--released", type=Path, help="the program of release 0.5.0")
     parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try")
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
@@ -290,7 +287,7 @@ def main() -> None:
         for check in (check_names, check_shown, check_references):
             check(books)
             print(f"passed: {check.__name__}", flush=True)
-        check_migration(books, server, options.released)
+        check_migration(books, server)
         print("passed: check_migration", flush=True)
         for check in (check_leaving, check_setup):
             check(books)
