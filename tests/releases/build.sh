@@ -1,28 +1,23 @@
 #!/usr/bin/env bash
-# Builds an earlier release from the git history into target/releases/VERSION/quorate, unless it is already there.
+# Builds the previous release from the git history into target/releases/previous, unless it is already there.
 #
-#   tests/releases/build.sh VERSION COMMIT [EXAMPLE...]
+#   tests/releases/build.sh COMMIT
 #
-# The named examples of the release's Rust SDK go into `examples` beside the program.
+# The result is the program `quorate`, and the examples through which `clients.sh` calls the release's Rust SDK.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-version=$1 commit=$2
-shift 2
-releases=$(realpath -m "${CARGO_TARGET_DIR:-target}/releases")
-files=(quorate) targets=(--package quorate --bin quorate)
-for example; do
-    files+=("examples/$example") targets+=(--package quorate-sdk --example "$example")
-done
-if (cd "$releases/$version" && ls "${files[@]}") >/dev/null 2>&1; then
+commit=$1
+previous=$(realpath -m "${CARGO_TARGET_DIR:-target}/releases/previous")
+if [ -e "$previous/$commit" ]; then
     exit 0
 fi
 
-sources=$(mktemp -d)
-trap 'rm -rf "$sources"' EXIT
-tests/releases/unpack.sh "$commit" "$sources"
-# The releases share their compiled dependencies.
-(cd "$sources" && QUORATE_COMMIT=$commit CARGO_PROFILE_DEV_DEBUG=false cargo build --locked "${targets[@]}" --target-dir "$releases/build")
-for file in "${files[@]}"; do
-    install -D "$releases/build/debug/$file" "$releases/$version/$file.new"
-    mv "$releases/$version/$file.new" "$releases/$version/$file"
-done
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+tests/releases/unpack.sh "$commit" "$work"
+cd "$work"
+CARGO_TARGET_DIR=target QUORATE_COMMIT=$commit cargo build --locked \
+    --package quorate --bin quorate --package quorate-sdk --example conformance_adapter --example statement
+rm -rf "$previous"
+install -D --target-directory "$previous" target/debug/quorate target/debug/examples/{conformance_adapter,statement}
+touch "$previous/$commit"

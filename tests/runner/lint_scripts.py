@@ -21,7 +21,7 @@ VENV = TARGET / "tools" / "linters"
 #: `tests/sdk/check.sh` checks the Python files in these directories, because it has the packages that they import.
 CHECKED_WITH_THE_SDKS = ("docs/examples/private/", "rpc/sdk/python/", "tests/sdk/")
 #: These benchmarks and test clients are linted, but need no type annotations.
-UNTYPED = ("tests/speed/packets.py", "tests/speed/wan.py", "tests/ethereum/clients/", "tests/releases/")
+UNTYPED = ("tests/speed/packets.py", "tests/speed/wan.py", "tests/ethereum/clients/")
 
 
 def succeeds(*command: str | Path) -> bool:
