@@ -37,7 +37,7 @@ class Build:
     """The artifacts of the test build."""
 
     tests: list[RustTest]
-    #: The paths of binaries and shared libraries, by the name of their target.
+    #: The paths of binaries, by the name of their target.
     artifacts: dict[str, str]
 
 
@@ -49,15 +49,12 @@ def read_build(cargo_output: str, root: Path) -> Build:
             continue
         message = json.loads(line)
         target = message["target"]
-        if target["kind"] == ["bench"]:
-            # Benchmarks are built only to be linted. They have their own `main`, which cannot list tests.
-            continue
         if message["profile"]["test"]:
             crate = Path(message["manifest_path"]).parent.resolve()
             name = target["name"] if target["kind"][0] in ("test", "bin", "example") else "lib"
             build.tests += _list_tests(Path(message["executable"]), crate, f"{crate.relative_to(root)}:{name}")
-        elif target["kind"] in (["bin"], ["cdylib"]):
-            build.artifacts[target["name"]] = message["executable"] or message["filenames"][0]
+        elif target["kind"] == ["bin"]:
+            build.artifacts[target["name"]] = message["executable"]
     build.tests.sort(key=lambda test: test.id)
     return build
 

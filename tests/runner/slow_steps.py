@@ -35,6 +35,20 @@ SLOW_STEPS = {
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
     "build-previous": compiling("builds the previous release", f"tests/releases/build.sh {PREVIOUS_RELEASE}"),
+    "upgrade": Step(
+        "all",
+        "a network of the previous release is upgraded under load, and one validator returns to that release",
+        tests=("tests:network:release_upgrade::*",),
+        environment={"QUORATE_PREVIOUS_PROGRAM": "{previous}"},
+    ),
+    "previous-clients": Step(
+        "all",
+        "the tutorials and SDK scenarios of the previous release, with its clients and this release's nodes",
+        f"tests/releases/clients.sh {PREVIOUS_RELEASE} {{previous}} {{optimised}} {{examples}}",
+        lanes=("scripts", "clusters", "sdk"),
+        packages=SDK_PACKAGES,
+        deadline_seconds=HOURS,
+    ),
     "simulation-upgrade": Step(
         "all",
         "twenty seeds of the whole-program simulator that upgrade from the previous release",
@@ -219,7 +233,7 @@ SLOW_STEPS = {
     ),
     "gross-lines-long": Step(
         "all",
-        "the step `gross-lines` with 10,000 calls, on a chain that release 0.5.0 starts and whose proofs it verifies",
+        "the step `gross-lines` with 10,000 calls, on a chain that the previous release starts and whose proofs it verifies",
         "python3 -B tests/books/gross_lines.py {optimised} --calls 10000 --released {previous}",
     ),
     "heavy-contracts": Step(

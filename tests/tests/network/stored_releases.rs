@@ -108,9 +108,10 @@ impl Stored {
 
     fn unpack(release: &str) -> Self {
         let directory = tempfile::tempdir().unwrap();
-        let mut tar = Command::new("tar");
-        tar.args(["-xJf", &format!("{DATA}/{release}.tar.xz")]).current_dir(&directory);
-        assert!(tar.status().unwrap().success(), "tar needs xz (Debian: apt-get install xz-utils)");
+        // The tests need Python anyway, whereas `tar` would also need the program `xz`.
+        let mut tar = Command::new("python3");
+        tar.args(["-m", "tarfile", "--extract", &format!("{DATA}/{release}.tar.xz")]).current_dir(&directory);
+        assert!(tar.status().unwrap().success());
         Self(directory)
     }
 
