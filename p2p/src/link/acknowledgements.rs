@@ -22,7 +22,7 @@ const ACK_EVERY: Duration = Duration::from_millis(500);
 /// The time that a peer may take to accept the stream on which it acknowledges received bytes.
 const ACCEPT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The first and the longest pause before the stream for a peer's acknowledgements of received bytes is
-/// opened again. An older release never accepts it.
+/// opened again.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(60));
 
 /// The byte with which a peer accepts the stream on which it acknowledges received bytes.

@@ -8,7 +8,7 @@
 //!                                      └───────── acknowledgements from the peer
 //! ```
 //!
-//! A peer of an older release sends no acknowledgements, so its connection is neither measured nor paced.
+//! If a peer sends no acknowledgements, its connection is neither measured nor paced.
 
 pub(crate) mod acknowledgements;
 pub(crate) mod transport;

@@ -232,7 +232,7 @@ mod tests {
         assert_eq!(
             (write(&mut stream, bulk.len()), meter.link()),
             (Some(bulk.len()), None),
-            "an older peer is not paced"
+            "a peer without acknowledgements is not paced"
         );
     }
 }

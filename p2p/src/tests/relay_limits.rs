@@ -28,7 +28,7 @@ async fn a_circuit_needs_ends_that_are_admitted_and_accept_it() {
     let relay = node(config(1, CHAIN, peers.into())).await;
     let target = node(config(target, CHAIN, vec![relay.address(), at(source, None)])).await;
     let source = Raw::connect(source, &relay, Faults::default()).await;
-    // Like an older release, a raw peer does not know the protocol.
+    // A raw peer does not know the protocol.
     let older_peer = Raw::connect(older, &relay, Faults::default()).await;
     let protocol = Names::of(CHAIN).unwrap().relay;
     let circuit = granted(&source, &protocol, target.seed).await;

@@ -8,7 +8,7 @@
 //! ```
 //!
 //! A proposal that cannot be reconstructed is dropped. The core requests any block that others vote for, and
-//! retransmits proposals (R33, R34). Those are compact too, except for peers of older releases.
+//! retransmits proposals (R33, R34). Those are compact too.
 
 use super::core_queue::hand_over;
 use crate::mempool::transaction_cache::{Named, Verdict, VerifiedTransactions};

@@ -44,7 +44,6 @@ use quorate_p2p::NetworkKey;
 use quorate_types::codec::encode;
 use quorate_types::proof::Pin;
 use quorate_types::{Epoch, TransactionId, ValidatorIndex};
-use std::cell::LazyCell;
 use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -404,14 +403,12 @@ impl Core {
         }
     }
 
-    /// Sends a proposal again (R33, R34). A peer of an older release gets it whole, because it ignores a relayed compact one.
+    /// Sends a proposal again (R33, R34).
     fn resend_proposal(&self, peers: &[NetworkKey], proposal: Arc<Proposal>) {
-        let network = &self.outlet.network;
-        let compact =
-            compact_proposals::again(&proposal, &self.known).map(|frame| Bytes::from(encode(&frame)));
-        let whole = LazyCell::new(|| Bytes::from(encode(&Frame::Consensus(Message::Proposal(proposal)))));
-        for peer in peers.iter().copied().filter(|peer| *peer != network.present_key()) {
-            let frame = compact.as_ref().filter(|_| network.link(peer).is_some()).unwrap_or_else(|| &whole);
+        let compact = compact_proposals::again(&proposal, &self.known);
+        let frame = compact.unwrap_or_else(|| Frame::Consensus(Message::Proposal(proposal)));
+        let frame = Bytes::from(encode(&frame));
+        for peer in peers.iter().copied().filter(|peer| *peer != self.outlet.network.present_key()) {
             self.outlet.send_unless_queued(peer, frame.clone());
         }
     }

@@ -1,6 +1,6 @@
 //! Tracks which of the other validators actually vote, from the signed messages that this validator receives.
 //!
-//! This needs no cooperation, so it also covers older programs and validators that misreport their own state. It affects only
+//! This needs no cooperation, so it also covers validators that misreport their own state. It affects only
 //! health reports and safety checks, and never consensus.
 
 use quorate_consensus::message::EpochContext;

@@ -1,7 +1,7 @@
 //! Decides which validators vote.
 //!
 //! A connection proves little, so several sources are combined. A validator's own report names the cause at once. The votes
-//! that this node receives cover older programs and validators that misreport. An observer receives no votes, and relies on
+//! that this node receives cover validators that misreport. An observer receives no votes, and relies on
 //! the reports of the validators that it is connected to.
 
 use crate::network::wire_format::{Report, Role};
@@ -20,8 +20,8 @@ const CLOCK_SKEW_MS: u64 = 1_000;
 pub(super) struct Evidence {
     /// How far the validator's clock is ahead of this node's. It is `None` if the validator is unreachable.
     pub(super) clock_ahead_ms: Option<i64>,
-    /// The voting role (such as observer or halted) that the validator reports for itself. It is `None` for
-    /// an older release.
+    /// The voting role (such as observer or halted) that the validator reports for itself. It is `None` if
+    /// the validator has sent no report.
     pub(super) role: Option<Role>,
     /// The validator's health report, if it is another node, reachable, and in the same epoch.
     pub(super) report: Option<Report>,

@@ -115,8 +115,7 @@ impl Server {
         Self { report, ..self }
     }
 
-    /// Logs a peer that requests a pruned block. The peer gets an empty response, which an older release
-    /// accepts forever without logging anything.
+    /// Logs a peer that requests a pruned block. The peer gets an empty response.
     fn name_if_pruned(&self, peer: NetworkKey, height: Height) {
         let first = self.reader.first_block();
         if !(Height(1)..first).contains(&height) {
@@ -138,7 +137,7 @@ impl Server {
                 height = height.0,
                 first = first.0,
                 "a peer requested blocks that this node has pruned. The peer needs an archive node, or \
-                 release 0.4.0 or later with state sync (state_transfer) enabled"
+                 state sync (state_transfer) enabled"
             );
             Instant::now()
         });

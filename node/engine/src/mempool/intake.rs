@@ -306,13 +306,10 @@ impl Intake {
     }
 
     /// Rejects the transactions that fail a check against the state or exceed the limit, and returns the others.
-    fn check_all(&self, mut together: VerificationGroup, mut limit: Option<Limit<'_>>) -> VerificationGroup {
+    fn check_all(&self, together: VerificationGroup, mut limit: Option<Limit<'_>>) -> VerificationGroup {
         let height = self.reader.tip().height.next();
         let terms =
             self.reader.parameters().and_then(|parameters| Ok((parameters, Rules::after(&self.reader)?)));
-        if !terms.as_ref().is_ok_and(|(_, rules)| rules.version >= 3) {
-            together.mark_premature();
-        }
         let VerificationGroup { candidates, mut deliveries, signatures } = together;
         let _span = transaction_trace::span(Stage::Check, None).entered();
         transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);

@@ -47,9 +47,6 @@ pub(super) struct Checked {
     /// Whether an honest peer could have sent this batch of transactions. Checks against the state do not
     /// count, because the peer may be ahead or behind.
     pub(super) sound: bool,
-    /// Whether the batch has a transaction that older peers cannot decode yet, so that they would blame this
-    /// node for passing it on (C1).
-    pub(super) is_premature: bool,
 }
 
 impl VerificationGroup {
@@ -68,17 +65,7 @@ impl VerificationGroup {
         for transaction in std::mem::take(&mut delivery.transactions) {
             self.add(transaction, None, place);
         }
-        self.deliveries.push(Checked { delivery, sound: true, is_premature: false });
-    }
-
-    /// Marks the peers' batches that must not be gossiped on before protocol version 3 is active, because
-    /// older peers cannot decode them.
-    pub(super) fn mark_premature(&mut self) {
-        let premature =
-            self.candidates.iter().filter(|candidate| candidate.transaction.readable_since() >= 4);
-        for place in premature.filter_map(|candidate| candidate.delivery) {
-            self.deliveries[place].is_premature = true;
-        }
+        self.deliveries.push(Checked { delivery, sound: true });
     }
 
     /// Marks the peer's batch that contained an invalid transaction as unsound, if the error is the peer's
@@ -141,9 +128,9 @@ impl Verification {
 
     /// Propagates a peer's validated batch of transactions or penalises its sender, since honest nodes verify
     /// transactions before relaying them.
-    fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
+    fn settle(&self, Checked { delivery, sound }: Checked) {
         match (delivery.verdict, sound) {
-            (Some(verdict), true) if verdict.is_whole && !is_premature => verdict.handle.accept(),
+            (Some(verdict), true) if verdict.is_whole => verdict.handle.accept(),
             (_, true) => {}
             (verdict, false) => {
                 self.known.forget(delivery.from);

@@ -20,8 +20,6 @@ pub(crate) struct ValidatorLinks {
     /// The number of validators that must have a transaction or a proposal, apart from this node. It
     /// completes a quorum if this node is a validator, and is 1 on an observer.
     needed: usize,
-    /// The number of connected validators whose links cannot be measured, because they run older releases.
-    unmeasured: usize,
 }
 
 impl ValidatorLinks {
@@ -34,8 +32,7 @@ impl ValidatorLinks {
             .collect();
         let is_validator = seats.seat_of(network.present_key()).is_some();
         let needed = if is_validator { Quorum::of(seats.keys().len()).q() - 1 } else { 1 };
-        let is_unmeasured = |key: &NetworkKey| seats.seat_of(*key).is_some() && network.link(*key).is_none();
-        Self { links, needed, unmeasured: network.connected().into_iter().filter(is_unmeasured).count() }
+        Self { links, needed }
     }
 
     /// Returns the worst value among the `count` best links.
@@ -54,17 +51,14 @@ impl ValidatorLinks {
     /// Returns how many bytes of transactions can be gossiped now without being queued.
     ///
     /// All links advance together, so that the validators have the same transactions when a proposal names them. A link may
-    /// fall behind only while a quorum's links are half idle, so f slow validators cannot hold up the others. A link that
-    /// is not measured counts as idle.
+    /// fall behind only while a quorum's links are half idle, so f slow validators cannot hold up the others.
     pub(crate) fn room(&self) -> usize {
         let left = |window: u64, link: &Link| window.saturating_sub(link.outstanding_bytes);
         let Some(in_all) = self.links.iter().map(|link| left(link.window_bytes, link)).min() else {
             return usize::MAX;
         };
         let half_left = |link: &Link| std::cmp::Reverse(left(link.window_bytes / 2, link));
-        let in_quorum = self
-            .of_best(self.needed.saturating_sub(self.unmeasured), half_left)
-            .map_or(u64::MAX, |worst| worst.0);
+        let in_quorum = self.of_best(self.needed, half_left).map_or(u64::MAX, |worst| worst.0);
         usize::try_from(in_all.max(in_quorum)).unwrap_or(usize::MAX)
     }
 
@@ -72,8 +66,7 @@ impl ValidatorLinks {
     /// more than the windows of a quorum's links carry.
     pub(crate) fn pace(&self) -> Option<f64> {
         let rate = |link: &Link| link.window_bytes as f64 / link.round_trip.max(DISTANT).as_secs_f64();
-        let needed = self.needed.saturating_sub(self.unmeasured);
-        let slowest = self.of_best(needed, |link| std::cmp::Reverse(rate(link) as u64))?;
+        let slowest = self.of_best(self.needed, |link| std::cmp::Reverse(rate(link) as u64))?;
         (self.round_trip() >= DISTANT).then_some(slowest.0.max(1) as f64 * PACE_GAIN)
     }
 
@@ -112,7 +105,7 @@ mod tests {
             (link.window_bytes, link.received_per_second) = (1_000, 1_000 * outstanding_bytes);
             link
         };
-        ValidatorLinks { links: each.iter().map(link).collect(), needed: 2, unmeasured: 0 }
+        ValidatorLinks { links: each.iter().map(link).collect(), needed: 2 }
     }
 
     #[test]
@@ -129,12 +122,6 @@ mod tests {
         let room = |outstanding: [u64; 3]| links(&outstanding.map(|bytes| (50, bytes))).room();
         assert_eq!([room([100, 200, 300]), room([600, 700, 1_000]), room([100, 200, 9_000])], [700, 0, 300]);
         assert_eq!((room([0, 1_000, 1_000]), links(&[]).room()), (0, usize::MAX));
-    }
-
-    #[test]
-    fn a_full_link_holds_nothing_back_if_older_releases_complete_the_quorum() {
-        let room = |unmeasured| ValidatorLinks { unmeasured, ..links(&[(50, 100), (50, 9_000)]) }.room();
-        assert_eq!([room(0), room(1), room(2)], [0, 400, usize::MAX]);
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub(crate) type Reports = BTreeMap<NetworkKey, PeerReport>;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PeerReport {
-    /// The health report in the peer's latest response. It is `None` if the peer runs an older release.
+    /// The health report in the peer's latest response. It is `None` if the peer has only just started.
     pub(crate) latest: Option<Report>,
     /// The last three different instance numbers that the peer has reported (a node draws a random one at
     /// each start), the newest first.

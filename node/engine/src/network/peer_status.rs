@@ -160,21 +160,20 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
     }
 }
 
-/// Requests a peer's status, health report and routes. An older program refuses that, and is asked for less.
+/// Requests a peer's status, health report and routes. A peer that has just started has no report yet, and is asked for
+/// its status alone.
 async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
-    for request in [Request::Routes, Request::Report] {
-        let (began, sent) = (Instant::now(), now());
-        let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&request).into())).await else {
-            return (peer, None);
-        };
-        if let Some((said, report)) = answer.ok().and_then(|answer| decode_report(&answer)) {
-            return (peer, Some((judge(said, sent, began.elapsed()), Some(report))));
-        }
+    let (began, sent) = (Instant::now(), now());
+    let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&Request::Routes).into())).await else {
+        return (peer, None);
+    };
+    if let Some((said, report)) = answer.ok().and_then(|answer| decode_report(&answer)) {
+        return (peer, Some((judge(said, sent, began.elapsed()), Some(report))));
     }
     (peer, ask(network, peer).await.1.map(|said| (said, None)))
 }
 
-/// Decodes the response to [`Request::Routes`] or to [`Request::Report`].
+/// Decodes the response to [`Request::Routes`], which has no routes if the peer does not relay.
 fn decode_report(answer: &[u8]) -> Option<(Said, Report)> {
     match decode::<(Said, Report, Routes)>(answer) {
         Ok((said, report, routes)) => Some((said, Report { routes: Some(routes), ..report })),

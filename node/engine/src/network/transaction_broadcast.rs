@@ -79,30 +79,22 @@ impl TransactionSender {
 
     /// Announces the ids of transactions that were gossiped before, so that peers can request those that they
     /// lack. A peer with a send backlog is skipped.
-    ///
-    /// Only older releases need them gossiped again. That is skipped while most links are saturated.
     pub(crate) fn repeat(&self, transactions: Vec<Transaction>) {
-        let (peers, links) = (self.network.connected(), self.network.links());
-        let is_congested = 2 * links.values().filter(|link| link.is_saturated).count() > links.len();
-        if peers.iter().any(|peer| !links.contains_key(peer)) && !is_congested {
-            self.publish(transactions);
-        } else {
-            let common = self.send_late(transactions, &peers);
-            batches(common)
-                .iter()
-                .for_each(|batch| self.announce(links.keys().copied(), batch.iter().map(Transaction::id)));
+        let peers = self.network.connected();
+        for batch in batches(self.send_late(transactions, &peers)) {
+            self.announce(peers.iter().copied(), batch.iter().map(Transaction::id));
         }
     }
 
     /// Sends these transactions directly to the other validators (R33), or only their ids if the batch
-    /// exceeds `WHOLE_BYTES` and the validator can request them. A validator with a send backlog is skipped.
+    /// exceeds `WHOLE_BYTES`. A validator with a send backlog is skipped.
     pub(crate) fn relay(&self, seats: &ValidatorKeys, transactions: Vec<Transaction>) {
         let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
         let (ids, own): (Vec<_>, _) =
             (batch.iter().map(Transaction::id).collect(), self.network.present_key());
         let whole: Bytes = encode(&Frame::Transactions(batch)).into();
         for peer in seats.keys().iter().copied().filter(|key| *key != own) {
-            if whole.len() > WHOLE_BYTES && self.network.link(peer).is_some() {
+            if whole.len() > WHOLE_BYTES {
                 self.announce([peer], ids.iter().copied());
             } else {
                 self.send_unless_queued(peer, whole.clone());
@@ -110,8 +102,7 @@ impl TransactionSender {
         }
     }
 
-    /// Sends transaction ids to peers, which then request the transactions that they lack. The peers must run
-    /// a release that can decode announcements.
+    /// Sends transaction ids to peers, which then request the transactions that they lack.
     fn announce(
         &self,
         peers: impl IntoIterator<Item = NetworkKey>,

@@ -41,9 +41,7 @@ pub(crate) enum Frame {
     Transactions(Batch) = 2,
     /// A compact proposal, which goes to the consensus core once its transactions have been found.
     Proposal(CompactProposal) = 3,
-    /// Transactions in the sender's mempool, which the receiver requests if it lacks them. It is sent only to
-    /// peers that acknowledge the data they receive, because older releases can do neither that nor decode
-    /// this frame.
+    /// Transactions in the sender's mempool, which the receiver requests if it lacks them.
     Announcement(Ids) = 4,
     /// An announcement of transaction ids to the primary, whose sender measures the time until the last of
     /// the transactions is proposed (R60).
@@ -88,8 +86,7 @@ pub(crate) enum Request {
     Transactions(BlockHash, Places) = 3,
     /// Requests the peer's status: its committed height, clock and program version.
     Hello = 4,
-    /// Requests a range of certified blocks. The response ends with the block that exceeds `bytes`. Release
-    /// 0.1.0 rejects this request, and is then sent [`Request::Blocks`].
+    /// Requests a range of certified blocks. The response ends with the block that exceeds `bytes`.
     Range {
         /// The first height.
         from: Height,
@@ -98,18 +95,18 @@ pub(crate) enum Request {
         /// The size in bytes after which the response should end.
         bytes: u32,
     } = 5,
-    /// Requests information about a state snapshot, or a part of one. Releases before 0.4.0 reject this.
+    /// Requests information about a state snapshot, or a part of one.
     Base(Ask) = 6,
     /// Requests the peer's proactive recovery status as JSON, which is `null` if no supervisor process
-    /// (`quorate supervise`) runs the peer. Older releases reject this.
+    /// (`quorate supervise`) runs the peer.
     Recovery = 7,
-    /// Requests the peer's status, as [`Request::Hello`] does, followed by its health [`Report`]. Programs up
-    /// to 0.4.0 refuse this.
+    /// Requests the peer's status, as [`Request::Hello`] does, followed by its health [`Report`]. Release 0.6.0
+    /// sends this if [`Request::Routes`] has failed.
     Report = 8,
     /// Requests pending transactions whose ids the peer has announced. The response is an optional [`Batch`]
     /// of those that it still has.
     Pending(Ids) = 9,
-    /// Requests the response to [`Request::Report`], followed by the peer's [`Routes`]. Releases that cannot relay refuse this.
+    /// Requests the response to [`Request::Report`], followed by the peer's [`Routes`].
     Routes = 10,
 }
 

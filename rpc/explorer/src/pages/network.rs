@@ -80,7 +80,7 @@ fn links(view: &LinksView, validators: &ValidatorSet) -> Markup {
             p { (describe_tolerance(failures)) }
         }
         @if links.is_empty() {
-            p { "No link is measured. Links to peers of older releases never are." }
+            p { "No link is measured." }
         } @else {
             (table("Measurements of the connection to each peer", columns, links.iter().map(row)))
             p.note { "A saturated link has more to send than it can carry. On a stalled link, the peer has stopped acknowledging data. A relayed link passes through a third node." }

@@ -40,7 +40,7 @@ impl Core {
     }
 
     /// Passes a probe (a pending transaction that times how fast the primary proposes) to the consensus core,
-    /// but only if the primary can be notified of it (R60). An older release cannot decode a probe.
+    /// but only if the primary can be notified of it (R60).
     pub(super) fn probe(&mut self, probe: Probe) {
         match probe {
             Probe::Ready(id, earlier) => {

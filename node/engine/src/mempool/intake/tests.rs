@@ -260,7 +260,7 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
 }
 
 #[tokio::test]
-async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_before_it() {
+async fn c1_a_delivery_that_needs_version_3_is_not_blamed_before_it() {
     let (bench, mut together) = (Bench::start().await, VerificationGroup::default());
     for (from, transaction) in PEERS.into_iter().zip([ethereum(0, 21_000), transaction(0, 1)]) {
         together.deliver(Delivery {
@@ -272,8 +272,8 @@ async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_befo
     }
     assert_eq!(together.signatures, 4 + 1, "a secp256k1 signature weighs four Ed25519 signatures");
     let checked = bench.ingest.check_all(together, None).deliveries;
-    let verdicts: Vec<_> = checked.iter().map(|checked| (checked.sound, checked.is_premature)).collect();
-    assert_eq!(verdicts, [(true, true), (true, false)]);
+    let verdicts: Vec<_> = checked.iter().map(|checked| checked.sound).collect();
+    assert_eq!(verdicts, [true, true]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -27,14 +27,12 @@ const REST: Duration = Duration::from_secs(1);
 const STRIKES_MAX: u32 = 9;
 /// The time without a failed request after which a peer's strike count is halved.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(60);
-/// How long a peer that rejected a range request is sent only the requests that release 0.1.0 understands.
-const FIRST_RELEASE_FOR: Duration = Duration::from_secs(60);
 
 /// The record of one peer's speed and failures as a source of blocks.
 #[derive(Debug)]
 pub(super) struct Peer {
     pub(super) connected: bool,
-    /// Whether the peer is distant, and runs a release that accepts several range requests at once.
+    /// Whether the peer is distant, so that it is sent several range requests at once.
     pub(super) is_distant: bool,
     /// The height up to which the peer claims to have blocks.
     pub(super) says: Option<Height>,
@@ -46,7 +44,6 @@ pub(super) struct Peer {
     rests: Instant,
     bytes: usize,
     asked: Option<Instant>,
-    first_release: Option<Instant>,
 }
 
 impl Peer {
@@ -61,7 +58,6 @@ impl Peer {
             rests: now,
             bytes: START_BYTES,
             asked: None,
-            first_release: None,
         }
     }
 
@@ -111,14 +107,12 @@ impl Peer {
         (self.strikes(now), self.says < Some(height), self.asked)
     }
 
-    /// Records a request to the peer. Returns the response size to ask for, and whether to use the request of
-    /// release 0.1.0, which has no size limit.
-    pub(super) fn ask(&mut self, now: Instant) -> (usize, bool) {
+    /// Records a request to the peer. Returns the response size to ask for, in bytes.
+    pub(super) fn ask(&mut self, now: Instant) -> usize {
         if self.asked.replace(now).is_none() && self.is_distant {
             self.bytes = DISTANT_START_BYTES;
         }
-        let first_release = self.first_release.is_some_and(|until| until > now);
-        (if first_release { ANSWER_BYTES_MAX } else { self.bytes }, first_release)
+        self.bytes
     }
 
     /// Adapts the request size to the speed of a response, so that the next response takes about a second.
@@ -135,10 +129,5 @@ impl Peer {
         } else if filled && took < FAST {
             self.bytes = (2 * self.bytes).min(ANSWER_BYTES_MAX);
         }
-    }
-
-    /// Records that the peer has rejected a request that release 0.1.0 does not know.
-    pub(super) fn refused(&mut self, now: Instant) {
-        self.first_release = Some(now + FIRST_RELEASE_FOR);
     }
 }

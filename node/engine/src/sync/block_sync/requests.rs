@@ -1,6 +1,6 @@
 //! Requests a range of blocks or one body from peers, and verifies the response.
 
-use super::scheduler::{Answer, Ask, Fault, LATE_AFTER};
+use super::scheduler::{Answer, Ask, Fault};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::key_tables;
@@ -61,7 +61,6 @@ pub(super) async fn range(
 /// Merges the responses to the concurrent requests (stripes) for one block range.
 pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
     let took = stripes.iter().map(|stripe| stripe.took).max().unwrap_or_default();
-    let first_release = stripes.iter().any(|stripe| stripe.first_release);
     // The answer is complete if it has all blocks up to the first ones that were left out of the request.
     let first_run = stripes.chunk_by(|one, next| one.ask.to.next() == next.ask.from).next();
     let to = first_run.and_then(<[_]>::last).map_or(ask.to, |stripe| stripe.ask.to);
@@ -71,7 +70,6 @@ pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
         beyond: Vec::new(),
         bytes: 0,
         later_epoch: false,
-        first_release,
         took,
     };
     for stripe in stripes {
@@ -105,31 +103,13 @@ async fn stripe(
     ask: Ask,
     verify_all: bool,
 ) -> Answer<Certified> {
-    let mut began = Instant::now();
-    let request = |request: Request| network.request(ask.peer, encode(&request).into());
-    let (mut first_release, mut answer) = (ask.first_release, Err(Error::Busy));
-    if !first_release {
-        let bytes = u32::try_from(ask.bytes).unwrap_or(u32::MAX);
-        answer = request(Request::Range { from: ask.from, to: ask.to, bytes }).await;
-        // A peer that does not know this request drops it at once.
-        first_release = ask.stripes.is_empty()
-            && matches!(answer, Err(Error::NoAnswer { .. }))
-            && began.elapsed() < LATE_AFTER;
-    }
-    if first_release {
-        began = Instant::now();
-        answer = request(Request::Blocks(ask.from)).await;
-    }
+    let began = Instant::now();
+    let bytes = u32::try_from(ask.bytes).unwrap_or(u32::MAX);
+    let request = Request::Range { from: ask.from, to: ask.to, bytes };
+    let answer = network.request(ask.peer, encode(&request).into()).await;
     let took = began.elapsed();
-    let failed = |fault| Answer {
-        ask,
-        blocks: Err(fault),
-        beyond: Vec::new(),
-        bytes: 0,
-        later_epoch: false,
-        first_release,
-        took,
-    };
+    let failed =
+        |fault| Answer { ask, blocks: Err(fault), beyond: Vec::new(), bytes: 0, later_epoch: false, took };
     let answer = match answer {
         Ok(answer) => answer,
         Err(error @ Error::NoAnswer { .. }) => {

@@ -57,8 +57,6 @@ pub(super) struct Ask {
     pub(super) to: Height,
     /// The size in bytes after which the response should end.
     pub(super) bytes: usize,
-    /// Whether the peer is known to understand only the requests of release 0.1.0.
-    pub(super) first_release: bool,
     pub(super) stripes: Stripes,
 }
 
@@ -111,8 +109,6 @@ pub(super) struct Answer<B> {
     pub(super) bytes: usize,
     /// Whether the remaining blocks belong to a later epoch, whose validators this node does not know yet.
     pub(super) later_epoch: bool,
-    /// Whether the peer accepted only the request of release 0.1.0.
-    pub(super) first_release: bool,
     pub(super) took: Duration,
 }
 
@@ -258,11 +254,11 @@ impl<B: Clone> Plan<B> {
         let last_resort = || free().filter(|_| count == 0).min_by_key(|(_, peer)| peer.rank(from, now));
         let key = *best.or_else(last_resort)?.0;
         let peer = self.peers.get_mut(&key)?;
-        let (bytes, first_release) = peer.ask(now);
-        let heights = if first_release { ANSWER_BLOCKS_MAX } else { bytes / self.block_bytes.max(1) };
+        let bytes = peer.ask(now);
+        let heights = bytes / self.block_bytes.max(1);
         let wanted = bytes.div_ceil(STRIPE_BYTES).max(heights.div_ceil(ANSWER_BLOCKS_MAX));
         // The smallest size follows a failure or a slow answer, which more requests would only repeat.
-        let (to, stripes) = if peer.is_distant && !first_release && bytes > START_BYTES {
+        let (to, stripes) = if peer.is_distant && bytes > START_BYTES {
             let count = wanted.min(STRIPES_MAX);
             // The peer's last blocks are spread over all stripes too.
             let offered = peer.says.filter(|says| *says >= from).map_or(u64::MAX, |says| says.0 - from.0 + 1);
@@ -273,7 +269,7 @@ impl<B: Clone> Plan<B> {
             let more = heights.clamp(1, ANSWER_BLOCKS_MAX) as u64 - 1;
             (last.min(Height(from.0 + more)), Stripes::default())
         };
-        let ask = Ask { peer: key, from, to, bytes, first_release, stripes };
+        let ask = Ask { peer: key, from, to, bytes, stripes };
         let until = now + self.patience(bytes);
         self.asked.insert(key, Asked { ask, until, late: false });
         Some(ask)
@@ -343,7 +339,7 @@ impl<B: Clone> Plan<B> {
 
     /// Processes the result of a range request.
     pub(super) fn answered(&mut self, answer: Answer<B>, now: Instant) {
-        let Answer { ask, blocks, beyond, bytes, later_epoch, first_release, took } = answer;
+        let Answer { ask, blocks, beyond, bytes, later_epoch, took } = answer;
         let late = self.asked.remove(&ask.peer).is_some_and(|asked| asked.late);
         let Some(peer) = self.peers.get_mut(&ask.peer) else { return };
         let blocks = match blocks {
@@ -357,9 +353,6 @@ impl<B: Clone> Plan<B> {
         let count = blocks.len();
         let next = Height(ask.from.0.saturating_add(count as u64));
         let filled = next > ask.to || bytes >= ask.bytes;
-        if first_release && !ask.first_release {
-            peer.refused(now);
-        }
         peer.answered(now, bytes, took, filled, late);
         if filled {
             self.more = next;
@@ -382,8 +375,7 @@ impl<B: Clone> Plan<B> {
             let rate = bytes as f64 / took.as_secs_f64().max(0.001);
             self.rate = if self.rate.is_finite() { rate.max(self.rate * 0.9) } else { rate };
         }
-        // Release 0.1.0 ignores the end of the range.
-        let wanted = self.tip.next()..=if first_release { Height(u64::MAX) } else { ask.to };
+        let wanted = self.tip.next()..=ask.to;
         for (height, block) in
             (ask.from.0..).map(Height).zip(blocks).filter(|(height, _)| wanted.contains(height))
         {

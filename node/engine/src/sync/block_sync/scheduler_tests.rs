@@ -87,10 +87,7 @@ impl World {
             Kind::Wrong => (Err(Fault::Wrong), Duration::from_millis(5)),
         };
         let bytes = blocks.as_ref().map_or(0, Vec::len) * self.block_bytes;
-        (
-            self.now + took,
-            Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, first_release: false, took },
-        )
+        (self.now + took, Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, took })
     }
 
     /// Advances the simulation by one step. The core commits blocks only if `works` is true.
@@ -235,10 +232,7 @@ fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
     plan.says(Some(peer), Height(5), now);
     let ask = plan.next(now).unwrap();
     let (blocks, took) = (Ok(vec![1, 2]), Duration::from_millis(5));
-    plan.answered(
-        Answer { ask, blocks, beyond: Vec::new(), bytes: 200, later_epoch: true, first_release: false, took },
-        now,
-    );
+    plan.answered(Answer { ask, blocks, beyond: Vec::new(), bytes: 200, later_epoch: true, took }, now);
     assert_eq!(plan.hand(now), [1, 2]);
     plan.committed(Height(2), now);
     assert_eq!(plan.next(now), None);
@@ -260,7 +254,6 @@ fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice
         beyond: Vec::new(),
         bytes,
         later_epoch: false,
-        first_release: false,
         took: Duration::from_millis(10),
     };
     let wrong = Answer { blocks: Err(Fault::Wrong), ..stripe(9, 0, 0) };
@@ -295,7 +288,7 @@ fn round_trips_for_large_blocks() -> usize {
             let ask = Ask { from, to, bytes: ask.bytes.min(1 << 20), ..ask };
             let blocks: Vec<_> = (from.0..=to.min(tip).0).take(ask.bytes.div_ceil(BLOCK_BYTES)).collect();
             let (bytes, blocks) = (blocks.len() * BLOCK_BYTES, Ok(blocks));
-            Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, first_release: false, took }
+            Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, took }
         };
         plan.answered(super::requests::join(ask, ask.stripes.ranges().map(stripe).collect()), now);
         round_trips += 1;

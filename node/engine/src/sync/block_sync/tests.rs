@@ -186,37 +186,6 @@ async fn nobody_holds_up_the_others() {
     assert!(!*bench.catching_up.borrow(), "one alone is not believed");
 }
 
-/// A peer on release 0.1.0 drops a request that it cannot decode. It is immediately sent the older kind
-/// of request.
-#[tokio::test]
-async fn a_peer_of_the_first_release_is_asked_as_it_understands() {
-    let mut bench = Bench::start(1).await;
-    bench.says(0, 200).await;
-    let chain = chain(200);
-    let server = Server::new(
-        chain.reader.clone(),
-        std::sync::mpsc::channel().0,
-        Mailbox::channel().0,
-        VerifiedTransactions::default(),
-    );
-    let (mut refused, key) = (0, bench.peers[0].0.local_key());
-    for from in [1, 65, 129, 193] {
-        let (request, responder) = loop {
-            match bench.asked(0).await {
-                (Request::Range { .. }, _) => refused += 1,
-                asked => break asked,
-            }
-        };
-        assert_eq!(request, Request::Blocks(Height(from)));
-        server.answer(key, &encode(&request), responder);
-        for height in from..(from + 64).min(201) {
-            assert_eq!(bench.handed().await, height);
-            bench.committed.send_replace(Height(height));
-        }
-    }
-    assert_eq!(refused, 1, "it is remembered");
-}
-
 /// The peer's blocks are signed by the validators of an epoch that this node has left since it sent the
 /// request.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -225,8 +194,7 @@ async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
     let (peer, from, to) = (peers[0].0.local_key(), Height(1), Height(3));
     let _serving = serve(&chain(3), peers.remove(0));
     let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
-    let asked =
-        scheduler::Ask { peer, from, to, bytes: 1 << 20, first_release: false, stripes: Default::default() };
+    let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, stripes: Default::default() };
     let answer = requests::range(own, watch::channel(Arc::new(next)).1, asked, false).await;
     assert_eq!(answer.blocks.err(), Some(scheduler::Fault::None));
 }
@@ -245,7 +213,6 @@ async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
             from: Height(1),
             to: Height(to),
             bytes: 1 << 20,
-            first_release: false,
             stripes: Default::default(),
         };
         let answer =
