@@ -52,19 +52,10 @@ def test_net_lines_remain_available_with_and_without_a_proof(devnet, client, boo
     assert ["reference" in line for line in client.api.iter_statement(books.me, books.chf.id)] == [False] * 3
 
 
-def test_a_statement_has_references_unless_the_node_lacks_gross_lines(devnet, client, books):
+def test_a_statement_has_references(devnet, client, books):
     whole = client.statement(books.me, books.chf)
     assert (whole.gross, [one.reference for one in whole.movements]) == (True, ["CHF-1", None, None])
     assert {one.counterparty_address for one in whole.movements} == {str(devnet.admin.address)}
-
-    def as_released(request, forward):
-        error = {"code": -32602, "message": "unknown field `gross`", "data": {"reason": "bad_parameters"}}
-        return {"jsonrpc": "2.0", "id": 1, "error": error} if "gross" in request.get("params", {}) else forward()
-
-    with Proxy(books.url, as_released) as proxy, devnet.client([proxy.url]) as verifying, Client([proxy.url]) as trusting:
-        statements = [one.statement(books.me, books.chf) for one in (verifying, trusting)]
-        statements += [proof.verify_statement(devnet.genesis) for proof in verifying.statement_proofs(books.me, books.chf)]
-    assert [(one.gross, one.closing, one.movements[0].reference) for one in statements] == [(False, whole.closing, None)] * 3
 
 
 def test_a_part_that_ends_early_is_rejected(books: SimpleNamespace) -> None:

@@ -118,8 +118,8 @@ def test_only_a_step_gives_consent(devnet: SdkDevnet, client: Client, caplog: py
     admin.send([steps.register_organisation(bank, "bank"), steps.register_account(key, ["member"], organisation=bank)])
     harmless, consent = steps.require_height_below(2**40, actor=key), steps.consent(bank, actor=key)
     unknown = {"jsonrpc": "2.0", "id": 1, "error": {"code": -32601, "message": "no", "data": {"reason": "unknown_method"}}}
-    old_node = Proxy(devnet.urls[0], lambda request, forward: unknown if request["method"] == "registry_settings" else forward())
-    with old_node, devnet.client([old_node.url]) as unsure:
+    refusing = Proxy(devnet.urls[0], lambda request, forward: unknown if request["method"] == "registry_settings" else forward())
+    with refusing, devnet.client([refusing.url]) as unsure:
         file = admin.prepare([harmless])
         assert "gives its consent" in str(unsure.review(file))
         assert "gives its consent" not in str(client.review(file))

@@ -67,15 +67,14 @@ fn creation(network: &Network, node: &Node) -> Result<(AssetId, Instruction), Be
 
 /// Fails before protocol version 4, where the calls that add controls would have no effect.
 fn check_version(node: &Node) -> Result<(), BenchError> {
-    match node.client.ask(&RegistrySettings::new()) {
-        Ok(settings) if settings.value.installed => Ok(()),
-        Err(error) if error.reason() != Some("unknown_method") => Err(error.into()),
-        _ => Err(BenchError::Invalid(
-            "--mix controlled needs protocol version 4. Start the devnet with --protocol-version 4, or upgrade the \
-             chain with `quorate validator upgrade`"
-                .to_owned(),
-        )),
+    if node.client.ask(&RegistrySettings::new())?.value.installed {
+        return Ok(());
     }
+    Err(BenchError::Invalid(
+        "--mix controlled needs protocol version 4. Start the devnet with --protocol-version 4, or upgrade the \
+         chain with `quorate validator upgrade`"
+            .to_owned(),
+    ))
 }
 
 /// Returns the steps that give a new asset's issuer all powers.

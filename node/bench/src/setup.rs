@@ -100,7 +100,7 @@ fn wait_for(
 ) -> Result<Height, BenchError> {
     let mut deadline = Instant::now() + PATIENCE;
     while !waiting.is_empty() {
-        for block in patiently(stop, || node.outcomes(from, Duration::from_secs(1))).map_err(explain)? {
+        for block in patiently(stop, || node.outcomes(from, Duration::from_secs(1)))? {
             for (id, succeeded) in block.transactions {
                 if waiting.remove(&id) {
                     deadline = Instant::now() + PATIENCE;
@@ -123,19 +123,6 @@ fn wait_for(
         }
     }
     Ok(from.previous())
-}
-
-/// Converts a client error, and explains the case of an older node that lacks the calls that the benchmark
-/// needs.
-fn explain(error: ClientError) -> BenchError {
-    match error.reason() {
-        Some("unknown_method") => BenchError::Invalid(
-            "the node's release is too old for this benchmark, because it does not serve GET /v1/outcomes. \
-             Upgrade the node"
-                .to_owned(),
-        ),
-        _ => error.into(),
-    }
 }
 
 fn funding_failed(node: &Client, id: TransactionId) -> BenchError {

@@ -124,10 +124,7 @@ impl ChainState {
 
     /// Requests the services that the node's program can run, in ascending order.
     pub fn available_services(&self) -> Result<Vec<ServiceId>, GovernanceError> {
-        match self.node.ask(&AvailableServices::default()) {
-            Err(error) if error.reason() == Some("unknown_method") => Ok(Vec::new()),
-            answer => Ok(answer?.services),
-        }
+        Ok(self.node.ask(&AvailableServices::default())?.services)
     }
 
     /// Requests the genesis document from the node.

@@ -15,10 +15,6 @@ use quorate_types::validator::Validator;
 use quorate_types::{Instruction, PublicKey, TimestampMs, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The generation of the releases that can decode a validator set change. See
-/// [`quorate_types::Instruction::readable_since`].
-const READABLE_SINCE: u16 = 3;
-
 /// The validators and peers that one node can reach.
 #[non_exhaustive]
 pub struct Reachability {
@@ -74,26 +70,19 @@ impl Reachability {
         self.programs.get(&seat.identity).map(String::as_str)
     }
 
-    /// Returns whether a current validator counts towards the quorum. An older program stops before the block
-    /// with the validator set change (R51), so it does not count.
+    /// Returns whether a current validator counts towards the quorum.
     pub fn reply(&self, seat: &Validator) -> Reply {
-        let reads = self.program(seat).is_some_and(|program| can_decode(program, READABLE_SINCE));
-        if reads && self.votes(seat) { Reply::Up } else { Reply::Down }
+        if self.program(seat).is_some() && self.votes(seat) { Reply::Up } else { Reply::Down }
     }
 
     /// Explains why a validator does not count towards the quorum.
     pub fn why_not(&self, seat: &Validator) -> String {
         let name = &*seat.name;
-        match (self.program(seat), self.reply(seat)) {
-            (None, _) if self.votes(seat) => format!("{name} is not connected to the queried node"),
-            (None, _) => format!("{name} is unreachable or does not vote"),
-            (Some(_), _) if !self.votes(seat) => format!("{name} is running but does not vote"),
-            (Some(program), Reply::Down) => {
-                format!(
-                    "{name} runs {program}, a release that cannot process the change and must be upgraded"
-                )
-            }
-            (Some(_), _) => format!("{name} does not vote until its node runs with the new keys"),
+        match (self.program(seat), self.votes(seat)) {
+            (None, true) => format!("{name} is not connected to the queried node"),
+            (None, false) => format!("{name} is unreachable or does not vote"),
+            (Some(_), false) => format!("{name} is running but does not vote"),
+            (Some(_), true) => format!("{name} does not vote until its node runs with the new keys"),
         }
     }
 
@@ -234,8 +223,7 @@ mod tests {
     use super::*;
     use quorate_types::codec::List;
     use quorate_types::decision::Decision;
-    use quorate_types::instruction::fixture::change_seat;
-    use quorate_types::validator::fixture::{card, identity_key, validator_set};
+    use quorate_types::validator::fixture::{identity_key, validator_set};
     use quorate_types::{AccountId, ChainId};
 
     fn nobody() -> Reachability {
@@ -332,24 +320,5 @@ mod tests {
             assert!(why.contains("would continue without validator-2, validator-3"), "{why}");
         }
         assert_eq!(check_releases(["0.6.0"; 4], 3, &[3, 3]), Ok(()));
-    }
-
-    #[test]
-    fn r51_old_programs_count_as_down_and_are_named() {
-        let present = validator_set(4);
-        let change = change_seat(ChainId([1; 32]), &present, Some(3), None, TimestampMs(1));
-        assert_eq!(change.readable_since(), READABLE_SINCE);
-        let check = |programs: [&str; 4]| {
-            let programs = (0..).map(|i| card(i, i).validator.identity).zip(programs.map(str::to_owned));
-            let voting = present.validators().iter().map(|seat| seat.identity).collect();
-            let heard = Reachability { programs: programs.collect(), voting, ..nobody() };
-            heard.check(&present, &validator_set(3), |seat| heard.reply(seat))
-        };
-        assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));
-        let why = check(["0.1.0", "0.3.0", "0.3.0", "0.2.0"]).unwrap_err();
-        assert!(
-            why.starts_with("to commit the change, 3 of 4") && why.contains("validator-3 runs 0.2.0"),
-            "{why}"
-        );
     }
 }

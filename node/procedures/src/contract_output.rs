@@ -80,9 +80,7 @@ pub(crate) fn missing_function(node: &Client, address: Address, input: &[u8]) ->
     let selector = input.get(..4)?;
     let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;
     let call = FullContractCode::new(address);
-    // A node that rejects the newer request has no controlled assets.
-    let newer = call.for_version_4().and_then(|newer| node.ask(&newer).ok());
-    let code = newer.or_else(|| node.ask(&call).ok())?.value.code;
+    let code = node.ask(&call.for_version_4().unwrap_or(call)).ok()?.value.code;
     (!code.is_empty() && !code.windows(digits.len()).any(|bytes| bytes == digits)).then(|| {
         format!(
             "The function may not exist, because the contract's code does not contain its selector {}. Check the \

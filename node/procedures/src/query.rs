@@ -115,7 +115,7 @@ pub fn validators(session: &Session) -> Result<Read<ValidatorsView>, Error> {
 }
 
 /// Returns the names of an epoch's validators by index, from the light client if there is one and otherwise
-/// from the node. Older nodes do not provide them.
+/// from the node.
 pub fn validator_names(session: &Session, epoch: Epoch) -> Option<Vec<String>> {
     if let Some(trusted) = session.trusted().ok()? {
         return Some(
@@ -126,7 +126,7 @@ pub fn validator_names(session: &Session, epoch: Epoch) -> Option<Vec<String>> {
     Some(found.epochs.into_iter().find(|one| one.epoch == epoch)?.names)
 }
 
-/// Returns an account's display name at a height. It is `None` if the node runs a release without display names.
+/// Returns an account's display name at a height, if it has one.
 pub fn display_name(
     session: &Session,
     account: AccountId,
@@ -134,14 +134,7 @@ pub fn display_name(
 ) -> Result<Option<AccountNameView>, Error> {
     let mut call = AccountName::new(account);
     call.height = At::Height(height);
-    match session.find(call) {
-        Err(Error::Client(ClientError::Rpc(error)) | Error::Refused(error))
-            if error.reason() == "unknown_method" =>
-        {
-            Ok(None)
-        }
-        found => found,
-    }
+    session.find(call)
 }
 
 /// Returns the request for an Ethereum address and its owner at a height.
@@ -162,7 +155,6 @@ pub fn token_address(
     id: AssetId,
     at: Height,
 ) -> Result<Option<EthereumAddressView>, Error> {
-    // Nodes of earlier releases lack both methods.
     let settings = session.node.ask(&ContractSettingsOf::new());
     if id == AssetId::NATIVE || !settings.is_ok_and(|settings| settings.value.evm_chain_id != 0) {
         return Ok(None);

@@ -6,18 +6,16 @@ use crate::proof::saving::{save_part, statement_parts};
 use crate::query::{ask, bad_response};
 use crate::session::Session;
 use quorate_platform::output::{plain_json, table};
+use quorate_rpc_client::Client;
 use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::movements::display_text;
-use quorate_rpc_client::types::statement::{
-    Csv, Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementOf, refuses_gross,
-};
-use quorate_rpc_client::{Client, ClientError};
+use quorate_rpc_client::types::statement::{Csv, Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementOf};
 use quorate_types::{Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::Path;
 
-const NET_WARNING: &str = "the node has not served gross lines, which release 0.5.0 lacks. The statement has no \
+const NET_WARNING: &str = "the node has not served gross lines. The statement has no \
                            references, and shows only the net effect of a contract call, with an inferred counterparty";
 
 /// The format in which a statement is written.
@@ -46,14 +44,7 @@ impl StatementPages {
     /// Fetches the first page without a proof. The statement's length then does not affect the memory use.
     pub fn fetch(session: &Session, mut call: StatementOf) -> Result<Self, Error> {
         call.limit = Some(STATEMENT_PAGE_MAX);
-        let first = match ask(&session.node, &call) {
-            Err(Error::Client(ClientError::Rpc(error)) | Error::Refused(error)) if refuses_gross(&error) => {
-                session.user.warn(NET_WARNING);
-                call.gross = false;
-                ask(&session.node, &call)?
-            }
-            first => first?,
-        };
+        let first = ask(&session.node, &call)?;
         let page = first.statement;
         if let Some(start) = page.from_ms.filter(|start| page.closing.timestamp_ms < Some(*start))
             && !page.period_ended

@@ -30,13 +30,7 @@ pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), CliError> {
         }
     }
     if args.links {
-        let links = match links {
-            Err(error) if error.reason() == Some("unknown_method") => {
-                text += "\nThis node runs a release that does not measure its links.";
-                return Ok(output.answer(&text, &json)?);
-            }
-            answer => answer?.links,
-        };
+        let links = links?.links;
         let row = |peer: &str, cells: [String; 6]| {
             format!("\n{peer:13}{}", cells.map(|cell| format!("{cell:>15}")).concat())
         };

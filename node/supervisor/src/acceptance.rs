@@ -8,7 +8,7 @@ use crate::clean_copies::{
     CHANGING, Changed, DIGESTS, Digests, Directory, LASTING, PROGRAM, Staged, called, open,
 };
 use crate::error::SupervisorError;
-use crate::maintenance::{COMMAND, Chore, NO_CHORE};
+use crate::maintenance::{COMMAND, Chore};
 use crate::processes::Errand;
 use crate::sandbox::Sandbox;
 use quorate_config::{ConfigFile, clean_copy_name, load_genesis};
@@ -258,8 +258,6 @@ impl Launch {
         let logged = String::from_utf8_lossy(&logged).replace(char::is_control, " ");
         let why = match ended {
             Some((status, answer)) if status.success() && answer.trim_ascii() == b"true" => return Ok(()),
-            // An earlier release rejects the request only after it has started and loaded the configuration.
-            Some(_) if logged.contains(NO_CHORE) => return Ok(()),
             Some((status, _)) if status.success() => "it did not respond like a Quorate binary".to_owned(),
             Some((status, _)) => format!("it exited with {status}"),
             None => format!("it did not finish within {} s", TRIAL_PATIENCE.as_secs()),

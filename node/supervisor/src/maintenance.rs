@@ -19,10 +19,6 @@ use std::path::Path;
 /// The hidden subcommand with which the supervisor runs a maintenance operation.
 pub const COMMAND: &str = "supervised-chore";
 
-/// The start of the error message for a maintenance request that this release does not know. It is the same
-/// in all releases, so that the supervisor can recognise it.
-pub(crate) const NO_CHORE: &str = "no chore";
-
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Chore {
     /// Checks that a candidate executable can load the staged configuration, and returns `true`. It does not
@@ -47,7 +43,7 @@ pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
     Ok(
         match chore.map_err(|error| {
             SupervisorError::Invalid(format!(
-                "{NO_CHORE}: this program does not support the supervisor's maintenance request: {error}"
+                "this program does not support the supervisor's maintenance request: {error}"
             ))
         })? {
             Chore::Trial => {

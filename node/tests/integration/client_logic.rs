@@ -46,7 +46,6 @@ fn pay(script: Script, options: &[&str]) -> Vec<u64> {
 #[test]
 fn a_payment_gets_the_next_nonce() {
     assert_eq!(pay(Script::Honest, &VERIFIED), [0]);
-    assert_eq!(pay(Script::Old, &VERIFIED), [0]);
 }
 
 #[test]
@@ -71,12 +70,11 @@ fn an_overloaded_node_gets_the_payment_again_after_the_time_that_it_names() {
 fn an_overtaken_payment_is_signed_again() {
     assert_eq!(pay(Script::Overtaken, &VERIFIED), [1]);
     assert_eq!(pay(Script::EqualPayment, &VERIFIED), [1]);
-    assert_eq!(pay(Script::OldAndOvertaken, &["--wait"]), [1]);
 }
 
 #[test]
-fn a_node_that_claims_to_be_old_cannot_switch_off_the_proofs() {
-    let node = ScriptedNode::start(Script::FeignsAge);
+fn a_forged_proof_leaves_the_outcome_unknown() {
+    let node = ScriptedNode::start(Script::ForgedConflict);
     assert_eq!(transfer(&node, &VERIFIED).unwrap_err()["reason"], "outcome_unknown");
     assert_eq!(node.paid_nonces(), [0]);
 }

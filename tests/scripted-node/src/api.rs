@@ -18,12 +18,8 @@ const OTHER_CHAIN: ChainId = ChainId([9; 32]);
 pub enum Script {
     /// The node behaves correctly.
     Honest,
-    /// The node behaves like release 0.4, which lacks the status methods.
-    Old,
     /// Another transaction takes the nonce first.
     Overtaken,
-    /// Another transaction takes the nonce first, on a node of release 0.4.
-    OldAndOvertaken,
     /// A cancellation takes the nonce first.
     Cancelled {
         /// The time in the cancellation's marker, in milliseconds.
@@ -37,14 +33,10 @@ pub enum Script {
     FalseRejection(&'static str),
     /// The node commits the transaction, reports `nonce_taken`, and forges the proof of another transaction.
     ForgedConflict,
-    /// The node commits the transaction, reports `nonce_taken`, and then claims to be too old to prove anything.
-    FeignsAge,
     /// The node reports no status of any transaction, as for a token that may only submit.
     HidesStatus,
-    /// The node behaves like release 0.4, and finds no transaction by its id, as if it had lost a surplus signature.
-    OldAndOtherId,
-    /// The node behaves like release 0.4, commits the transaction, fails with this reason, and prunes the block at once.
-    OldAndPruned(&'static str),
+    /// The node commits the transaction, fails with this reason, and prunes the block at once.
+    Pruned(&'static str),
     /// The node names another chain in every `status` response but the first.
     SwitchesChain,
     /// The node rejects this number of submissions with `pool_full`, and asks for a retry after a second.
@@ -108,28 +100,15 @@ impl Api {
     fn answer(&mut self, method: &str, params: &Value) -> Answer {
         let given =
             || Transaction::from_bytes(&hex::decode(params["tx"].as_str().unwrap()).unwrap()).unwrap();
-        let is_old = matches!(
-            self.script,
-            Script::Old
-                | Script::OldAndOvertaken
-                | Script::OldAndOtherId
-                | Script::OldAndPruned(_)
-                | Script::FeignsAge
-        );
         match method {
             "status" => Ok(self.node_status()),
             "account" => Ok(self.account()),
             "broadcast_tx_sync" | "broadcast_tx_commit" => self.submit(&given()),
             "tx" => {
                 let found = self.blocks.iter().find(|block| json!(block.transaction.id()) == params["id"]);
-                let is_hidden = matches!(
-                    self.script,
-                    Script::FeignsAge | Script::OldAndOtherId | Script::OldAndPruned(_)
-                );
-                let block = found.filter(|_| !is_hidden).ok_or("not_found")?.clone();
+                let block = found.ok_or("not_found")?.clone();
                 Ok(json!(BlockAnswer { value: block.answer, proof: Some(block.proof) }))
             }
-            _ if is_old => Err("unknown_method"),
             "pending_nonce" => Ok(json!(PendingNonceView::new(self.nonce(), &[], None, self.height()))),
             "signed_tx_status" if self.script == Script::HidesStatus => Err("forbidden"),
             "signed_tx_status" => Ok(json!(self.status(&given()))),
@@ -189,13 +168,7 @@ impl Api {
         let is_new = body.nonce == self.nonce();
         if is_new {
             if is_first
-                && matches!(
-                    self.script,
-                    Script::Overtaken
-                        | Script::OldAndOvertaken
-                        | Script::EqualPayment
-                        | Script::Cancelled { .. }
-                )
+                && matches!(self.script, Script::Overtaken | Script::EqualPayment | Script::Cancelled { .. })
             {
                 self.commit(self.rival(transaction));
             } else {
@@ -210,8 +183,8 @@ impl Api {
             .ok_or("wrong_nonce")?;
         match self.script {
             Script::FalseRejection(reason) if is_first => Err(reason),
-            Script::OldAndPruned(reason) if is_first => Err(if is_new { reason } else { "wrong_nonce" }),
-            Script::ForgedConflict | Script::FeignsAge if is_first => Err("nonce_taken"),
+            Script::Pruned(reason) if is_first => Err(if is_new { reason } else { "wrong_nonce" }),
+            Script::ForgedConflict if is_first => Err("nonce_taken"),
             _ => Ok(json!(block.answer.committed)),
         }
     }
@@ -223,6 +196,14 @@ impl Api {
     fn status(&self, transaction: &Transaction) -> TxStatusView {
         let Some(mut block) = self.user_of(transaction.body().nonce).cloned() else { return self.not_seen() };
         let height = block.answer.committed.height;
+        if matches!(self.script, Script::Pruned(_)) {
+            return TxStatusView::new(
+                TxState::Unknown,
+                StatusReason::NoHistory,
+                "Pruned.".to_owned(),
+                height,
+            );
+        }
         if self.script == Script::ForgedConflict && height == Height(1) {
             block = Block::new(OTHER_CHAIN, height, self.rival(transaction));
         }

@@ -179,9 +179,7 @@ fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Opti
             name(actor)
         ));
     }
-    // A node of release 0.5.0 lacks this method.
-    let settings = node.ask(&RegistrySettings::new());
-    let limit = settings.map_or(CODE_BYTES_MAX, |settings| settings.value.code_bytes_max as usize);
+    let limit = node.ask(&RegistrySettings::new()).ok()?.value.code_bytes_max as usize;
     let init_code = input.get(32..)?;
     if init_code.len() > 2 * limit {
         return Some(format!(

@@ -1,6 +1,6 @@
 //! Explains the general error codes that an issuer's controls, holds and the registry cause.
 //!
-//! The causes come from the node's latest state, without proofs. A lookup that fails, as on an older node, is no finding.
+//! The causes come from the node's latest state, without proofs. A lookup that fails is no finding.
 
 use crate::links::name;
 use crate::system_state::party_name;

@@ -186,9 +186,7 @@ fn review_setting<S: Source<Error: Into<Error>>>(
                 current.code_bytes_max
             ));
         }
-        Setting::CodeBytesMax(_) => {
-            "code_bytes_max can never be lowered again. Clients of release 0.5.0 cannot read or prove code above 24576 bytes"
-        }
+        Setting::CodeBytesMax(_) => "code_bytes_max can never be lowered again",
         Setting::BlockIntervalMs(ms) if ms > current.block_interval_ms => {
             "every transaction may wait up to block_interval_ms for its block, unless that block is full"
         }

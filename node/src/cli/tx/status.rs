@@ -65,12 +65,6 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
             status(&session, &SignedTxStatus { tx, wait_ms: 0, prove: false })?
         }
         (.., Some((address, idempotency_key))) => {
-            // A node of release 0.5.0 would report a cancelled key as committed.
-            if let Ok(entry) = session.node.ask(&Data::new(address, idempotency_key.entry_key()))
-                && entry.value.value[..] == *CANCELLED
-            {
-                return reject(idempotency_key.cancellation_message(entry.value.written));
-            }
             status(&session, &PaymentStatus { address, idempotency_key, min_height: None, prove: false })?
         }
         _ => return reject("give a transaction id, --file or --idempotency-key"),

@@ -47,7 +47,6 @@ fn recoveries(view: &RecoveryView) -> String {
 pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     let chain = ChainState::ask(&node.client()?)?;
     let (genesis, heard) = (chain.genesis()?, Reachability::ask(&chain)?);
-    // Older nodes do not know this call.
     let recovery = chain.node.ask(&RecoveryOf {}).ok();
     let mut lines = vec![["index", "name", "address", "age of keys", "program", "voting"].map(str::to_owned)];
     let (mut seats, mut oldest) = (Vec::new(), now());

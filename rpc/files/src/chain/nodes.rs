@@ -52,9 +52,6 @@ impl Node {
     pub(super) fn describe(&self, error: &ClientError) -> String {
         match error {
             ClientError::Unreachable { .. } | ClientError::NotANode { .. } => error.to_string(),
-            error if error.reason() == Some("unknown_method") => {
-                format!("{} runs a release that does not support shared folders. Upgrade that node", self.url)
-            }
             error => format!("{}: {error}", self.url),
         }
     }

@@ -41,7 +41,6 @@ fn write(script: Script) -> Vec<u64> {
 #[test]
 fn a_change_gets_the_next_nonce() {
     assert_eq!(write(Script::Honest), [0]);
-    assert_eq!(write(Script::Old), [0]);
 }
 
 #[test]
@@ -54,7 +53,6 @@ fn a_false_rejection_does_not_write_twice() {
 #[test]
 fn an_overtaken_change_is_signed_again() {
     assert_eq!(write(Script::Overtaken), [1]);
-    assert_eq!(write(Script::OldAndOvertaken), [1]);
 }
 
 #[test]

@@ -5,7 +5,7 @@
 
 use crate::failure::{Failure, has_reason, is_nonce_conflict, is_of_node};
 use crate::transport::Transport;
-use crate::verdict::{Status, status, status_after};
+use crate::verdict::{Status, status};
 use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::{CommittedView, TransactionAnswer};
 use quorate_rpc_types::status::{StatusReason, TxState, TxStatusView};
@@ -264,9 +264,7 @@ impl Delivery {
             }
         }
         self.may_exist = true;
-        // Others may have submitted a transaction with a fixed nonce.
-        let was_refused = self.origin != Origin::Fixed && !self.may_be_accepted;
-        status_after(transport, node, transaction, PATIENCE.min(time_left), was_refused).await.map(Some)
+        status(transport, node, transaction, PATIENCE.min(time_left)).await.map(Some)
     }
 
     /// Submits the transaction, and returns the node's unverified receipt if it has waited for the commit.

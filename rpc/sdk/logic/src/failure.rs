@@ -56,7 +56,7 @@ pub fn is_of_node(error: &RpcError) -> bool {
 pub fn is_wrong_url(error: &RpcError) -> bool {
     match error.reason() {
         "wrong_chain" | "method_not_allowed" => true,
-        // An old node gives the same reason for a method that it lacks.
+        // A node gives the same reason for a method that it lacks.
         "unknown_method" => error.message.contains("API path"),
         // Other JSON-RPC servers, such as a node's Ethereum API, give no reason.
         "unknown" => error.code == METHOD_NOT_FOUND,

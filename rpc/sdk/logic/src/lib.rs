@@ -11,6 +11,6 @@ mod verdict;
 
 pub use delivery::{Delivered, Delivery, Fate, Origin, PAUSE, Undelivered, Wait};
 pub use failure::{Failure, is_nonce_conflict, is_of_node, is_wrong_url, may_be_done};
-pub use nonces::{Nonces, Reserved, pending_nonces};
+pub use nonces::{Nonces, Reserved};
 pub use transport::{Transport, block_on};
 pub use verdict::{Status, is_final, judge, proven_transaction, required, status};

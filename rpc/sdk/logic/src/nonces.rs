@@ -3,32 +3,14 @@
 //! A wrong guess here costs only time. Whether a payment may be signed again is decided in `delivery.rs`, by proofs.
 
 use crate::delivery::{Delivered, Fate};
-use crate::failure::has_reason;
-use crate::transport::Transport;
-use quorate_rpc_types::state::Account;
-use quorate_rpc_types::status::{PendingNonce, PendingNonceView};
-use quorate_types::{AccountId, Nonce};
+use quorate_rpc_types::status::PendingNonceView;
+use quorate_types::Nonce;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// An account that has been idle for this long asks a node for its nonce again, because others may have used it.
 const IDLE: Duration = Duration::from_secs(1);
-
-/// Asks one node for an account's nonces. A node of release 0.4 reports only the committed nonce.
-pub async fn pending_nonces<T: Transport>(
-    transport: &mut T,
-    node: usize,
-    address: AccountId,
-) -> Result<PendingNonceView, T::Error> {
-    match transport.call(node, PendingNonce { address }).await {
-        Err(error) if has_reason(&error, "unknown_method") => {
-            let account = transport.call(node, Account::new(address)).await?;
-            Ok(PendingNonceView::new(account.value.nonce, &[], None, account.height))
-        }
-        view => view,
-    }
-}
 
 /// The nonces of one account.
 #[derive(Debug, Default)]

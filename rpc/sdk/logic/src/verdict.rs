@@ -1,8 +1,7 @@
 //! Gives the verdict on a transaction. A node's claim that it is committed, or never will be, needs a proof.
 
-use crate::failure::has_reason;
 use crate::transport::Transport;
-use quorate_rpc_types::block::{TransactionAnswer, Tx};
+use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::idempotency::is_same_payment;
 use quorate_rpc_types::state::{Account, StateCall};
 use quorate_rpc_types::status::{SignedTxStatus, StatusReason, TxState, TxStatusView};
@@ -90,65 +89,12 @@ pub async fn status<T: Transport>(
     transaction: &Transaction,
     wait: Duration,
 ) -> Result<Status, T::Error> {
-    status_after(transport, node, transaction, wait, false).await
-}
-
-/// Asks as [`status`] does. `was_refused` says that the nodes have refused every copy of the transaction, by their own word.
-pub(crate) async fn status_after<T: Transport>(
-    transport: &mut T,
-    node: usize,
-    transaction: &Transaction,
-    wait: Duration,
-    was_refused: bool,
-) -> Result<Status, T::Error> {
     let wait_ms = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
     let call = SignedTxStatus { tx: hex::encode(transaction.bytes()), wait_ms, prove: true };
-    match transport.call(node, call).await {
-        Ok(view) if is_final(&view) || view.reason == StatusReason::SameContent => {
-            judge(transport, node, transaction, &*required(view.proof)?).await
-        }
-        Ok(view) => Ok(Status::Open(Box::new(view))),
-        Err(error) if has_reason(&error, "unknown_method") => {
-            status_of_0_4(transport, node, transaction, was_refused).await
-        }
-        Err(error) => Err(error),
-    }
-}
-
-/// Asks a node of release 0.4, which cannot prove that another transaction has used the nonce. Any node can claim to
-/// be that old, and an honest one may have pruned the transaction. The status is then unknown, unless trusted nodes have
-/// refused every copy.
-async fn status_of_0_4<T: Transport>(
-    transport: &mut T,
-    node: usize,
-    transaction: &Transaction,
-    was_refused: bool,
-) -> Result<Status, T::Error> {
-    let body = transaction.body();
-    // The account is read first, so that the lookup by id cannot miss a transaction that has used the nonce.
-    let call = Account { prove: body.valid_until != Height::ZERO, ..Account::new(body.account) };
-    let account = transport.call(node, call).await?;
-    let view = |state, reason, message: &str| {
-        Box::new(TxStatusView::new(state, reason, message.to_owned(), account.height).about(transaction))
-    };
-    if account.value.nonce <= body.nonce {
-        return match account.proof.as_ref().filter(|_| has_expired(transaction, account.height)) {
-            Some(proof) => judge(transport, node, transaction, proof).await,
-            None => {
-                Ok(Status::Open(view(TxState::Unknown, StatusReason::NotSeen, "Its nonce is still unused.")))
-            }
-        };
-    }
-    match transport.call(node, Tx { id: transaction.id(), prove: true }).await {
-        Ok(found) => judge(transport, node, transaction, &*required(found.proof)?).await,
-        Err(error) if !has_reason(&error, "not_found") => Err(error),
-        Err(_) if was_refused && !transport.is_verifying() => {
-            let message = "Another transaction has used its nonce.";
-            Ok(Status::Never(view(TxState::Never, StatusReason::NonceUsed, message)))
-        }
-        Err(_) => {
-            let message = "Its nonce is used, but the node is too old to prove by which transaction.";
-            Ok(Status::Open(view(TxState::Unknown, StatusReason::NoHistory, message)))
-        }
+    let view = transport.call(node, call).await?;
+    if is_final(&view) || view.reason == StatusReason::SameContent {
+        judge(transport, node, transaction, &*required(view.proof)?).await
+    } else {
+        Ok(Status::Open(Box::new(view)))
     }
 }

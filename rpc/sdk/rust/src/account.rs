@@ -8,9 +8,9 @@ use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, fingerprint, is_repetition, protect, unique_marker,
 };
-use quorate_rpc_types::status::{MISSING_NONCES_MAX, PendingNonceView};
+use quorate_rpc_types::status::{MISSING_NONCES_MAX, PendingNonce, PendingNonceView};
 use quorate_rpc_types::submit::BroadcastTxSync;
-use quorate_sdk_logic::{Nonces, Status, Transport, pending_nonces};
+use quorate_sdk_logic::{Nonces, Status, Transport};
 use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::instruction::INSTRUCTIONS_MAX;
@@ -192,8 +192,9 @@ impl Account {
     /// # Errors
     /// Fails if the account does not exist, or if no node responds.
     pub async fn pending_nonces(&self) -> Result<PendingNonceView, Error> {
-        let ask =
-            |node| async move { pending_nonces(&mut self.client.route(None), node, self.address).await };
+        let ask = |node| async move {
+            self.client.route(None).call(node, PendingNonce { address: self.address }).await
+        };
         let view = self.client.on_any_node(ask).await?;
         self.nonces.observe(&view, self.client.0.host.elapsed());
         Ok(view)
@@ -261,7 +262,7 @@ impl Account {
             return;
         }
         let route = &mut self.client.route(None);
-        let Ok(view) = pending_nonces(route, node, self.address).await else { return };
+        let Ok(view) = route.call(node, PendingNonce { address: self.address }).await else { return };
         for nonce in view.stuck().into_iter().filter(|nonce| *nonce < below).take(MISSING_NONCES_MAX) {
             let Some(reserved) = self.nonces.claim(nonce) else { continue };
             let Ok(transaction) = self.empty_transaction(nonce).await else { return };

@@ -120,7 +120,7 @@ impl Client {
         })
     }
 
-    /// Checks the setting `explicit_consent`. It counts as off if it cannot be read, as on a node of release 0.5.
+    /// Checks the setting `explicit_consent`. It counts as off if it cannot be read.
     async fn has_explicit_consent(&self, height: At) -> bool {
         let mut call = RegistrySettings::new();
         call.height = height;

@@ -5,7 +5,6 @@ use crate::error::{Error, ErrorKind};
 use quorate_rpc_types::block::{BlockCall, Light};
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::{StateAnswer, StateCall};
-use quorate_rpc_types::statement::refuses_gross;
 use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof, Unproven};
 use quorate_sdk_logic::required;
 use quorate_types::TimestampMs;
@@ -162,7 +161,7 @@ impl Client {
     /// Calls a method with a proof, and collects everything that `quorate proof verify` needs to check it offline.
     ///
     /// For a receipt, use the method `tx` with the parameter `id`. The proof is verified if the client has a genesis
-    /// document. The proof of a statement is for gross lines, unless `gross` is `false` or the node lacks them.
+    /// document. The proof of a statement is for gross lines, unless `gross` is `false`.
     ///
     /// # Errors
     /// Fails if no node gives a valid response.
@@ -174,13 +173,7 @@ impl Client {
         if method == "statement" && params["gross"].is_null() {
             params["gross"] = true.into();
         }
-        match self.on_any_node(|node| self.proof_at_node(node, method, &params)).await {
-            Err(error) if method == "statement" && error.rpc().is_some_and(refuses_gross) => {
-                params.as_object_mut().and_then(|params| params.remove("gross"));
-                self.on_any_node(|node| self.proof_at_node(node, method, &params)).await
-            }
-            saved => saved,
-        }
+        self.on_any_node(|node| self.proof_at_node(node, method, &params)).await
     }
 
     async fn proof_at_node(&self, node: usize, method: &str, params: &Value) -> Result<SavedProof, Error> {

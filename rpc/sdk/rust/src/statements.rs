@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::lists::advance;
 use quorate_rpc_types::statement::{
-    Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, refuses_gross, split_time,
+    Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, split_time,
 };
 use quorate_rpc_types::{Call, SavedProof, Time};
 use quorate_types::Epoch;
@@ -67,7 +67,7 @@ impl WholeStatement {
 impl Client {
     /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
     /// the client has a genesis document. The fields `cursor`, `limit`, `prove` and `gross` are ignored. The
-    /// statement has gross lines, unless the node is of release 0.5.0 or earlier. To read a long statement in constant memory,
+    /// statement has gross lines. To read a long statement in constant memory,
     /// or one with net lines, use [`Self::list`]. For verified net lines, call [`Self::proof`] with `"gross": false`.
     ///
     /// # Errors
@@ -86,12 +86,7 @@ impl Client {
             return Ok(whole);
         }
         call.limit = Some(STATEMENT_PAGE_MAX);
-        let mut first = self.ask(&call).await;
-        if first.as_ref().is_err_and(|error| error.rpc().is_some_and(refuses_gross)) {
-            call.gross = false;
-            first = self.ask(&call).await;
-        }
-        let StatementAnswer { mut statement, mut next, .. } = first?;
+        let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;
         while advance(&mut call.cursor, next)? {
             let page = self.ask(&call).await?;
             statement.movements.extend(page.statement.movements);

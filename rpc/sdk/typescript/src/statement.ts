@@ -68,7 +68,7 @@ export class Statement {
   readonly verified: boolean;
   /** A sentence for each claim that is not proven. Show these wherever you show the statement. */
   readonly unproven: string[];
-  /** Whether the movements are gross lines with their references. Nodes up to release 0.5.0 serve only the net effect of a call. */
+  /** Whether the movements are gross lines with their references. */
   readonly gross: boolean;
 
   /** @internal */

@@ -319,12 +319,6 @@ pub fn split_time(error: &RpcError, from: Option<Time>, to: Option<Time>) -> Opt
     is_inside.then(|| time.into())
 }
 
-/// Returns whether a node has rejected a request for a statement because its release does not know the parameter `gross`.
-#[must_use]
-pub fn refuses_gross(error: &RpcError) -> bool {
-    error.reason() == "bad_parameters" && error.message.contains("`gross`")
-}
-
 /// Reads an account's balance of an asset, which is zero if the account does not exist.
 ///
 /// # Errors

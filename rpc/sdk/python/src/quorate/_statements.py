@@ -84,7 +84,7 @@ class Statement:
     verified: bool
     #: A sentence for each claim that is not proven. Show these wherever you show the statement.
     unproven: list[str]
-    #: Whether the movements are gross lines with their references. Nodes up to release 0.5.0 serve only the net effect of a call.
+    #: Whether the movements are gross lines with their references.
     gross: bool = False
 
     @staticmethod

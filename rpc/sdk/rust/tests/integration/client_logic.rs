@@ -47,7 +47,6 @@ async fn a_response_without_a_proof_is_accepted_only_from_a_node_of_the_right_ch
 #[tokio::test]
 async fn a_payment_gets_the_next_nonce() {
     assert_eq!(pay(Script::Honest).await, [0]);
-    assert_eq!(pay(Script::Old).await, [0]);
 }
 
 #[tokio::test]
@@ -106,27 +105,18 @@ async fn a_cancellation_that_loses_fails_and_takes_no_other_nonce() {
 }
 
 #[tokio::test]
-async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
-    for script in [Script::FeignsAge, Script::ForgedConflict] {
-        let node = ScriptedNode::start(script);
-        let error = send(verifying(&node, Duration::from_secs(1)), SendOptions::default()).await.unwrap_err();
-        assert_eq!((error.kind(), error.is_retry_safe()), (ErrorKind::OutcomeUnknown, false), "{error}");
-        assert_eq!(error.node_error().unwrap().reason(), "nonce_taken");
-        let is_unverified = error.last_failure().unwrap().kind() == ErrorKind::Unverified;
-        assert_eq!(is_unverified, script == Script::ForgedConflict);
-        assert_eq!(node.paid_nonces(), [0]);
-    }
-    let node = ScriptedNode::start(Script::OldAndOvertaken);
-    let trusting = Client::builder([&node.url]).build().unwrap().account(Arc::new(payer()));
-    send(trusting, SendOptions::default()).await.unwrap();
-    assert_eq!(node.paid_nonces(), [1]);
+async fn a_forged_proof_leaves_the_outcome_unknown() {
+    let node = ScriptedNode::start(Script::ForgedConflict);
+    let error = send(verifying(&node, Duration::from_secs(1)), SendOptions::default()).await.unwrap_err();
+    assert_eq!((error.kind(), error.is_retry_safe()), (ErrorKind::OutcomeUnknown, false), "{error}");
+    assert_eq!(error.node_error().unwrap().reason(), "nonce_taken");
+    assert_eq!(error.last_failure().unwrap().kind(), ErrorKind::Unverified);
+    assert_eq!(node.paid_nonces(), [0]);
 }
 
 #[tokio::test]
-async fn an_accepted_payment_that_an_old_node_cannot_find_is_not_signed_again() {
-    for script in
-        [Script::OldAndOtherId, Script::OldAndPruned("stopping"), Script::OldAndPruned("commit_timeout")]
-    {
+async fn an_accepted_payment_that_the_node_has_pruned_is_not_signed_again() {
+    for script in [Script::Pruned("stopping"), Script::Pruned("commit_timeout")] {
         let node = ScriptedNode::start(script);
         let trusting = Client::builder([&node.url]).timeout(Duration::from_secs(5)).build().unwrap();
         let error = send(trusting.account(Arc::new(payer())), SendOptions::default()).await.unwrap_err();
@@ -142,7 +132,7 @@ async fn an_accepted_payment_that_an_old_node_cannot_find_is_not_signed_again() 
 
 #[tokio::test]
 async fn a_payment_that_each_call_signs_for_a_given_nonce_is_not_safe_to_repeat() {
-    let node = ScriptedNode::start(Script::OldAndPruned("commit_timeout"));
+    let node = ScriptedNode::start(Script::Pruned("commit_timeout"));
     let client = Client::builder([&node.url]).timeout(Duration::from_secs(5)).build().unwrap();
     let (account, chain) = (client.account(Arc::new(payer())), client.chain_id().await.unwrap());
     let mut sending = Sending::default();
@@ -156,17 +146,15 @@ async fn a_payment_that_each_call_signs_for_a_given_nonce_is_not_safe_to_repeat(
 
 #[tokio::test]
 async fn the_receipt_of_a_trusted_node_needs_no_status() {
-    for script in [Script::HidesStatus, Script::OldAndOtherId] {
-        let node = ScriptedNode::start(script);
-        let client = Client::builder([&node.url]).build().unwrap();
-        let mut body = client.account(Arc::new(payer())).empty_body().await.unwrap();
-        body.nonce = Nonce(FIRST_NONCE);
-        let transaction = Transaction::sign(body, client.chain_id().await.unwrap(), &[&payer()]).unwrap();
-        let mut sending = Sending::default();
-        sending.fail_fast = true;
-        let sent = client.send_signed(&transaction, sending).await.unwrap();
-        assert!(matches!(sent, Sent::Committed(receipt) if receipt.committed.id == transaction.id()));
-    }
+    let node = ScriptedNode::start(Script::HidesStatus);
+    let client = Client::builder([&node.url]).build().unwrap();
+    let mut body = client.account(Arc::new(payer())).empty_body().await.unwrap();
+    body.nonce = Nonce(FIRST_NONCE);
+    let transaction = Transaction::sign(body, client.chain_id().await.unwrap(), &[&payer()]).unwrap();
+    let mut sending = Sending::default();
+    sending.fail_fast = true;
+    let sent = client.send_signed(&transaction, sending).await.unwrap();
+    assert!(matches!(sent, Sent::Committed(receipt) if receipt.committed.id == transaction.id()));
 }
 
 #[tokio::test]
