@@ -3,7 +3,6 @@
 //! The `tracing` library treats any unknown word as a module name and then logs nothing else, so a misspelt
 //! level would silence the node.
 
-use super::old_targets;
 use crate::error::LogError;
 use tracing_subscriber::EnvFilter;
 
@@ -59,12 +58,12 @@ fn unknown(word: &str) -> String {
 fn directive(text: &str) -> Result<String, String> {
     if let Some((part, word)) = text.rsplit_once('=') {
         let level = level(word.trim()).ok_or_else(|| unknown(word.trim()))?;
-        return Ok(format!("{}={level}", old_targets::current(part.trim())));
+        return Ok(format!("{}={level}", part.trim()));
     }
     let is_part = text.contains("::") || PARTS.iter().any(|part| text.starts_with(part));
     match level(text) {
         Some(level) => Ok(level.to_owned()),
-        None if is_part => Ok(old_targets::current(text).to_owned()),
+        None if is_part => Ok(text.to_owned()),
         None => Err(unknown(text)),
     }
 }
@@ -98,9 +97,6 @@ mod tests {
             ("verbose", "debug"),
             ("info,quorate::way=trace", "quorate::way=trace,info"),
             ("error, libp2p = Warning", "libp2p=warn,error"),
-            ("quorate::run=debug", "quorate_engine=debug"),
-            ("quorate::run::sync::ask", "quorate_engine::sync::block_sync=trace"),
-            ("quorate::run::ingest=off", "quorate::run::ingest=off"),
             ("quorate_p2p", "quorate_p2p=trace"),
         ] {
             assert_eq!(read(text).as_deref(), Ok(same), "{text}");

@@ -5,7 +5,6 @@
 
 mod error;
 mod filter;
-mod old_targets;
 #[cfg(feature = "otel")]
 mod otel;
 mod rate_limit;

@@ -244,21 +244,11 @@ fn parameters(output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json!({ "parameters": list }))?)
 }
 
-/// Returns the wording that earlier releases used for a label in the table of who may send which instruction.
-/// Programs identify the rows of `--json` by it.
-fn released(label: &str) -> &str {
-    let mut pairs =
-        include_str!("genesis/released_labels.tsv").lines().filter_map(|line| line.split_once('\t'));
-    pairs.find(|(current, _)| *current == label).map_or(label, |(_, released)| released)
-}
-
 /// Prints the permissions table that execution uses, as in docs/reference/instructions.md.
 fn rights(output: Output) -> Result<(), CliError> {
     let who = |right: &Right| right.who.iter().map(|who| who.words()).collect::<Vec<_>>();
     let rows: Vec<_> = RIGHTS.iter().map(|right| (right.what, who(right).join("\n"))).collect();
-    let list = RIGHTS.iter().map(|right| {
-        json!({ "what": released(right.what), "who": who(right).into_iter().map(released).collect::<Vec<_>>() })
-    });
+    let list = RIGHTS.iter().map(|right| json!({ "what": right.what, "who": who(right) }));
     Ok(output.answer(&table(&rows), &json!({ "rights": list.collect::<Vec<_>>() }))?)
 }
 
@@ -417,18 +407,4 @@ fn missing(last: Height) -> String {
          Ask clients for receipts above height {last}. If lost keys are found, destroy them, because they \
          could continue the old chain"
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_released_label_belongs_to_a_row_of_the_permissions_table() {
-        let labels =
-            RIGHTS.iter().flat_map(|right| right.who.iter().map(|who| who.words()).chain([right.what]));
-        let translated: std::collections::BTreeSet<_> =
-            labels.filter(|label| released(label) != *label).collect();
-        assert_eq!(translated.len(), include_str!("genesis/released_labels.tsv").lines().count());
-    }
 }
