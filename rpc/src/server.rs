@@ -77,24 +77,12 @@ impl Server {
     /// # Errors
     /// Fails if the address cannot be bound, or if the genesis document or the TLS files are invalid.
     pub async fn bind(config: ServerConfig, view: NodeView) -> Result<Self, ServeError> {
-        Self::bind_after(config, view, None).await
+        Self::bind_with(config, view, None, watch::channel(Recoveries::default()).1).await
     }
 
-    /// Binds the public API like [`Self::bind`]. The explorer also shows `before`, the chain that this one
-    /// replaced in a disaster recovery.
-    ///
-    /// # Errors
-    /// As [`Self::bind`].
-    pub async fn bind_after(
-        config: ServerConfig,
-        view: NodeView,
-        before: Option<Before>,
-    ) -> Result<Self, ServeError> {
-        Self::bind_with(config, view, before, watch::channel(Recoveries::default()).1).await
-    }
-
-    /// Binds the public API like [`Self::bind_after`], and also serves the validators' proactive recovery
-    /// reports (on their scheduled clean restarts) from `recoveries`.
+    /// Binds the public API like [`Self::bind`], and also serves the validators' proactive recovery
+    /// reports (on their scheduled clean restarts) from `recoveries`. The explorer also shows `before`, the chain that
+    /// this one replaced in a disaster recovery.
     ///
     /// # Errors
     /// As [`Self::bind`].

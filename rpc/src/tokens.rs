@@ -75,17 +75,6 @@ impl Tokens {
         self
     }
 
-    /// Gives a token rights to private data. This does not change who may make public calls. If those need a token, `token`
-    /// must also be among the tokens from which this value was created.
-    #[must_use]
-    pub fn with_private(self, token: &Token, access: PrivateAccess) -> Self {
-        let known = self.get(&token.blake3.to_ascii_lowercase()).map(|known| known.rights.clone());
-        if known.is_none() && self.are_wanted {
-            return self;
-        }
-        self.with_rights(token, Rights { private: Some(access), ..known.unwrap_or_default() })
-    }
-
     /// Returns whether calls that do not concern private data require a token.
     pub(crate) const fn are_wanted(&self) -> bool {
         self.are_wanted

@@ -51,7 +51,7 @@ use transact::{Aborted, Request, Transacted};
 
 pub use opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeOptions};
 pub use replay::{Trace, TraceError};
-pub use trace::{Frame, FrameKind, TRACE_BYTES_MAX};
+pub use trace::{Frame, TRACE_BYTES_MAX};
 
 /// The version of revm that runs the contracts. Its types appear in [`EvmExecutor::run_in`].
 pub use revm;

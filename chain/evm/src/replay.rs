@@ -40,7 +40,7 @@ pub struct Trace {
     /// The call frames of each of the transaction's contract instructions that reached the EVM. A transaction
     /// can fail although all of them succeeded.
     pub steps: Vec<Vec<Frame>>,
-    /// The opcodes of all those instructions. The log is empty unless [`EvmExecutor::trace_block_with`] asked for it.
+    /// The opcodes of all those instructions. The log is empty unless [`EvmExecutor::trace_block`] asked for it.
     pub opcodes: OpcodeLog,
 }
 
@@ -137,24 +137,11 @@ impl ContractEngine for Tracing<'_> {
 }
 
 impl EvmExecutor {
-    /// Runs a call without changing the state, and also returns its EVM call frames.
+    /// Runs a call without changing the state, and also returns its EVM call frames. It logs the opcodes if `opcodes` is set.
     ///
     /// # Errors
     /// Fails if the state cannot be read, or if the trace is too large.
     pub fn trace_call(
-        &self,
-        state: &dyn StateReader,
-        environment: &Environment,
-        call: &Call<'_>,
-    ) -> Result<(Run, Vec<Frame>), TraceError> {
-        self.trace_call_with(state, environment, call, None).map(|(run, frames, _)| (run, frames))
-    }
-
-    /// Traces a call like [`Self::trace_call`], and also logs its opcodes if `opcodes` is set.
-    ///
-    /// # Errors
-    /// Fails if the state cannot be read, or if the trace is too large.
-    pub fn trace_call_with(
         &self,
         state: &dyn StateReader,
         environment: &Environment,
@@ -169,24 +156,11 @@ impl EvmExecutor {
     }
 
     /// Executes a committed block on the state after its parent, as far as the transactions at `positions`, and returns one
-    /// trace for each of those.
+    /// trace for each of those. It logs their opcodes if `opcodes` is set.
     ///
     /// # Errors
     /// Fails if the state cannot be read, or if the traces are too large.
     pub fn trace_block<R: StateReader>(
-        &self,
-        parent_state: &R,
-        block: &Block,
-        positions: Range<usize>,
-    ) -> Result<Vec<Trace>, TraceError> {
-        self.trace_block_with(parent_state, block, positions, None)
-    }
-
-    /// Traces transactions like [`Self::trace_block`], and also logs their opcodes if `opcodes` is set.
-    ///
-    /// # Errors
-    /// Fails if the state cannot be read, or if the traces are too large.
-    pub fn trace_block_with<R: StateReader>(
         &self,
         parent_state: &R,
         block: &Block,

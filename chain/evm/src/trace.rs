@@ -3,7 +3,7 @@
 use crate::conversions::{self, ours, word};
 use crate::database::Database;
 use crate::opcodes::OpcodeLogger;
-use quorate_types::contracts::{Log, SERVICE};
+use quorate_types::contracts::{FrameKind, Log, SERVICE};
 use quorate_types::execution::{Call, Run, RunResult};
 use quorate_types::{Address, Word};
 use revm::Inspector;
@@ -20,36 +20,6 @@ use revm::primitives::{self as evm, U256};
 pub const TRACE_BYTES_MAX: usize = 8 << 20;
 /// Bytes that each frame or log counts towards the trace's size limit, in addition to its data.
 const ITEM_BYTES: usize = 256;
-
-/// The operation that started a frame.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-#[allow(missing_docs, reason = "the variants are opcodes")]
-pub enum FrameKind {
-    Call,
-    StaticCall,
-    DelegateCall,
-    CallCode,
-    Create,
-    Create2,
-    SelfDestruct,
-}
-
-impl FrameKind {
-    /// Returns the opcode's name, such as `DELEGATECALL`.
-    #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Call => "CALL",
-            Self::StaticCall => "STATICCALL",
-            Self::DelegateCall => "DELEGATECALL",
-            Self::CallCode => "CALLCODE",
-            Self::Create => "CREATE",
-            Self::Create2 => "CREATE2",
-            Self::SelfDestruct => "SELFDESTRUCT",
-        }
-    }
-}
 
 /// One call, creation or self-destruction. A trace lists frames in the order of their start, so each follows its caller.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -101,31 +101,6 @@ fn secret() -> Result<String, ConfigError> {
     Ok(hex::encode(bytes))
 }
 
-/// Creates an API token and returns its secret, which is not stored.
-///
-/// # Errors
-/// Fails if the name is in use or the file cannot be written.
-pub fn add(home: &Path, name: &str, read: bool, submit: bool) -> Result<String, ConfigError> {
-    add_with(home, name, Rights::new(read, submit))
-}
-
-/// Creates a token with rights to private data, and returns its secret. Without `read` and `submit`, it does not change
-/// whether public calls need a token.
-///
-/// # Errors
-/// Fails if the name is in use, if the token names too many collections, or if the file cannot be written.
-pub fn add_private(
-    home: &Path,
-    name: &str,
-    read: bool,
-    submit: bool,
-    access: PrivateAccess,
-) -> Result<String, ConfigError> {
-    let mut rights = Rights::new(read, submit);
-    rights.private = Some(access);
-    add_with(home, name, rights)
-}
-
 /// Checks the rights of a new token.
 fn check(rights: &Rights) -> Result<(), String> {
     let collections = rights.private.as_ref().map(|access| &access.collections);
@@ -151,7 +126,7 @@ fn check(rights: &Rights) -> Result<(), String> {
 ///
 /// # Errors
 /// Fails if the name is in use, if the rights are invalid or have expired, or if the file cannot be written.
-pub fn add_with(home: &Path, name: &str, rights: Rights) -> Result<String, ConfigError> {
+pub fn add(home: &Path, name: &str, rights: Rights) -> Result<String, ConfigError> {
     check(&rights).map_err(ConfigError::Invalid)?;
     let _lock = lock(home)?;
     let mut file = file(home)?.unwrap_or_else(|| TokenFile { open: true, token: Vec::new() });
@@ -168,8 +143,7 @@ pub fn add_with(home: &Path, name: &str, rights: Rights) -> Result<String, Confi
         )));
     }
     let secret = secret()?;
-    let unknown = || ConfigError::Invalid("tokens.toml cannot store this kind of limit".to_owned());
-    file.token.push(TokenEntry::new(name, &secret, rights).ok_or_else(unknown)?);
+    file.token.push(TokenEntry::new(name, &secret, rights));
     write(home, &file)?;
     Ok(secret)
 }
@@ -253,8 +227,8 @@ mod tests {
     #[test]
     fn tokens_are_made_listed_and_removed() {
         let home = tempfile::tempdir().unwrap();
-        let secret = add(home.path(), "wallet", true, false).unwrap();
-        assert!(add(home.path(), "wallet", true, true).is_err(), "twice");
+        let secret = add(home.path(), "wallet", Rights::new(true, false)).unwrap();
+        assert!(add(home.path(), "wallet", Rights::new(true, true)).is_err(), "twice");
         let all = list(home.path()).unwrap();
         assert_eq!(all, [Token::new("wallet", &secret, true, false)]);
         assert!(!std::fs::read_to_string(path(home.path())).unwrap().contains(&secret));
@@ -277,7 +251,7 @@ mod tests {
             for number in 0..8 {
                 threads.spawn(move || {
                     let name = number.to_string();
-                    add(home, &name, true, true).unwrap();
+                    add(home, &name, Rights::new(true, true)).unwrap();
                     remove(home, &name).unwrap();
                 });
             }
@@ -291,7 +265,7 @@ mod tests {
         let add = |count: usize| {
             let ids = (0..count).map(|id| format!("{id:064}").parse().unwrap()).collect();
             let access = PrivateAccess::new(Collections::Only(ids), quorate_rpc::PrivateRight::ALL);
-            add_private(home.path(), &count.to_string(), false, false, access)
+            add(home.path(), &count.to_string(), Rights { private: Some(access), ..Rights::default() })
         };
         assert!(add(TOKEN_COLLECTIONS_MAX).is_ok() && add(TOKEN_COLLECTIONS_MAX + 1).is_err());
     }
@@ -306,7 +280,7 @@ mod tests {
         metrics.metrics = true;
         for rights in [narrow, expiring, metrics] {
             let home = tempfile::tempdir().unwrap();
-            let secret = add_with(home.path(), "app", rights.clone()).unwrap();
+            let secret = add(home.path(), "app", rights.clone()).unwrap();
             assert!(!is_open(home.path()).unwrap());
             assert_eq!(entries(home.path()).unwrap()[0].rights(), rights);
             assert_eq!(list(home.path()).unwrap(), [Token::new("app", &secret, false, false)]);
@@ -329,7 +303,7 @@ mod tests {
         let entry = |i: usize| TokenEntry::new(&i.to_string(), "x", Rights::new(true, true)).unwrap();
         let token = (1..TOKENS_MAX).map(entry).collect();
         write(home.path(), &TokenFile { open: false, token }).unwrap();
-        add(home.path(), "the last", true, true).unwrap();
-        assert!(add(home.path(), "one more", true, true).is_err());
+        add(home.path(), "the last", Rights::new(true, true)).unwrap();
+        assert!(add(home.path(), "one more", Rights::new(true, true)).is_err());
     }
 }

@@ -219,7 +219,7 @@ mod tests {
         let mut watcher = TokenWatcher::new(home.path());
         let mut looks = || [(); 3].map(|()| watcher.poll().is_some());
         assert_eq!(looks(), [false; 3]);
-        api_tokens::add(home.path(), "wallet", true, true).unwrap();
+        api_tokens::add(home.path(), "wallet", quorate_rpc::Rights::new(true, true)).unwrap();
         assert_eq!(looks(), [false, true, false]);
         for broken in ["[[token]]\nname = \"wal", ""] {
             fs::write(&path, broken).unwrap();

@@ -35,22 +35,21 @@ pub struct TokenEntry {
 }
 
 impl TokenEntry {
-    /// Creates the entry for a new secret. Returns `None` if the file has no field for the kind of its limit.
-    pub(crate) fn new(name: &str, secret: &str, rights: Rights) -> Option<Self> {
+    /// Creates the entry for a new secret.
+    pub(crate) fn new(name: &str, secret: &str, rights: Rights) -> Self {
         let (accounts, organisation) = match rights.limit {
             None => (None, None),
             Some(AccountLimit::Accounts(accounts)) => (Some(accounts), None),
             Some(AccountLimit::Organisation(organisation)) => (None, Some(organisation)),
-            Some(_) => return None,
         };
-        Some(Self {
+        Self {
             token: Token::new(name, secret, rights.read, rights.submit),
             metrics: rights.metrics,
             accounts,
             organisation,
             expires: rights.expires,
             private: rights.private,
-        })
+        }
     }
 
     /// Returns everything that the token allows, with its limit and expiry.

@@ -157,8 +157,7 @@ pub fn after_restore(home: &Path) -> String {
     let named = member::load_card(&member::card_path(home)).ok().map(|card| card.validator.consensus);
     let can_vote = |keys: &HotKeyFiles| {
         !keys.is_lost()
-            && (named == Some(keys.consensus().public())
-                || quorate_signer::VoteJournal::was_taken_up_in(keys))
+            && (named == Some(keys.consensus().public()) || quorate_signer::VoteJournal::was_taken_up(keys))
     };
     if has_signer || is_observer {
         "start the node".to_owned()

@@ -72,7 +72,7 @@ impl<'a> Nodes<'a> {
         })?;
         self.check_consent(None, &[key.public()])?;
         writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
-        let folder = writers.found_encrypted(recipients, key, self.nodes()?, trusted, self.patience)?;
+        let folder = writers.found(recipients, key, self.nodes()?, trusted, self.patience)?;
         Ok((folder, writers))
     }
 

@@ -246,7 +246,7 @@ pub fn succeed(
     let (_state, state_file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
     let (_history, history_file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
     let _owners = keep_owners(home, &remains);
-    let mut old = OldChain::open_reporting(home, &remains, &mut *meter, &|text| user.progress(text))?;
+    let mut old = OldChain::open(home, &remains, &mut *meter, &|text| user.progress(text))?;
     let outcome = ChainEnd::of(&mut old, &remains, policy, &mut *meter)?;
     let warnings = successor_warnings(&outcome, &remains.cards);
     let ChainEnd { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
@@ -382,7 +382,7 @@ pub fn check(
     let mut meter = user.meter()?;
     if let Some(home) = old {
         let _owners = keep_owners(home, &remains);
-        let mut old = OldChain::open_reporting(home, &remains, &mut *meter, &|text| user.progress(text))?;
+        let mut old = OldChain::open(home, &remains, &mut *meter, &|text| user.progress(text))?;
         if old.genesis.chain_id() != said.chain {
             return reject(format!(
                 "--old must name a node directory of chain {}, which this genesis document succeeds",

@@ -5,7 +5,7 @@ use crate::session::User;
 use quorate_evm::EvmExecutor;
 use quorate_genesis::Genesis;
 use quorate_ledger::tools::{
-    self, Exported, Imported, JournalStats, Range, Repaired, Stats, ToolError, Verified, VerifyOptions,
+    self, Exported, Imported, Range, Repaired, Stats, ToolError, Verified, VerifyOptions,
 };
 use quorate_ledger::{GenesisState, LedgerError, LedgerOptions, Opened, Shelf};
 use quorate_platform::ErrorContext;
@@ -82,9 +82,9 @@ impl StoppedLedger {
     }
 
     /// Counts the ledger's contents, and lists its state snapshots.
-    pub fn stats(&self, user: &dyn User) -> Result<(Stats, JournalStats, Shelf), Error> {
-        let (stats, journal) = tools::stats_with_journal(&self.data, &self.genesis, &mut *user.meter()?)?;
-        Ok((stats, journal, Shelf::open(&self.data, &self.genesis)?))
+    pub fn stats(&self, user: &dyn User) -> Result<(Stats, Shelf), Error> {
+        let stats = tools::stats(&self.data, &self.genesis, &mut *user.meter()?)?;
+        Ok((stats, Shelf::open(&self.data, &self.genesis)?))
     }
 
     /// Exports blocks to a new archive file, or to standard output if `to` is `-`. With `resume`, it appends to the file.

@@ -157,7 +157,7 @@ pub fn add_token(home: &Path, name: &str, rights: Rights, user: &dyn User) -> Re
     let (was_open, has_public) = (api_tokens::is_open(home)? && !has_sso, rights.has_public());
     // An operator may not expect so small a right to close the API.
     let is_small = rights.metrics || rights.limit.is_some();
-    let secret = api_tokens::add_with(home, name, rights)?;
+    let secret = api_tokens::add(home, name, rights)?;
     if is_small || api_tokens::entries(home)?.iter().any(|entry| entry.private.is_some()) {
         public_effect(was_open, has_public).into_iter().for_each(|note| user.progress(note));
     }

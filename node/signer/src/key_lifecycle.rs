@@ -21,7 +21,7 @@ pub fn next_key_place(home: &Path) -> Result<KeyPlace, SignerError> {
     // A replaced key, or one that a failed rotation has left behind, may be in another token.
     let named = member::load_card(&member::card_path(home)).ok().map(|card| card.validator.consensus);
     let rank =
-        |keys: &HotKeyFiles| (named == Some(keys.consensus().public()), VoteJournal::was_taken_up_in(keys));
+        |keys: &HotKeyFiles| (named == Some(keys.consensus().public()), VoteJournal::was_taken_up(keys));
     let Some(current) = external.max_by_key(rank) else {
         return Ok(KeyPlace::File);
     };

@@ -81,19 +81,11 @@ fn gone(link: &SignerAddress, error: &io::Error) -> SignerError {
 }
 
 impl RemoteSigner {
-    /// Connects to a remote signer and becomes the only node that it serves.
+    /// Connects to a remote signer and becomes the only node that it serves. A supervised signer requires `ticket`.
     ///
     /// # Errors
     /// Returns [`SignerError::Unavailable`] if a retry may succeed. Other errors concern this node's certificates.
-    pub fn connect(link: &SignerAddress, chain: ChainId) -> Result<Self, SignerError> {
-        Self::connect_with_ticket(link, chain, None)
-    }
-
-    /// Connects like [`Self::connect`], and presents the ticket that a supervised signer requires.
-    ///
-    /// # Errors
-    /// Fails like [`Self::connect`].
-    pub fn connect_with_ticket(
+    pub fn connect(
         link: &SignerAddress,
         chain: ChainId,
         ticket: Option<NodeTicket>,

@@ -70,14 +70,9 @@ fn bind_socket(path: &Path) -> io::Result<UnixListener> {
 }
 
 impl SignerServer {
-    /// Listens for nodes of the given chain, and signs with the keys in `home`. The PIN of a token comes from the key file
-    /// or from the environment.
-    pub async fn bind(link: &SignerAddress, home: &Path, chain: ChainId) -> Result<Self, SignerError> {
-        Self::bind_with_pin(link, home, chain, SecretSource::Unattended).await
-    }
-
-    /// Listens like [`Self::bind`], with `pin` for the tokens whose key files name no PIN file.
-    pub async fn bind_with_pin(
+    /// Listens for nodes of the given chain, and signs with the keys in `home`. `pin` is for the tokens whose key files
+    /// name no PIN file.
+    pub async fn bind(
         link: &SignerAddress,
         home: &Path,
         chain: ChainId,

@@ -34,7 +34,12 @@ impl Served {
     }
 
     fn listen(&self, link: &SignerAddress) -> Result<(), SignerError> {
-        let server = self.runtime.block_on(SignerServer::bind(link, self.home.path(), CHAIN))?;
+        let server = self.runtime.block_on(SignerServer::bind(
+            link,
+            self.home.path(),
+            CHAIN,
+            crate::SecretSource::Unattended,
+        ))?;
         self.runtime.spawn(server.run());
         Ok(())
     }
@@ -70,7 +75,7 @@ impl Served {
 }
 
 fn refusal(link: &SignerAddress, chain: ChainId) -> String {
-    RemoteSigner::connect(link, chain).err().expect("it is served").to_string()
+    RemoteSigner::connect(link, chain, None).err().expect("it is served").to_string()
 }
 
 #[test]
@@ -81,7 +86,7 @@ fn r47_a_second_node_gets_the_key_only_after_the_first_and_with_all_that_it_sign
     served.listen(&link).unwrap();
     assert!(served.listen(&link).is_err(), "a second signer takes nobody's socket");
     assert!(refusal(&link, ChainId([8; 32])).contains("the same genesis.json"));
-    let mut first = RemoteSigner::connect(&link, CHAIN).unwrap();
+    let mut first = RemoteSigner::connect(&link, CHAIN, None).unwrap();
     assert!(first.sign(Unsigned::Prepare(VOTE).signable()).is_err(), "not before it has read the record");
     assert!(first.take_up(served.key, true).unwrap().record.is_unused());
     first.write(vec![Record::Prepare(VOTE)]).unwrap();
@@ -98,7 +103,7 @@ fn r47_a_second_node_gets_the_key_only_after_the_first_and_with_all_that_it_sign
 
 /// Connects as soon as the signer has noticed that the previous connection is closed.
 fn reconnect(link: &SignerAddress, ticket: Option<&NodeTicket>) -> RemoteSigner {
-    (0..100_000).find_map(|_| RemoteSigner::connect_with_ticket(link, CHAIN, ticket.cloned()).ok()).unwrap()
+    (0..100_000).find_map(|_| RemoteSigner::connect(link, CHAIN, ticket.cloned()).ok()).unwrap()
 }
 
 #[test]
@@ -169,7 +174,7 @@ fn each_end_wants_the_others_certificate() {
     let port = served.listen_by_tls();
     refusal(&served.tls(port, "other", "ours"), CHAIN);
     assert!(refusal(&served.tls(port, "ours", "other"), CHAIN).contains("certificate"));
-    let mut node = RemoteSigner::connect(&served.tls(port, "ours", "ours"), CHAIN).unwrap();
+    let mut node = RemoteSigner::connect(&served.tls(port, "ours", "ours"), CHAIN, None).unwrap();
     assert_eq!(node.keys().unwrap().consensus, [served.key]);
     for address in ["tls://127.0.0.1:1", "127.0.0.1:1"] {
         assert!(
@@ -185,7 +190,7 @@ fn idle_strangers_keep_no_node_out() {
     let port = served.listen_by_tls();
     let mut idle: Vec<_> =
         (0..STRANGERS_MAX).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
-    RemoteSigner::connect(&served.tls(port, "ours", "ours"), CHAIN).unwrap();
+    RemoteSigner::connect(&served.tls(port, "ours", "ours"), CHAIN, None).unwrap();
     assert_eq!(idle[0].read(&mut [0]).unwrap(), 0, "the oldest made room");
     idle[1].set_nonblocking(true).unwrap();
     assert!(idle[1].read(&mut [0]).is_err(), "the next one is still there");

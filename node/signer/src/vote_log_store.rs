@@ -124,22 +124,12 @@ impl VoteJournal {
 
     /// Returns whether a node has ever selected these keys for voting, which happens only once they are in the validator
     /// set.
-    pub fn was_taken_up(keys: &HotKeys) -> bool {
-        Self::was_taken_up_in(keys.files())
-    }
-
-    /// Answers [`Self::was_taken_up`] for a key that may be in a token or behind a command.
-    pub fn was_taken_up_in(keys: &HotKeyFiles) -> bool {
+    pub fn was_taken_up(keys: &HotKeyFiles) -> bool {
         keys.record().join(CHAIN).try_exists().unwrap_or(true)
     }
 
     /// Returns whether a running node or signer has the vote log of these keys open.
-    pub fn is_open(keys: &HotKeys) -> bool {
-        Self::is_open_in(keys.files())
-    }
-
-    /// Answers [`Self::is_open`] for a key that may be in a token or behind a command.
-    pub fn is_open_in(keys: &HotKeyFiles) -> bool {
+    pub fn is_open(keys: &HotKeyFiles) -> bool {
         let open = || Journal::open(Arc::new(FsDisk), &keys.record(), keys.owner(), Options::votes());
         // Opening one that is missing would make it.
         keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))

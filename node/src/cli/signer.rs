@@ -67,7 +67,7 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.map_err(CliError::system("cannot start the async runtime"))?.block_on(async {
         let stop = stop_signals()?;
-        let server = SignerServer::bind_with_pin(&link, &args.home, chain, pin).await?;
+        let server = SignerServer::bind(&link, &args.home, chain, pin).await?;
         tracing::info!(%link, %chain, keys = keys.len(), "waiting for `quorate node --signer` to connect");
         tokio::select! {
             () = stop.received() => Ok(()),

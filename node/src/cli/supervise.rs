@@ -216,7 +216,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let folder =
         Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
     let (_lock, taken, settings) =
-        folder.prepare_with_signer(&cell, program.as_ref(), flags(node)?, args.signer_command.as_deref())?;
+        folder.prepare(&cell, program.as_ref(), flags(node)?, args.signer_command.as_deref())?;
     let _log = start_log(&settings)?;
     if let Some(warning) = warning {
         tracing::warn!("{warning}");

@@ -46,18 +46,8 @@ struct Launch {
 impl Directory {
     /// Locks a supervisor's directory, and stores the clean copies that it lacks. `options` has the settings from the node's command
     /// line. Returns the lock, the new copies, and the settings with which the node will run.
+    /// `signer_command` is the value of [`Options::signer_command`](crate::Options::signer_command).
     pub fn prepare(
-        &self,
-        sandbox: &Sandbox,
-        program: &Path,
-        options: ConfigFile,
-    ) -> Result<(File, Changed, ConfigFile), SupervisorError> {
-        self.prepare_with_signer(sandbox, program, options, None)
-    }
-
-    /// Prepares the directory as [`Self::prepare`] does, for a node that may have a remote signer. `signer_command` is the value
-    /// of [`Options::signer_command`](crate::Options::signer_command).
-    pub fn prepare_with_signer(
         &self,
         sandbox: &Sandbox,
         program: &Path,

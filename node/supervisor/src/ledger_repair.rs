@@ -76,7 +76,8 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
 fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
     let set = genesis.validator_set();
     let seat = set.index_of(keys.consensus().public()).and_then(|index| set.get(index));
-    let record = VoteJournal::was_taken_up(keys).then(|| VoteJournal::of(keys, genesis.chain_id(), false));
+    let record =
+        VoteJournal::was_taken_up(keys.files()).then(|| VoteJournal::of(keys, genesis.chain_id(), false));
     seat.zip(keys.network().ok()).is_some_and(|(seat, network)| seat.network != network.public())
         || matches!(record, Some(Err(SignerError::VotedElsewhere { .. })))
 }

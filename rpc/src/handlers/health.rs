@@ -24,19 +24,13 @@ use words::{argument, named, span};
 const STALLED_MS: u64 = 2_000;
 
 impl NodeView {
-    /// Reports whether blocks can be committed, and what is missing if they cannot.
+    /// Reports whether blocks can be committed, and what is missing if they cannot, with the causes and warnings in `diagnosis`.
     #[must_use]
-    pub fn health(&self) -> Health {
-        self.health_with(&Diagnosis::default())
-    }
-
-    /// Reports the node's health like [`Self::health`], with the causes and warnings in `diagnosis`.
-    #[must_use]
-    pub fn health_with(&self, diagnosis: &Diagnosis) -> Health {
+    pub fn health(&self, diagnosis: &Diagnosis) -> Health {
         self.health_with_index(diagnosis, false)
     }
 
-    /// Reports the node's health like [`Self::health_with`], given the condition of the index of lists and history.
+    /// Reports the node's health like [`Self::health`], given the condition of the index of lists and history.
     pub(crate) fn health_with_index(&self, diagnosis: &Diagnosis, is_index_damaged: bool) -> Health {
         let (mut node, tip) = self.seated();
         node.halted = node.halted.or_else(|| self.ledger_failure());

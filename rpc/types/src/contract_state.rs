@@ -10,9 +10,7 @@ use crate::call::{At, call, is_false};
 use crate::node::Trust;
 use crate::state::{After, state_call};
 use quorate_types::codec::{Bytes, List};
-use quorate_types::contracts::{
-    AssetSlot, CODE_BYTES_MAX, CODE_SETTING_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY,
-};
+use quorate_types::contracts::{AssetSlot, CODE_SETTING_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY};
 use quorate_types::execution::evm_account;
 use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{Address, Amount, Height, Word};
@@ -41,28 +39,14 @@ state_call! {
 state_call! {
     /// Returns the code of a contract or linked asset. The code is empty if the address is neither.
     #[non_exhaustive]
-    FullContractCode = "contract_code" -> ContractCodeView<CODE_SETTING_BYTES_MAX> {
+    FullContractCode = "contract_code" -> ContractCodeView {
         /// The contract's Ethereum address.
         address: Address,
     }
     named |this| format!("contract {}", this.address);
-    read |call: &FullContractCode, state, _| code(state, call.address, call.version_4);
+    read code;
     /// Whether to return the code that a controlled asset runs, instead of that of an asset without controls. The SDKs set
     /// it when it is needed. Release 0.5.0 rejects it.
-    flag version_4 if this.address.is_asset()
-}
-
-state_call! {
-    /// Makes the same request as [`FullContractCode`], but fails for code above 24,576 bytes. The type of its result is that of
-    /// release 0.5.0.
-    #[non_exhaustive]
-    ContractCode = "contract_code" -> ContractCodeView {
-        /// The contract's Ethereum address.
-        address: Address,
-    }
-    named |this| format!("contract {}", this.address);
-    read |call: &ContractCode, state, _| code(state, call.address, call.version_4);
-    /// Whether to return the code that a controlled asset runs. See [`FullContractCode::version_4`].
     flag version_4 if this.address.is_asset()
 }
 
@@ -139,13 +123,13 @@ pub struct SlotView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
-pub struct ContractCodeView<const BYTES: usize = CODE_BYTES_MAX> {
+pub struct ContractCodeView {
     /// The address in the request.
     pub address: Address,
     /// The Keccak-256 hash of the code, or `null` if the address is not a contract.
     pub code_hash: Option<Word>,
     /// The code, in hexadecimal.
-    pub code: Bytes<BYTES>,
+    pub code: Bytes<CODE_SETTING_BYTES_MAX>,
     /// Whether the request had `version_4`. The field is omitted if it is `false`.
     #[serde(default, skip_serializing_if = "is_false")]
     pub version_4: bool,
@@ -225,11 +209,12 @@ fn code_hash(
     }
 }
 
-fn code<S: StateReader, const BYTES: usize>(
+fn code<S: StateReader>(
+    call: &FullContractCode,
     state: &S,
-    address: Address,
-    version_4: bool,
-) -> Result<Option<ContractCodeView<BYTES>>, StateError> {
+    _: After,
+) -> Result<Option<ContractCodeView>, StateError> {
+    let FullContractCode { address, version_4, .. } = *call;
     let code_hash = code_hash(state, address, version_4)?;
     let code = code_hash.map_or(Ok(Vec::new()), |hash| state.code(hash))?;
     let code = Bytes::new(code).map_err(|error| StateError::Store(error.0))?;

@@ -1,8 +1,8 @@
 //! Methods that read the contract settings, Ethereum addresses and contracts. All but `contract_read` support proofs.
 
 pub use crate::contract_state::{
-    ContractCode, ContractCodeView, ContractRead, ContractReadView, ContractStorage, ContractStorageView,
-    FullContractCode, STORAGE_SLOTS_MAX, SlotView,
+    ContractCodeView, ContractRead, ContractReadView, ContractStorage, ContractStorageView, FullContractCode,
+    STORAGE_SLOTS_MAX, SlotView,
 };
 
 use crate::state::{After, state_call};

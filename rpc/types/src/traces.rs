@@ -5,7 +5,7 @@
 use crate::call::call;
 use crate::node::Trust;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::Log;
+use quorate_types::contracts::{FrameKind, Log};
 use quorate_types::{Address, Height, TransactionId, Word};
 use serde::{Deserialize, Serialize};
 
@@ -58,39 +58,6 @@ pub struct StepTrace {
     pub step: u32,
     /// The frames in the order of their start. A frame's caller is the nearest earlier frame with a lower depth.
     pub frames: Vec<Frame>,
-}
-
-/// The operation that started a frame.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "lowercase")]
-#[non_exhaustive]
-#[allow(missing_docs, reason = "the variants are opcodes")]
-pub enum FrameKind {
-    #[default]
-    Call,
-    StaticCall,
-    DelegateCall,
-    CallCode,
-    Create,
-    Create2,
-    SelfDestruct,
-}
-
-impl FrameKind {
-    /// Returns the opcode's name, such as `DELEGATECALL`.
-    #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Call => "CALL",
-            Self::StaticCall => "STATICCALL",
-            Self::DelegateCall => "DELEGATECALL",
-            Self::CallCode => "CALLCODE",
-            Self::Create => "CREATE",
-            Self::Create2 => "CREATE2",
-            Self::SelfDestruct => "SELFDESTRUCT",
-        }
-    }
 }
 
 /// One call, creation or self-destruction in a trace.

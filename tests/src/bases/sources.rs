@@ -36,7 +36,7 @@ pub fn transfer(
         .filter_map(|(peer, source)| Some((peer, decode(&source(Ask::Offer)?).ok()?)));
     let (offers, began, mut ms) = (offers.collect(), Instant::now(), 0);
     let at = |ms| began + Duration::from_millis(ms);
-    for choice in choose(shelf, need, &offers, 2) {
+    for choice in choose(shelf, need, &offers, 2, |_| true) {
         let (leaps, mut transfer) = (choice.leaps, Transfer::new(shelf, choice, trust, 0));
         let (mut under_way, mut free) = (BTreeMap::new(), vec![0; sources.len()]);
         loop {
@@ -60,7 +60,7 @@ pub fn transfer(
                 None => ms += ANSWER_MS,
             }
         }
-        if transfer.finish(at(ms), &mut go_on)?.is_ok() {
+        if transfer.finish(at(ms), &mut go_on, |_| true)?.is_ok() {
             return Ok(Some((leaps, ms)));
         }
     }

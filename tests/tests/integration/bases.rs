@@ -311,8 +311,12 @@ fn neither_one_peer_nor_a_short_way_makes_a_node_give_up_its_blocks() {
 fn so_many_asks_are_under_way_however_many_offer() {
     let (shelf, offer) = (at(0, None).shelf(), at(20, None).source()(Ask::Offer).unwrap());
     let offers = (0..40).map(|peer| (peer, decode(&offer).unwrap())).collect();
-    let mut transfer =
-        Transfer::new(&shelf, choose(&shelf, Need::Stuck(Height(0)), &offers, 2).remove(0), None, 0);
+    let mut transfer = Transfer::new(
+        &shelf,
+        choose(&shelf, Need::Stuck(Height(0)), &offers, 2, |_| true).remove(0),
+        None,
+        0,
+    );
     assert_eq!(
         (0..40).filter_map(|hour| transfer.next(Instant::now() + Duration::from_hours(hour))).count(),
         32
@@ -325,7 +329,7 @@ fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
     for (mut source, is_honest) in [(machine.source(), true), (Lie::Table.told_by(machine.source()), false)] {
         let (shelf, now) = (at(0, None).shelf(), Instant::now());
         let offers = BTreeMap::from([(0_usize, decode(&source(Ask::Offer).unwrap()).unwrap())]);
-        let choice = choose(&shelf, Need::Stuck(Height(0)), &offers, 2).remove(0);
+        let choice = choose(&shelf, Need::Stuck(Height(0)), &offers, 2, |_| true).remove(0);
         let height = choice.id.height;
         let mut transfer = Transfer::new(&shelf, choice, None, 0);
         let asks: Vec<_> = std::iter::from_fn(|| transfer.next(now)).map(|(_, ask)| ask).collect();

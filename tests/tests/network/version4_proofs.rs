@@ -5,7 +5,7 @@ use crate::program::assert_says;
 use crate::version4_shell::{Shell, block_on};
 use quorate_sdk::Client;
 use quorate_sdk::api::At;
-use quorate_sdk::api::contracts::{ContractCode, ContractStorage, ContractStorageView};
+use quorate_sdk::api::contracts::{ContractStorage, ContractStorageView, FullContractCode};
 use quorate_sdk::api::state::StateCall;
 use quorate_types::codec::List;
 use quorate_types::contracts::{ASSET_CODE, AssetSlot, account_address};
@@ -23,7 +23,7 @@ fn a_controlled_asset_has_its_real_code_unless_the_request_is_that_of_release_0_
     shell.tx("root", "control-asset --asset BOND --powers freeze");
     let token = shell.token("BOND");
     let client = shell.sdk().build().unwrap();
-    let real = block_on(client.state(ContractCode::new(token))).unwrap().value.unwrap();
+    let real = block_on(client.state(FullContractCode::new(token))).unwrap().value.unwrap();
     assert_eq!(real.code[..], include_bytes!("../../../chain/types/src/contracts/controlled_token.bin")[..]);
     let hash = Word::keccak(&real.code).to_string();
     assert_eq!(block_on(client.prove_code(token, At::Latest)).unwrap().params["version_4"], true);
@@ -56,7 +56,7 @@ fn a_node_cannot_hide_the_version(shell: &Shell, token: Address) {
     });
     let client = || Client::builder([&liar]).genesis_file(shell.0.beside("genesis")).build().unwrap();
     let [reader, prover] = [client(), client()];
-    let read = || block_on(reader.state(ContractCode::new(token)));
+    let read = || block_on(reader.state(FullContractCode::new(token)));
     for error in [read().unwrap_err(), block_on(prover.prove_code(token, At::Latest)).unwrap_err()] {
         assert_says(&error.to_string(), &["reported an earlier one"]);
     }

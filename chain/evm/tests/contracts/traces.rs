@@ -4,8 +4,8 @@ use crate::bytecode::*;
 use crate::puppet::*;
 use crate::token::*;
 use crate::world::*;
-use quorate_evm::{FrameKind, OpcodeLog, OpcodeOptions, TraceError};
-use quorate_types::contracts::TRANSACTION_GAS_MAX;
+use quorate_evm::{OpcodeLog, OpcodeOptions, TraceError};
+use quorate_types::contracts::{FrameKind, TRANSACTION_GAS_MAX};
 use serde_json::{Value, json};
 
 #[test]
@@ -20,7 +20,7 @@ fn a_transaction_is_traced_on_the_state_that_earlier_ones_left() {
     ];
     let funds = world.native(ISSUER, vec![token.pay(contract.account(), 5)]);
     let transactions = vec![funds, world.ethereum(1, Some(contract), 3, GAS_LIMIT, &script.concat())];
-    let traces = world.executor.trace_block(&world, &world.block(transactions.clone()), 1..2).unwrap();
+    let traces = world.executor.trace_block(&world, &world.block(transactions.clone()), 1..2, None).unwrap();
     let ([trace], receipts) = (&traces[..], world.commit(transactions)) else { panic!("{traces:?}") };
     assert_eq!(trace.receipt, receipts[1]);
     let frames = trace.steps[0]
@@ -44,7 +44,7 @@ fn a_trace_is_refused_before_it_takes_much_memory() {
     let mut trace = |calls| {
         let contract = world.deploy(&call.repeat(calls));
         let block = world.block(vec![world.ethereum(1, Some(contract), 0, TRANSACTION_GAS_MAX, &[])]);
-        world.executor.trace_block(&world, &block, 0..1)
+        world.executor.trace_block(&world, &block, 0..1, None)
     };
     assert_eq!(trace(7).unwrap()[0].steps[0].len(), 8);
     assert!(matches!(trace(8), Err(TraceError::TooLarge)));
@@ -55,8 +55,8 @@ fn opcode_log(world: &mut World, code: &[u8], options: OpcodeOptions) -> OpcodeL
     let contract = world.deploy(code);
     let transactions = vec![world.ethereum(1, Some(contract), 0, GAS_LIMIT, &[])];
     let block = world.block(transactions.clone());
-    let plain = world.executor.trace_block(&*world, &block, 0..1).unwrap().remove(0);
-    let logged = world.executor.trace_block_with(&*world, &block, 0..1, Some(options)).unwrap().remove(0);
+    let plain = world.executor.trace_block(&*world, &block, 0..1, None).unwrap().remove(0);
+    let logged = world.executor.trace_block(&*world, &block, 0..1, Some(options)).unwrap().remove(0);
     assert_eq!((plain.steps, plain.opcodes), (logged.steps, OpcodeLog::default()));
     assert_eq!(logged.receipt, world.commit(transactions)[0]);
     logged.opcodes
@@ -139,7 +139,7 @@ fn the_opcode_logs_of_a_block_share_one_size_limit() {
         world.block([1, 2].map(|seed| world.ethereum(seed, Some(contract), 0, 3_000_000, &[])).to_vec());
     let mut options = OpcodeOptions::default();
     options.enable_memory = true;
-    let trace = |positions| world.executor.trace_block_with(&world, &block, positions, Some(options));
+    let trace = |positions| world.executor.trace_block(&world, &block, positions, Some(options));
     let log = trace(1..2).unwrap().remove(0).opcodes;
     assert!(log.entries.len() > 8 << 20 && !log.is_truncated);
     assert!(matches!(trace(0..2), Err(TraceError::TooManyOpcodes)));

@@ -261,18 +261,12 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     /// blocks up to the snapshot, and must be reopened. If parts are missing, the inner error describes them,
     /// and the received ranges (chunks) are kept for the next attempt.
     ///
-    /// # Errors
-    /// Fails if this node's disk fails.
-    pub fn finish(self, now: Instant, pace: Pace<'_>) -> Result<Result<(), String>, LedgerError> {
-        self.finish_if(now, pace, |_| true)
-    }
-
-    /// Finishes like [`Self::finish`], but passes the snapshot's header to `confirm` just before the ledger would give up its
+    /// The snapshot's header is passed to `confirm` just before the ledger would give up its
     /// blocks. If that returns false, the snapshot is removed and the ledger stays as it is.
     ///
     /// # Errors
     /// Fails if this node's disk fails.
-    pub fn finish_if(
+    pub fn finish(
         mut self,
         now: Instant,
         pace: Pace<'_>,

@@ -14,5 +14,5 @@ pub use chunk_scheduler::Transfer;
 pub(crate) use chunk_writer::ChunkWriter;
 pub use journal_end::last_committed;
 pub use messages::{Ask, Offer};
-pub use snapshot_selection::{Choice, FAR_HEIGHTS, Need, choose, choose_among};
+pub use snapshot_selection::{Choice, FAR_HEIGHTS, Need, choose};
 pub(crate) use snapshot_verification::SnapshotVerifier;

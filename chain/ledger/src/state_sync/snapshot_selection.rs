@@ -38,25 +38,12 @@ pub struct Choice<P> {
     pub(super) dissenters: BTreeSet<P>,
 }
 
-/// Returns the state snapshots that peers offer and that suit the node's reason for downloading one, the best
-/// first. `enough` is the number of equal offers that guarantees at least one honest peer among them. Only
-/// `Need::Behind` requires that many. For the other needs, it only ranks the choices.
-#[must_use]
-pub fn choose<P: Copy + Ord>(
-    shelf: &Shelf,
-    need: Need,
-    offers: &BTreeMap<P, Offer>,
-    enough: usize,
-) -> Vec<Choice<P>> {
-    choose_among(shelf, need, offers, enough, |_| true)
-}
-
 /// Returns the offered state snapshots that suit the node's reason for downloading one, the best first. Every
 /// peer may serve a snapshot, but only the offers of peers for which `counts` is true, such as validators,
 /// count towards the `enough` equal offers. Only `Need::Behind` requires that many. For the other needs, the
 /// count only ranks the choices.
 #[must_use]
-pub fn choose_among<P: Copy + Ord>(
+pub fn choose<P: Copy + Ord>(
     shelf: &Shelf,
     need: Need,
     offers: &BTreeMap<P, Offer>,

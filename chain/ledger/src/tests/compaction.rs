@@ -242,11 +242,11 @@ fn the_thread_compresses_old_and_new_segments_and_the_tools_read_them() {
     let size = reader.journal_size();
     drop((ledger, reader));
 
-    let (stats, journal) = tools::stats_with_journal(data, &genesis(), progress).unwrap();
-    assert_eq!((stats.damaged, stats.journal_bytes, journal.size), (0, size.disk_bytes, size));
-    assert_eq!(journal.transaction_bytes, signed as u64);
+    let stats = tools::stats(data, &genesis(), progress).unwrap();
+    assert_eq!((stats.damaged, stats.journal), (0, size));
+    assert_eq!(stats.transaction_bytes, signed as u64);
     // The last block of the old segment has its commit, which repeats its value, in the next segment.
-    assert!(size.compressed_bytes - 16_000 < journal.compressed_transaction_bytes * 107 / 100, "{journal:?}");
+    assert!(size.compressed_bytes - 16_000 < stats.compressed_transaction_bytes * 107 / 100, "{stats:?}");
     let verified = tools::verify(data, &genesis(), &tools::VerifyOptions::default(), progress).unwrap();
     assert_eq!((verified.findings.listed(), verified.tip), (&[][..], tip));
     assert_eq!(tools::repair_index(data, &genesis(), progress).unwrap().tip, tip);

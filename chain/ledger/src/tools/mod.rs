@@ -40,7 +40,7 @@ pub use final_blocks::{End, end};
 pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
 pub use import::{Imported, import};
 pub use repair::{Repaired, repair_index};
-pub use stats::{JournalStats, KindStats, Stats, stats, stats_with_journal};
+pub use stats::{KindStats, Stats, stats};
 pub use verify::{
     DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions, verify,
     verify_with,

@@ -51,8 +51,12 @@ pub struct Stats {
     pub checkpoint: Option<Height>,
     /// Number of journal segment files.
     pub segments: usize,
-    /// Size of the journal files on disk in bytes, after compression and including preallocated space.
-    pub journal_bytes: u64,
+    /// The size of the journal's files.
+    pub journal: Size,
+    /// Total size of the committed signed transactions in the journal, in bytes.
+    pub transaction_bytes: u64,
+    /// The part of `transaction_bytes` that lies in compressed segments.
+    pub compressed_transaction_bytes: u64,
     /// Total size of the block bodies in the journal in bytes, including blocks that were never committed.
     pub body_bytes: u64,
     /// Total size of the commit records in the journal, in bytes. They hold certificates, results, receipts
@@ -68,18 +72,6 @@ pub struct Stats {
     pub damaged: u64,
 }
 
-/// The journal's size in relation to the transactions that it stores.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct JournalStats {
-    /// The size of the journal's files.
-    pub size: Size,
-    /// Total size of the committed signed transactions in the journal, in bytes.
-    pub transaction_bytes: u64,
-    /// The part of `transaction_bytes` that lies in compressed segments.
-    pub compressed_transaction_bytes: u64,
-}
-
 impl Stats {
     /// Returns the bytes of all keys and values in the state and the indexes, to compare with [`Self::store_bytes`].
     #[must_use]
@@ -91,7 +83,7 @@ impl Stats {
     /// transaction.
     #[must_use]
     pub const fn bytes_per_transaction(&self) -> Option<u64> {
-        (self.journal_bytes + self.store_bytes).checked_div(self.transactions)
+        (self.journal.disk_bytes + self.store_bytes).checked_div(self.transactions)
     }
 
     /// Returns the bytes of block bodies and commit records per committed transaction, or `None` if there is
@@ -107,24 +99,12 @@ impl Stats {
 /// # Errors
 /// Fails if the ledger cannot be opened for reading.
 pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -> Result<Stats, ToolError> {
-    stats_with_journal(data, genesis, progress).map(|(stats, _)| stats)
-}
-
-/// Counts as [`stats`] does, and also returns details of the journal's size.
-///
-/// # Errors
-/// Fails if the ledger cannot be opened for reading.
-pub fn stats_with_journal(
-    data: &Path,
-    genesis: &GenesisState,
-    progress: &mut dyn Progress,
-) -> Result<(Stats, JournalStats), ToolError> {
     let mut survey = survey(data, genesis)?;
-    let journal_bytes = survey.reader().size().disk_bytes;
-    let mut stats = Stats { segments: survey.segments(), journal_bytes, ..Stats::default() };
+    let mut stats =
+        Stats { segments: survey.segments(), journal: survey.reader().size(), ..Stats::default() };
     let shelf = Shelf::open(data, genesis)?;
     (stats.height, stats.epoch) = (shelf.first().previous(), shelf.validators_at(shelf.first())?.0);
-    let details = journal(&mut stats, &mut survey, progress)?;
+    journal(&mut stats, &mut survey, progress)?;
     let directory = store_directory(data);
     stats.store_bytes = directory_bytes(&directory)?;
     match SledStore::exists_in(&directory).then(|| open_store(&directory)).transpose()? {
@@ -132,16 +112,11 @@ pub fn stats_with_journal(
         Some(Err(_)) => stats.damaged += 1,
         None => {}
     }
-    Ok((stats, details))
+    Ok(stats)
 }
 
-fn journal(
-    stats: &mut Stats,
-    survey: &mut Survey,
-    progress: &mut dyn Progress,
-) -> Result<JournalStats, ToolError> {
+fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) -> Result<(), ToolError> {
     let reader = survey.reader();
-    let mut details = JournalStats { size: reader.size(), ..JournalStats::default() };
     // The transaction bytes of each body that no commit has named yet.
     let mut uncommitted = BTreeMap::new();
     let mut places = None;
@@ -171,9 +146,8 @@ fn journal(
                     places = Some((places.map_or(body, |(first, _)| first), body));
                     count(stats, &found.commit);
                     let signed = uncommitted.remove(&body).flatten().unwrap_or(0);
-                    details.transaction_bytes += signed;
-                    details.compressed_transaction_bytes +=
-                        if reader.is_compressed(body) { signed } else { 0 };
+                    stats.transaction_bytes += signed;
+                    stats.compressed_transaction_bytes += if reader.is_compressed(body) { signed } else { 0 };
                 }
                 _ => stats.damaged += 1,
             },
@@ -183,7 +157,7 @@ fn journal(
         let time = |place| read_body(&reader, place).ok().map(|block| block.header.timestamp_ms);
         (stats.first_ms, stats.last_ms) = (time(first), time(last));
     }
-    Ok(details)
+    Ok(())
 }
 
 /// Returns the size of a body without its header and its length prefixes.

@@ -10,6 +10,7 @@ mod addresses;
 mod asset_token;
 mod ethereum_transaction;
 mod events;
+mod frame_kind;
 mod rejection;
 mod settings;
 pub(crate) mod solidity;
@@ -19,6 +20,7 @@ pub use addresses::{CREATE2_FACTORY, LinkKind, MULTICALL3, PREINSTALLED, account
 pub use asset_token::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot, TRANSFER_TOPIC};
 pub use ethereum_transaction::{AccessList, EthereumTransaction, sign_ethereum_transaction};
 pub use events::{BalanceChange, Log};
+pub use frame_kind::FrameKind;
 pub use rejection::ContractRejection;
 pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_MAX};
 pub use solidity::{Arguments, encode_call, selector};

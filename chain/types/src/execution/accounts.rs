@@ -39,7 +39,7 @@ pub(super) fn set_organisation_status<R: StateReader>(
 ) -> Outcome {
     may_organise(draft, actor)?;
     let mut entry = draft.organisation_entry(organisation)?.ok_or(ExecutionError::UnknownOrganisation)?;
-    let may_change = draft.rules.switches().reopen_organisations || entry.status != AccountStatus::Closed;
+    let may_change = draft.rules.reopen_organisations || entry.status != AccountStatus::Closed;
     ensure(may_change, ExecutionError::OrganisationClosed)?;
     entry.status = status;
     draft.put_organisation(organisation, entry)?;
@@ -80,26 +80,26 @@ pub(super) fn register<R: StateReader>(
             adopt(draft, id, Account { organisation, roles, ..existing })?;
         }
     }
-    let records_consent = draft.rules.switches().organisation_consent;
+    let records_consent = draft.rules.organisation_consent;
     if records_consent && organisation.is_some() && is_signed {
         set_agreed(draft, id, true)?;
     }
-    if admin && draft.rules.switches().protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
+    if admin && draft.rules.protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
 }
 
 /// Returns whether an account is a wallet that exists only because it has received a payment (V8).
 fn is_adoptable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId, account: &Account) -> Outcome<bool> {
-    let switches = draft.rules.switches();
+    let rules = draft.rules;
     let is_unused = account.nonce.0 == 0 && account.roles == Roles::NONE && account.organisation.is_none();
-    Ok(switches.adopt_wallets
-        && is_wallet(switches, id)
+    Ok(rules.adopt_wallets
+        && is_wallet(rules, id)
         && is_unused
         && account.status == AccountStatus::Active
         && !is_contract(draft, id)?)
 }
 
 fn adopt<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, account: Account) -> Outcome {
-    check_name(draft.rules.switches(), PublicKey(id.0))?;
+    check_name(draft.rules, PublicKey(id.0))?;
     let Account { organisation, roles, .. } = account;
     if let Some(organisation) = organisation {
         draft.charge_organisation(organisation, account.quota.state_bytes)?;
@@ -121,8 +121,8 @@ pub(super) fn make<R: StateReader>(
     id: AccountId,
     mut account: Account,
 ) -> Outcome {
-    check_name(draft.rules.switches(), PublicKey(id.0))?;
-    if draft.rules.switches().new_accounts_start_without_quota {
+    check_name(draft.rules, PublicKey(id.0))?;
+    if draft.rules.new_accounts_start_without_quota {
         // Otherwise, anyone could obtain more work quota by creating accounts.
         account.quota = Limits::of_account(draft.parameters).empty(draft.timestamp_ms);
     }
@@ -146,10 +146,9 @@ pub(super) fn set_organisation<R: StateReader>(
     open_organisation(draft, Some(organisation))?;
     // An account that has sent a transaction must sign. Any other account can consent later, and
     // until then the organisation has no power over it.
-    let agreed = with_effective_keys(draft.rules.switches(), id, account.clone())
-        .authorises(id, transaction.signers());
+    let agreed = with_effective_keys(draft.rules, id, account.clone()).authorises(id, transaction.signers());
     ensure(agreed || account.nonce.0 == 0, ExecutionError::Unauthorised)?;
-    if draft.rules.switches().system_contracts && !agreed && account.status == AccountStatus::Frozen {
+    if draft.rules.system_contracts && !agreed && account.status == AccountStatus::Frozen {
         // The organisation could otherwise thaw the account, because a freeze without an organisation is not recorded (V8).
         draft.put_standing(id, Standing { frozen_by_chain: true, ..draft.standing(id)? })?;
     }
@@ -204,11 +203,11 @@ pub(super) fn set_keys<R: StateReader>(
     let mut account = living(draft, id)?;
     may(draft, Act::SetKeys, actor, id, &account)?;
     check_keys(keys, threshold).map_err(|_| ExecutionError::BadKeys)?;
-    keys.iter().try_for_each(|key| check_name(draft.rules.switches(), key.key))?;
+    keys.iter().try_for_each(|key| check_name(draft.rules, key.key))?;
     let before = std::mem::replace(&mut account.keys, keys.clone());
     account.threshold = threshold;
     put_managed(draft, id, account, Event::AccountKeysSet { account: id })?;
-    if !draft.rules.switches().charge_for_account_keys {
+    if !draft.rules.charge_for_account_keys {
         return Ok(());
     }
     // The account's creator paid only for the entry without keys, so the account pays for its keys.
@@ -233,7 +232,7 @@ pub(super) fn set_roles<R: StateReader>(
     account.roles = roles;
     let admin = is_chain_admin(&account);
     put_managed(draft, id, account, Event::AccountRolesSet { account: id, roles })?;
-    if admin && draft.rules.switches().protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
+    if admin && draft.rules.protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
 }
 
 pub(super) fn set_status<R: StateReader>(
@@ -256,10 +255,10 @@ pub(super) fn set_status<R: StateReader>(
     if status != AccountStatus::Active {
         admins::ensure_another(draft, actor, id)?;
     }
-    let switches = draft.rules.switches();
+    let rules = draft.rules;
     // A dismissed account keeps the record of a chain admin's freeze until that ends.
-    let ends_freeze = switches.system_contracts && status != AccountStatus::Frozen;
-    if switches.record_chain_admin_freezes && (account.organisation.is_some() || ends_freeze) {
+    let ends_freeze = rules.system_contracts && status != AccountStatus::Frozen;
+    if rules.record_chain_admin_freezes && (account.organisation.is_some() || ends_freeze) {
         let standing = draft.standing(id)?;
         let by_chain = standing.frozen_by_chain || is_chain_admin(&acting(draft, actor)?);
         let frozen_by_chain = status == AccountStatus::Frozen && by_chain;

@@ -54,7 +54,7 @@ pub(super) fn ensure_another<R: StateReader>(
     ceases: AccountId,
 ) -> Outcome {
     // An actor that demotes another admin is itself an admin, so one remains.
-    if actor != ceases || !draft.rules.switches().protect_last_admin || !is_active(draft, ceases)? {
+    if actor != ceases || !draft.rules.protect_last_admin || !is_active(draft, ceases)? {
         return Ok(());
     }
     for other in known(draft)?.into_iter().filter(|other| *other != ceases) {

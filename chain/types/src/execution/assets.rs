@@ -105,14 +105,14 @@ pub(super) fn freeze_holder<R: StateReader>(
     holder: AccountId,
     frozen: bool,
 ) -> Outcome {
-    let payer = if draft.rules.switches().chain_admins_thaw_holders {
+    let payer = if draft.rules.chain_admins_thaw_holders {
         may_freeze(draft, actor, id, frozen)?
     } else {
         ensure(issued_by(draft, actor, id)?.rules.freeze, ExecutionError::AgainstRules)?;
         actor
     };
     living(draft, holder)?;
-    ensure(!frozen || !is_system(draft.rules.switches(), holder), ExecutionError::NotPermitted)?;
+    ensure(!frozen || !is_system(draft.rules, holder), ExecutionError::NotPermitted)?;
     let holding = draft.holding(holder, id)?;
     put_holding(draft, payer, holder, id, Holding { frozen, ..holding })?;
     draft.emit(Event::HolderFrozen { asset: id, holder, frozen });
@@ -188,11 +188,8 @@ fn give<R: StateReader>(
 ) -> Outcome {
     not_closed(draft.account(to)?.ok_or(ExecutionError::UnknownAccount)?)?;
     // A `Transfer` log with the zero address means a burn (C34).
-    ensure(
-        asset == AssetId::NATIVE || !is_zero_address(draft.rules.switches(), to),
-        ExecutionError::NotPermitted,
-    )?;
-    ensure(!is_system(draft.rules.switches(), to), ExecutionError::NotPermitted)?;
+    ensure(asset == AssetId::NATIVE || !is_zero_address(draft.rules, to), ExecutionError::NotPermitted)?;
+    ensure(!is_system(draft.rules, to), ExecutionError::NotPermitted)?;
     if let Some(controls) = controls::of(draft, asset)? {
         controls::admit_receiver(draft, &controls, payer, to, asset)?;
     }
@@ -241,7 +238,7 @@ pub(super) fn put_holding<R: StateReader>(
 ) -> Outcome {
     let key = StateKey::Balance(holder, asset);
     let was = draft.get(&key)?.is_some();
-    if draft.rules.switches().holding_notes {
+    if draft.rules.holding_notes {
         return put_paid_holding(draft, payer, (holder, asset), was, holding);
     }
     let is = holding != Holding::default();

@@ -103,7 +103,7 @@ pub fn validate_block<R: StateReader>(
             return Err(invalid(DecisionError::NotAlone.into()));
         }
         admission.admit(transaction).map_err(invalid)?;
-        if rules.switches().approvals_apply_once {
+        if rules.approvals_apply_once {
             check_approval_times(transaction, block.header.timestamp_ms)
                 .map_err(|error| invalid(error.into()))?;
         }

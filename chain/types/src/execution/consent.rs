@@ -32,7 +32,7 @@ pub(super) fn is_implied<R: StateReader>(
     id: AccountId,
     transaction: &Transaction,
 ) -> bool {
-    if draft.rules.switches().system_contracts {
+    if draft.rules.system_contracts {
         return !draft.explicit_consent && !moves(transaction, id);
     }
     true

@@ -26,10 +26,10 @@ pub(super) fn begin_block<R: StateReader>(
     draft: &mut Draft<'_, R>,
     header: &Header,
 ) -> Result<(), StateError> {
-    if !draft.rules.switches().contracts {
+    if !draft.rules.contracts {
         return Ok(());
     }
-    if draft.rules.switches().system_contracts {
+    if draft.rules.system_contracts {
         if draft.code_hash(REGISTRY)?.is_none() {
             install_system_contracts(draft)?;
         }
@@ -119,7 +119,7 @@ fn start<R: StateReader>(
     let sender = account_address(actor);
     let call = call_of(sender, instruction).ok_or(ExecutionError::Halted)?;
     let call = Call { transaction: Some(transaction.id()), ..call };
-    if matches!(call.to, Some(REGISTRY | SERVICE)) && draft.rules.switches().system_contracts {
+    if matches!(call.to, Some(REGISTRY | SERVICE)) && draft.rules.system_contracts {
         let run = if call.to == Some(REGISTRY) {
             registry_calls::run(draft, actor, &call, &callers(transaction, call.input))?
         } else {

@@ -20,7 +20,7 @@ pub(super) fn of<R: StateReader>(
     asset: AssetId,
 ) -> Result<Option<Controls>, StateError> {
     let has_none = asset == AssetId::NATIVE || draft.contracts.uncontrolled == Some(asset);
-    if has_none || !draft.rules.switches().system_contracts { Ok(None) } else { load(draft, asset) }
+    if has_none || !draft.rules.system_contracts { Ok(None) } else { load(draft, asset) }
 }
 
 fn load<R: StateReader>(draft: &mut Draft<'_, R>, asset: AssetId) -> Result<Option<Controls>, StateError> {

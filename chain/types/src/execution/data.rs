@@ -57,11 +57,11 @@ fn may<R: StateReader>(
     owner: AccountId,
 ) -> Outcome {
     // Only the service changes its entries (S4).
-    ensure(!is_system(draft.rules.switches(), namespace), ExecutionError::NotDataOwner)?;
+    ensure(!is_system(draft.rules, namespace), ExecutionError::NotDataOwner)?;
     if actor == owner {
         return Ok(());
     }
-    let reclaimable = draft.rules.switches().reclaim_data_of_closed_accounts;
+    let reclaimable = draft.rules.reclaim_data_of_closed_accounts;
     let closed = match draft.account_entry(owner)? {
         Some(account) if reclaimable && account.status == AccountStatus::Closed => account,
         _ => return Err(ExecutionError::NotDataOwner.into()),
@@ -129,7 +129,7 @@ fn store<R: StateReader>(
     let payer = entry.as_ref().map(|entry| entry.payer).or(paid).unwrap_or(namespace);
     let (mut value, was_apart) = (None, matches!(before, Some(Found::Head(_))));
     let entry = entry.map(|entry| {
-        if !draft.rules.switches().store_long_values_separately || entry.value.len() <= TOGETHER_BYTES_MAX {
+        if !draft.rules.store_long_values_separately || entry.value.len() <= TOGETHER_BYTES_MAX {
             return StateValue::Data(entry);
         }
         let DataEntry { owner, payer, value: bytes, height } = entry;
@@ -174,7 +174,7 @@ pub(super) fn transfer<R: StateReader>(
         Found::Head(head) => draft.put(place, Some(StateValue::DataHead(DataHead { owner: to, ..head })))?,
         Found::Whole(entry) => {
             let entry = DataEntry { owner: to, ..entry };
-            if draft.rules.switches().store_long_values_separately && entry.value.len() > TOGETHER_BYTES_MAX {
+            if draft.rules.store_long_values_separately && entry.value.len() > TOGETHER_BYTES_MAX {
                 // Version 1 wrote this entry. Storing its value separately makes later transfers cheaper.
                 store(draft, namespace, key, Some(Found::Whole(entry.clone())), Some(entry))?;
             } else {

@@ -3,7 +3,7 @@
 //! The engine only reads the state and reports what a call would change. This crate applies those changes, with
 //! quotas and the check that no money was created.
 
-use super::switches::Switches;
+use super::protocol_versions::Rules;
 use crate::contracts::{
     AccessList, BLOCK_GAS_MAX, CODE_BYTES_MAX, ContractMode, ContractsEntry, EthereumTransaction,
     GAS_PER_WORK, Log, TRANSACTION_GAS_MAX,
@@ -93,12 +93,11 @@ impl Environment {
     /// Returns this environment under another protocol version, and with the settings that `state` has for that version.
     ///
     /// # Errors
-    /// Fails if the state cannot be read.
+    /// Fails if this release does not support the version, or if the state cannot be read.
     pub fn under<R: StateReader + ?Sized>(mut self, version: u16, state: &R) -> Result<Self, StateError> {
-        let switches = Switches::of(version);
-        self.charges_for_code = switches.charge_for_code;
-        self.code_bytes_limit =
-            if switches.system_contracts { code_bytes_max(state)? } else { CODE_BYTES_MAX };
+        let rules = Rules::known(version)?;
+        self.charges_for_code = rules.charge_for_code;
+        self.code_bytes_limit = if rules.system_contracts { code_bytes_max(state)? } else { CODE_BYTES_MAX };
         Ok(self)
     }
 }

@@ -3,7 +3,6 @@
 use super::invalid_transaction::InvalidTransaction;
 use super::pending_state::{Draft, Outcome};
 use super::protocol_versions::{Rules, check_parameters};
-use super::switches::Switches;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::{ChainId, TimestampMs};
 use crate::instruction::Instruction;
@@ -31,11 +30,11 @@ pub(super) fn check<R: StateReader>(
     let chain = chain.ok_or(DecisionError::NotAlone)?;
     let (now, (_, set)) = (state.rules_entry()?, state.validators_entry()?);
     if let Decision::Parameters(parameters, wanted) = decision {
-        if Rules::of(wanted).is_none() || wanted < now.version {
+        let Some(rules) = Rules::of(wanted).filter(|_| wanted >= now.version) else {
             return Err(DecisionError::Rules { now: now.version, wanted }.into());
-        }
+        };
         check_parameters(wanted, parameters).map_err(DecisionError::from)?;
-        if Switches::of(wanted).parameter_bounds {
+        if rules.parameter_bounds {
             parameters.check_change(&state.parameters()?).map_err(DecisionError::from)?;
         }
     }

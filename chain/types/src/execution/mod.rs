@@ -43,7 +43,6 @@ mod quota;
 mod registry_calls;
 mod service_calls;
 mod slots;
-mod switches;
 mod transaction_validation;
 mod wallets;
 mod write_accounting;
@@ -179,7 +178,7 @@ fn count_debits<R: StateReader>(
     events: &[crate::receipt::Event],
 ) -> Result<(), StateError> {
     use crate::state::{ContractReader, StateKey, StateValue};
-    if draft.rules.switches().count_debits_by_others {
+    if draft.rules.count_debits_by_others {
         for account in crate::receipt::debited_by_others(sender, events) {
             let count = draft.debits_by_others(account)?.saturating_add(1);
             draft.put(StateKey::DebitsByOthers(account), Some(StateValue::DebitsByOthers(count)))?;
@@ -194,7 +193,7 @@ fn count_debits<R: StateReader>(
 fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
-    let looks = draft.rules.switches().recheck_sponsor && draft.authority_changed;
+    let looks = draft.rules.recheck_sponsor && draft.authority_changed;
     let pays = !looks || transaction_validation::may_still_act(draft, transaction, sponsor)?;
     Ok(if pays { sponsor } else { body.account })
 }
@@ -210,12 +209,12 @@ fn lost_authority<R: StateReader>(
         return Ok(None);
     }
     let body = transaction.body();
-    let switches = draft.rules.switches();
-    let sponsor = body.sponsor.filter(|_| switches.recheck_sponsor);
+    let rules = draft.rules;
+    let sponsor = body.sponsor.filter(|_| rules.recheck_sponsor);
     for id in [body.account].into_iter().chain(body.parties()).chain(sponsor) {
         if !transaction_validation::may_still_act(draft, transaction, id)? {
             let first = body.instructions.iter().position(|step| body.actor(step) == id);
-            return Ok(Some(first.filter(|_| switches.blame_unauthorised_step).unwrap_or(0)));
+            return Ok(Some(first.filter(|_| rules.blame_unauthorised_step).unwrap_or(0)));
         }
     }
     Ok(None)
@@ -251,14 +250,14 @@ fn begin_step<R: StateReader>(
     actor: AccountId,
     transaction: &Transaction,
 ) -> Outcome {
-    let switches = draft.rules.switches();
-    if switches.recheck_actor_before_each_step
+    let rules = draft.rules;
+    if rules.recheck_actor_before_each_step
         && draft.authority_changed
         && !transaction_validation::is_active(draft, actor)?
     {
         return Err(ExecutionError::Unauthorised.into());
     }
-    let new = switches.organisation_consent
+    let new = rules.organisation_consent
         && actor != transaction.body().account
         && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
     if new { consent::note_first_step(draft, actor, transaction) } else { Ok(()) }

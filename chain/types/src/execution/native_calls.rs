@@ -33,7 +33,7 @@ pub fn simulate_native_call(
     environment: &Environment,
     call: &Call<'_>,
 ) -> Result<Option<Run>, StateError> {
-    if !matches!(call.to, Some(REGISTRY | SERVICE)) || !Rules::after(state)?.switches().system_contracts {
+    if !matches!(call.to, Some(REGISTRY | SERVICE)) || !Rules::after(state)?.system_contracts {
         return Ok(None);
     }
     let parameters = state.parameters()?;

@@ -121,7 +121,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
             undo: Vec::new(),
             events: Vec::new(),
             authority_changed: false,
-            explicit_consent: rules.switches().system_contracts && explicit_consent(parent)?,
+            explicit_consent: rules.system_contracts && explicit_consent(parent)?,
             contracts: super::engine::BlockContext::default(),
         })
     }
@@ -257,8 +257,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         if let Some(StateValue::Balance(holding)) = self.get(&StateKey::Balance(account, asset))? {
             return Ok(holding);
         }
-        let frozen = self.rules.switches().holding_notes
-            && self.holding_note(account, asset)?.is_some_and(|note| note.frozen);
+        let frozen =
+            self.rules.holding_notes && self.holding_note(account, asset)?.is_some_and(|note| note.frozen);
         Ok(Holding { frozen, ..Holding::default() })
     }
 
@@ -289,7 +289,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
 
     /// Stores a number in one of the registry's slots, for which no quota is charged (V5).
     pub(super) fn put_registry_value(&mut self, slot: [u8; 32], number: u128) -> Result<(), StateError> {
-        if self.rules.switches().system_contracts {
+        if self.rules.system_contracts {
             self.put_registry_word(Word(slot), number.into())?;
         }
         Ok(())

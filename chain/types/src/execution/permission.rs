@@ -241,14 +241,14 @@ pub(super) fn may<R: StateReader>(
     account: &Account,
 ) -> Outcome {
     let acting = acting(draft, actor)?;
-    if !draft.rules.switches().rights_table {
+    if !draft.rules.rights_table {
         return ensure(
             permitted_in_version_1(act, &acting, actor == id, account.organisation),
             ExecutionError::NotPermitted,
         );
     }
-    if is_wallet(draft.rules.switches(), id) {
-        let is_freeze = matches!(act, Act::Freeze | Act::Thaw) && !is_system(draft.rules.switches(), id);
+    if is_wallet(draft.rules, id) {
+        let is_freeze = matches!(act, Act::Freeze | Act::Thaw) && !is_system(draft.rules, id);
         ensure(is_freeze || (act != Act::SetKeys && !is_contract(draft, id)?), ExecutionError::NotPermitted)?;
     }
     let case = Case {
@@ -258,7 +258,7 @@ pub(super) fn may<R: StateReader>(
         standing: standing_for(draft, act, id, account)?,
     };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;
-    let records_admin = draft.rules.switches().protect_last_admin && is_chain_admin(&acting);
+    let records_admin = draft.rules.protect_last_admin && is_chain_admin(&acting);
     if records_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
@@ -283,7 +283,7 @@ pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: Acco
     let acting = acting(draft, actor)?;
     let is = |who| who == Who::ChainAdmin && is_chain_admin(&acting);
     ensure(permitted(Act::Organisations, is), ExecutionError::NotPermitted)?;
-    if draft.rules.switches().protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
+    if draft.rules.protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
 pub(super) fn is_admin_of(actor: &Account, organisation: Option<OrganisationId>) -> bool {

@@ -3,9 +3,12 @@
 //! A block's effect depends only on the version in its header, its bytes and its parent's state
 //! (R51). A version therefore never changes once a chain has used it, and blocks of old versions
 //! stay executable.
+//!
+//! Each difference in execution is a named switch in [`Rules`]. Execution code tests a switch and never compares version
+//! numbers. To change behaviour in a new version, add a switch that is off in every earlier one. The consensus core has the
+//! lower bound on a block's time (R6).
 
 use super::quota::{CARD_SIGNATURES, decision_work, second_instruction_work};
-use super::switches::Switches;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::limits::TRANSACTION_WORK_MAX;
 use crate::parameters::{ParameterError, Parameters};
@@ -23,6 +26,70 @@ pub struct Rules {
     pub version: u16,
     /// The costs of transactions under this version.
     pub costs: Costs,
+    /// The table [`RIGHTS`](super::RIGHTS) decides who may manage an account. When off, the admins of an account's
+    /// organisation may do everything to it except change the issuer role.
+    pub(super) rights_table: bool,
+    /// An account's consent to being managed by its organisation is recorded when its key signs the
+    /// registration, or when it acts in another account's transaction. Transaction validation accepts the
+    /// extra signature that gives the consent.
+    pub(super) organisation_consent: bool,
+    /// A closed organisation can be reopened, so that the funds of its accounts are not locked for ever.
+    pub(super) reopen_organisations: bool,
+    /// The state lists known chain admins, and the last active one cannot give up its role, freeze or close itself.
+    pub(super) protect_last_admin: bool,
+    /// The state records that a chain admin froze an account, so that an organisation's admin cannot thaw it.
+    pub(super) record_chain_admin_freezes: bool,
+    /// Chain admins may thaw the holders of any asset, and the issuer pays for the entries that freezing or thawing
+    /// stores. When off, only the issuer freezes and thaws.
+    pub(super) chain_admins_thaw_holders: bool,
+    /// A separate state entry (`HoldingNote`) records who paid for a balance entry, so that its bytes are
+    /// refunded when it is removed. The note also records that an account without a balance is frozen, so
+    /// that the account can still be closed.
+    pub(super) holding_notes: bool,
+    /// The data entries of a closed account can be overwritten by the account in whose key namespace they
+    /// lie, and removed by that account or by an admin of the closed one.
+    pub(super) reclaim_data_of_closed_accounts: bool,
+    /// A data value above 1 KiB is stored in an entry of its own, so that a change of owner does not write it again.
+    pub(super) store_long_values_separately: bool,
+    /// An account's keys count towards its state quota.
+    pub(super) charge_for_account_keys: bool,
+    /// A new account starts with an empty work quota (its allowance for sending transactions). When off, it
+    /// starts with a full one.
+    pub(super) new_accounts_start_without_quota: bool,
+    /// If a sponsor (an account whose quota pays for another's transaction) has lost its authority earlier in
+    /// the block, the transaction fails and its sender pays.
+    pub(super) recheck_sponsor: bool,
+    /// A step (instruction) fails if an earlier step of the same transaction has frozen or closed the account
+    /// for which it acts.
+    pub(super) recheck_actor_before_each_step: bool,
+    /// If an account for which a transaction's step acts has lost its authority earlier in the block, the
+    /// receipt names that account's first step as the failed one. When off, it names step 0.
+    pub(super) blame_unauthorised_step: bool,
+    /// The limit on a block's cost, `block_work_max`, must be low enough for a full block to execute within
+    /// `timeout_max_ms`.
+    pub(super) block_work_fits_timeout: bool,
+    /// The 32-byte identifiers (names) of ECDSA keys and passkeys are valid account ids and keys, and no
+    /// Ed25519 signature is valid for them. An account with an Ethereum address (a wallet account) is
+    /// controlled only by that address's key (C4, C12).
+    pub(super) key_names: bool,
+    /// The state may hold contracts. Each block records its parent's hash while they are enabled (C13, C18).
+    pub(super) contracts: bool,
+    /// The state counts the transactions that debit an account and that another account sent (ADR 31).
+    pub(super) count_debits_by_others: bool,
+    /// A governance proposal must not set chain parameters so extreme that they could not be changed back
+    /// ([`Parameters::check_change`](crate::parameters::Parameters)). When off, only mempools and honest
+    /// primaries check this.
+    pub(super) parameter_bounds: bool,
+    /// A block cannot apply a governance proposal whose validator approvals are dated after it, so that no
+    /// approval is applied twice. When off, only honest primaries wait for that time.
+    #[cfg_attr(not(feature = "random"), allow(dead_code))]
+    pub(super) approvals_apply_once: bool,
+    /// The chain has the registry, the escrow and controlled assets (V5 to V14), and can run a service (S1 to S9).
+    pub(super) system_contracts: bool,
+    /// An admin's registration adopts a wallet account that has only received payments (V8).
+    pub(super) adopt_wallets: bool,
+    /// Code beyond a step's allowance costs gas. When off, it fails the step (V17).
+    pub(super) charge_for_code: bool,
 }
 
 /// The costs of the parts of a transaction, in work units.
@@ -44,7 +111,7 @@ pub struct Costs {
     pub instruction: fn(&Instruction) -> u64,
 }
 
-static FIRST: Rules = Rules {
+const FIRST: Rules = Rules {
     version: 1,
     costs: Costs {
         transaction: super::TRANSACTION_WORK,
@@ -53,16 +120,64 @@ static FIRST: Rules = Rules {
         actor: 0,
         instruction: super::instruction_work,
     },
+    rights_table: false,
+    organisation_consent: false,
+    reopen_organisations: false,
+    protect_last_admin: false,
+    record_chain_admin_freezes: false,
+    chain_admins_thaw_holders: false,
+    holding_notes: false,
+    reclaim_data_of_closed_accounts: false,
+    store_long_values_separately: false,
+    charge_for_account_keys: false,
+    new_accounts_start_without_quota: false,
+    recheck_sponsor: false,
+    recheck_actor_before_each_step: false,
+    blame_unauthorised_step: false,
+    block_work_fits_timeout: false,
+    key_names: false,
+    contracts: false,
+    count_debits_by_others: false,
+    parameter_bounds: false,
+    approvals_apply_once: false,
+    system_contracts: false,
+    adopt_wallets: false,
+    charge_for_code: false,
 };
 
-static SECOND: Rules = Rules {
+const SECOND: Rules = Rules {
     version: 2,
     costs: Costs { transaction: 5, witness: 15, kib: 1, actor: 7, instruction: second_instruction_work },
+    rights_table: true,
+    organisation_consent: true,
+    reopen_organisations: true,
+    protect_last_admin: true,
+    record_chain_admin_freezes: true,
+    chain_admins_thaw_holders: true,
+    holding_notes: true,
+    reclaim_data_of_closed_accounts: true,
+    store_long_values_separately: true,
+    charge_for_account_keys: true,
+    new_accounts_start_without_quota: true,
+    recheck_sponsor: true,
+    recheck_actor_before_each_step: true,
+    blame_unauthorised_step: true,
+    block_work_fits_timeout: true,
+    ..FIRST
 };
 
-static THIRD: Rules = Rules { version: 3, costs: Costs { ..SECOND.costs } };
+const THIRD: Rules = Rules {
+    version: 3,
+    key_names: true,
+    contracts: true,
+    count_debits_by_others: true,
+    parameter_bounds: true,
+    approvals_apply_once: true,
+    ..SECOND
+};
 
-static FOURTH: Rules = Rules { version: 4, costs: Costs { ..SECOND.costs } };
+const FOURTH: Rules =
+    Rules { version: 4, system_contracts: true, adopt_wallets: true, charge_for_code: true, ..THIRD };
 
 // The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
 const _: () = assert!(
@@ -101,7 +216,8 @@ pub fn check_parameters(rules: u16, parameters: &Parameters) -> Result<(), Param
     parameters.check()?;
     let value = parameters.block_work_max;
     let in_time = WORK_PER_MS * u64::from(parameters.timeout_max_ms);
-    if !Switches::of(rules).block_work_fits_timeout || value <= in_time.max(TRANSACTION_WORK_MAX) {
+    let is_exempt = Rules::of(rules).is_some_and(|rules| !rules.block_work_fits_timeout);
+    if is_exempt || value <= in_time.max(TRANSACTION_WORK_MAX) {
         return Ok(());
     }
     Err(ParameterError { name: "block_work_max", value, allowed: "16000 to (250 times timeout_max_ms)" })
@@ -137,11 +253,6 @@ impl Rules {
         Self::of(version).ok_or(StateError::Rules(version))
     }
 
-    /// Returns the behaviour that this protocol version turns on.
-    pub(super) const fn switches(&self) -> &'static Switches {
-        Switches::of(self.version)
-    }
-
     /// Returns the maximum size of an encoded transaction under this version, in bytes.
     #[must_use]
     pub const fn transaction_bytes_max(&self) -> usize {
@@ -154,9 +265,7 @@ impl Rules {
     pub fn needs_contracts(&self, transaction: &Transaction) -> bool {
         use crate::contracts::{REGISTRY, SERVICE};
         transaction.body().instructions.iter().any(|step| match step.instruction {
-            Instruction::CallContract { address: REGISTRY | SERVICE, .. } => {
-                !self.switches().system_contracts
-            }
+            Instruction::CallContract { address: REGISTRY | SERVICE, .. } => !self.system_contracts,
             _ => step.instruction.gas_limit().is_some(),
         })
     }

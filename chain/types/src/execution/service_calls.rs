@@ -86,7 +86,7 @@ pub fn check_operations<R: StateReader>(
     for step in body.instructions.iter() {
         let call = call_of(Address::default(), &step.instruction);
         let Some(call) = call.filter(|call| call.to == Some(SERVICE)) else { continue };
-        if !rules.switches().system_contracts {
+        if !rules.system_contracts {
             // Nodes of earlier releases must accept the same calls, or they would suspect each other as primaries.
             let needed = intrinsic_gas(call.input, false, &call.access_list);
             if call.gas < needed {

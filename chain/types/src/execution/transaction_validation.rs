@@ -4,7 +4,6 @@ use super::invalid_transaction::InvalidTransaction;
 use super::pending_state::Draft;
 use super::protocol_versions::Rules;
 use super::quota::Limits;
-use super::switches::Switches;
 use super::wallets::with_effective_keys;
 use crate::ids::{AccountId, ChainId, Height, Nonce, OrganisationId, PublicKey, TimestampMs};
 use crate::instruction::Instruction;
@@ -183,7 +182,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
             return Err(InvalidTransaction::NotYet { rules: rules.version });
         }
         {
-            if rules.switches().key_names && transaction.has_misnamed_witness() {
+            if rules.key_names && transaction.has_misnamed_witness() {
                 return Err(InvalidTransaction::Unauthorised(body.account));
             }
             self.gas.check(self.state, rules, self.parameters, transaction)?;
@@ -198,12 +197,12 @@ impl<'a, R: StateReader> Admission<'a, R> {
     /// Returns an account's position in `accounts`, and loads it on first use. Fails if the account
     /// cannot send transactions.
     fn place(&mut self, id: AccountId) -> Result<usize, InvalidTransaction> {
-        let switches = self.rules()?.switches();
+        let rules = self.rules()?;
         let vacant = match self.places.entry(id) {
             Entry::Occupied(place) => return Ok(*place.get()),
             Entry::Vacant(vacant) => vacant,
         };
-        let (account, organisation) = active(self.state, switches, id)?;
+        let (account, organisation) = active(self.state, rules, id)?;
         if let Some((id, organisation)) = account.organisation.zip(organisation) {
             self.organisations.entry(id).or_insert(organisation);
         }
@@ -228,16 +227,16 @@ impl<'a, R: StateReader> Admission<'a, R> {
     /// organisation. From protocol version 2, an account that is being registered or assigned to an
     /// organisation can do so.
     fn is_asked(&self, transaction: &Transaction, key: PublicKey) -> bool {
-        let Some(switches) = self.rules.map(Rules::switches) else { return false };
+        let Some(rules) = self.rules else { return false };
         let asked = |instruction: &Instruction| match instruction {
             Instruction::RegisterAccount { account, .. } => account.0 == key.0,
             Instruction::SetAccountOrganisation { account, .. } => {
                 let found = self.state.account_entry(*account).ok().flatten();
-                found.is_some_and(|found| with_effective_keys(switches, *account, found).acts(*account, key))
+                found.is_some_and(|found| with_effective_keys(rules, *account, found).acts(*account, key))
             }
             _ => false,
         };
-        switches.organisation_consent
+        rules.organisation_consent
             && transaction.body().instructions.iter().any(|step| asked(&step.instruction))
     }
 
@@ -258,7 +257,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
 /// returned without its organisation (V7).
 fn active<R: StateReader>(
     state: &R,
-    switches: &Switches,
+    rules: &Rules,
     id: AccountId,
 ) -> Result<(Account, Option<Organisation>), InvalidTransaction> {
     let mut account = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
@@ -268,7 +267,7 @@ fn active<R: StateReader>(
     if !account.roles.transact() {
         return Err(InvalidTransaction::NoRole(id));
     }
-    if switches.system_contracts && account.organisation.is_some() && is_independent(state, id, &account)? {
+    if rules.system_contracts && account.organisation.is_some() && is_independent(state, id, &account)? {
         account.organisation = None;
     }
     let organisation = match account.organisation {
@@ -278,7 +277,7 @@ fn active<R: StateReader>(
         },
         None => None,
     };
-    Ok((with_effective_keys(switches, id, account), organisation))
+    Ok((with_effective_keys(rules, id, account), organisation))
 }
 
 /// Checks that the signers authorise every involved account, starting with the sender. Each signer
@@ -306,7 +305,7 @@ pub(super) fn may_still_act<R: StateReader>(
     transaction: &Transaction,
     id: AccountId,
 ) -> Result<bool, StateError> {
-    match active(draft, draft.rules.switches(), id) {
+    match active(draft, draft.rules, id) {
         Ok((account, _)) => Ok(account.authorises(id, transaction.signers())),
         Err(InvalidTransaction::State(error)) => Err(error),
         Err(_) => Ok(false),
@@ -315,7 +314,7 @@ pub(super) fn may_still_act<R: StateReader>(
 
 /// Returns whether an account's status, roles and organisation permit it to send transactions.
 pub(super) fn is_active<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
-    match active(draft, draft.rules.switches(), id) {
+    match active(draft, draft.rules, id) {
         Ok(_) => Ok(true),
         Err(InvalidTransaction::State(error)) => Err(error),
         Err(_) => Ok(false),

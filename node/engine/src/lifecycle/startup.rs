@@ -220,7 +220,7 @@ fn wait_for_signer(
     let mut told = String::new();
     loop {
         host.check_running()?;
-        let why = match RemoteSigner::connect_with_ticket(link, chain, ticket.cloned()) {
+        let why = match RemoteSigner::connect(link, chain, ticket.cloned()) {
             Err(error @ SignerError::Unavailable { .. }) => error.to_string(),
             done => return Ok(done?),
         };

@@ -5,7 +5,7 @@ use crate::network::wire_format::Request;
 use crate::runtime::cpu_throttle::Rest;
 use bytes::Bytes;
 use quorate_config::NodeConfig;
-use quorate_ledger::transfer::{Ask, Need, Offer, Transfer, choose_among};
+use quorate_ledger::transfer::{Ask, Need, Offer, Transfer, choose};
 use quorate_ledger::{LedgerError, Shelf};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{decode, encode};
@@ -58,7 +58,7 @@ impl Witnesses {
 
     /// Returns the offered state snapshots that suit the reason why this node needs one, the best first.
     pub(crate) fn choices(&self, shelf: &Shelf, need: Need, offers: &Offers) -> Vec<Choice> {
-        choose_among(shelf, need, offers, self.enough, |peer| self.peers.contains(peer))
+        choose(shelf, need, offers, self.enough, |peer| self.peers.contains(peer))
     }
 
     /// Checks whether an honest peer is among the sources of a snapshot.
@@ -274,7 +274,7 @@ impl Sources {
                     is_unwanted = !is_wanted(Some(header));
                     !is_unwanted
                 };
-                return Ok(match transfer.finish_if(Instant::now(), pace, confirm)? {
+                return Ok(match transfer.finish(Instant::now(), pace, confirm)? {
                     Ok(()) => Outcome::Done,
                     Err(_) if is_unwanted => Outcome::Unwanted,
                     Err(why) => Outcome::Failed(why),

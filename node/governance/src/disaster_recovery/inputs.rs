@@ -123,21 +123,11 @@ pub struct OldChain {
 impl OldChain {
     /// Opens or creates the ledger in a node's directory. Then it verifies, executes and commits the
     /// certified blocks that the ledger lacks, from the files that members have brought to the disaster
-    /// recovery (`remains`).
+    /// recovery (`remains`), and passes a message about each import to `report`.
     ///
     /// # Errors
     /// Fails if the node is running, or if blocks belong to another chain.
     pub fn open(
-        home: &Path,
-        remains: &Inputs,
-        progress: &mut dyn Progress,
-        output: Output,
-    ) -> Result<Self, GovernanceError> {
-        Self::open_reporting(home, remains, progress, &|text| output.progress(text))
-    }
-
-    /// Opens the ledger as [`Self::open`] does, but passes the message about each import to `report` instead of printing it.
-    pub fn open_reporting(
         home: &Path,
         remains: &Inputs,
         progress: &mut dyn Progress,

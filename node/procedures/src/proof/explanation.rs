@@ -12,13 +12,12 @@ use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::account_names::{AccountName, AccountNameView};
 use quorate_rpc_client::types::block::{TransactionAnswer, Tx};
 use quorate_rpc_client::types::contracts::{
-    ContractCode, ContractCodeView, ContractStorage, ContractStorageView,
+    ContractCodeView, ContractStorage, ContractStorageView, FullContractCode,
 };
 use quorate_rpc_client::types::folder::FileView;
 use quorate_rpc_client::types::private::{Disclosed, DisclosedField, DisclosedRecord, RecordView};
 use quorate_rpc_client::types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_rpc_client::{SavedProof, Verified};
-use quorate_types::contracts::CODE_SETTING_BYTES_MAX;
 use quorate_types::{Address, TimestampMs, Word};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -71,7 +70,7 @@ pub fn explain_contract(
             }
             Ok(Some(slots))
         }
-        ContractCode::METHOD => explain_code(proven).map(Some),
+        FullContractCode::METHOD => explain_code(proven).map(Some),
         Tx::METHOD if !abi_files.is_empty() => {
             let answer: TransactionAnswer = view(proven)?;
             let (text, logs) = logs(&answer.committed.receipt, &abis(abi_files)?);
@@ -126,7 +125,7 @@ pub(crate) fn layout_of(address: Address, given: Option<&Layout>) -> Result<Layo
 
 /// Explains the result of the API method `contract_code` in a verified proof.
 pub(crate) fn explain_code(result: &Value) -> Result<Explanation, Error> {
-    let code: ContractCodeView<CODE_SETTING_BYTES_MAX> = view(result)?;
+    let code: ContractCodeView = view(result)?;
     let mut rows = contract_rows(code.address, code.code_hash);
     rows.push(("code", format!("{} bytes, which --json prints", code.code.len())));
     Ok(Explanation { text: table(&rows), fields: Vec::new() })

@@ -81,7 +81,7 @@ fn check_keys_belong_here(home: &Path, chain: ChainId, seat: &Validator) -> Resu
     let has_copy = keys.iter().any(|keys| keys.consensus().public() == seat.consensus && !keys.is_lost());
     let is_running_without = (has_copy || HotKeys::network_keys(home)?.is_empty())
         && quorate_ledger::tools::is_in_use(&home.join("data"), chain);
-    if (is_configured || is_running_without) && !keys.iter().any(VoteJournal::is_open_in) {
+    if (is_configured || is_running_without) && !keys.iter().any(VoteJournal::is_open) {
         return reject(format!(
             "{} is the directory of a node that uses a remote signer. Run this command on the signer's \
              machine, with the signer's directory as --home. To stop using the signer, stop the node and \
@@ -154,14 +154,14 @@ pub fn renew(
     let before = HotKeyFiles::found(home)?;
     let is_old = |keys: &HotKeyFiles| keys.consensus().public() == old.consensus;
     // A node that is running with the old keys in this directory switches to the new ones by itself.
-    let in_use = before.iter().find(|keys| is_old(keys) && VoteJournal::is_open_in(keys));
+    let in_use = before.iter().find(|keys| is_old(keys) && VoteJournal::is_open(keys));
     let is_in_place = in_use.is_some();
     // These keys will never vote, because their vote log is lost or damaged, or they come from earlier attempts
     // that this one invalidates (R53). A key that can still vote is left for the node to erase, because the node
     // has verified the chain.
     let is_useless = |keys: &&HotKeyFiles| {
         keys.is_lost()
-            || !is_old(keys) && !VoteJournal::was_taken_up_in(keys)
+            || !is_old(keys) && !VoteJournal::was_taken_up(keys)
             || !is_in_place && VoteJournal::is_damaged(keys)
     };
     let useless: Vec<_> = before.iter().filter(is_useless).collect();

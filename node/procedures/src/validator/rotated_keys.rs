@@ -26,7 +26,7 @@ pub(super) fn place_for(
         check_unused(chain, path)?;
     }
     let is_held_here =
-        |keys: &HotKeyFiles| keys.consensus().key_file().is_some() && VoteJournal::is_open_in(keys);
+        |keys: &HotKeyFiles| keys.consensus().key_file().is_some() && VoteJournal::is_open(keys);
     if place != KeyPlace::File
         && HotKeyFiles::found(home)?.iter().any(is_held_here)
         && quorate_ledger::tools::is_in_use(&home.join("data"), chain.id)
@@ -92,7 +92,7 @@ pub(super) fn erasure(home: &Path, old: &HotKeyFiles, pin: &SecretSource) -> Opt
     let is_there = || old.path(KeyKind::Consensus).try_exists().unwrap_or(true);
     let erased = if !is_there() {
         finish_erasing(home, pin)
-    } else if NodeTicket::is_required(home) && !VoteJournal::is_open_in(old) {
+    } else if NodeTicket::is_required(home) && !VoteJournal::is_open(old) {
         // A supervised signer erases nothing at its node's request.
         erase_hot_keys(old, pin)
     } else {

@@ -27,7 +27,7 @@ pub struct Sealed {
 /// `out`. Keys that Quorate has generated in a PKCS#11 token are destroyed there.
 pub fn seal(home: &Path, keys: &Path, out: &Path) -> Result<Sealed, Error> {
     let _owners = [home.join("data"), keys.join("data"), keys.join("keys")].map(OwnerGuard::new);
-    let old = OldChain::open_reporting(home, &Inputs::default(), &mut |_, _, _| Continue(()), &|_| ())?;
+    let old = OldChain::open(home, &Inputs::default(), &mut |_, _, _| Continue(()), &|_| ())?;
     let chain = old.genesis.chain_id();
     if !kept_seal(keys, chain)?.is_some_and(|seal| holds(out, &seal)) {
         check_out(out, |_| false)?;

@@ -118,8 +118,8 @@ pub(crate) fn run(command: LedgerCommand, output: Output) -> Result<(), CliError
         LedgerCommand::Export(args) => export(&args, output),
         LedgerCommand::Import(args) => import(&args, output),
         LedgerCommand::Stats(args) => {
-            let (counted, journal, shelf) = StoppedLedger::new(&args.home)?.stats(user)?;
-            reports::stats(&counted, &journal, &shelf, output)
+            let (counted, shelf) = StoppedLedger::new(&args.home)?.stats(user)?;
+            reports::stats(&counted, &shelf, output)
         }
     }
 }

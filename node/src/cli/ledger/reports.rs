@@ -2,9 +2,7 @@
 
 use crate::cli::progress::bytes;
 use crate::error::CliError;
-use quorate_ledger::tools::{
-    Damage, Findings, JournalStats, KindStats, Part, Remedy, StateVerdict, Stats, Verified,
-};
+use quorate_ledger::tools::{Damage, Findings, KindStats, Part, Remedy, StateVerdict, Stats, Verified};
 use quorate_ledger::{BaseId, Shelf};
 use quorate_platform::output::{Output, table};
 use quorate_types::Height;
@@ -113,17 +111,12 @@ fn verify_json(verified: &Verified) -> Value {
     })
 }
 
-pub(super) fn stats(
-    counted: &Stats,
-    journal: &JournalStats,
-    shelf: &Shelf,
-    output: Output,
-) -> Result<(), CliError> {
+pub(super) fn stats(counted: &Stats, shelf: &Shelf, output: Output) -> Result<(), CliError> {
     let bases: Vec<_> = shelf.status().bases.into_iter().map(|(id, _)| id).collect();
-    let mut json = stats_json(counted, journal);
+    let mut json = stats_json(counted);
     json["first_block"] = json!(shelf.first());
     json["bases"] = bases.iter().map(|id| json!({ "height": id.height, "bytes": id.bytes })).collect();
-    output.answer(&stats_text(counted, journal, shelf.first(), &bases), &json)?;
+    output.answer(&stats_text(counted, shelf.first(), &bases), &json)?;
     if counted.damaged > 0 {
         return Err(CliError::LedgerDamaged(format!(
             "{} damaged records could not be read and are not counted. Run `quorate ledger verify` to list \
@@ -134,7 +127,7 @@ pub(super) fn stats(
     Ok(())
 }
 
-fn stats_text(stats: &Stats, journal: &JournalStats, first: Height, bases: &[BaseId]) -> String {
+fn stats_text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
     let time = |time: Option<_>| time.map_or_else(|| "none".to_owned(), |time| format!("{time} ms"));
     let each = |bytes: Option<u64>| bytes.map_or_else(|| "none".to_owned(), |bytes| format!("{bytes} bytes"));
     let checkpoint = stats.checkpoint.map_or_else(|| "none".to_owned(), |height| height.to_string());
@@ -146,9 +139,9 @@ fn stats_text(stats: &Stats, journal: &JournalStats, first: Height, bases: &[Bas
         ("first block", time(stats.first_ms)),
         ("last block", time(stats.last_ms)),
         ("store synced to", checkpoint),
-        ("journal", format!("{} in {} segments", bytes(stats.journal_bytes), stats.segments)),
-        ("  compressed", compression(journal)),
-        ("  transactions", bytes(journal.transaction_bytes)),
+        ("journal", format!("{} in {} segments", bytes(stats.journal.disk_bytes), stats.segments)),
+        ("  compressed", compression(stats)),
+        ("  transactions", bytes(stats.transaction_bytes)),
         ("  bodies", bytes(stats.body_bytes)),
         ("  commits", bytes(stats.commit_bytes)),
         ("store", bytes(stats.store_bytes)),
@@ -169,10 +162,10 @@ fn stats_text(stats: &Stats, journal: &JournalStats, first: Height, bases: &[Bas
 
 /// Describes the compressed segments of the block journal, and their size in relation to the transactions in
 /// them.
-fn compression(journal: &JournalStats) -> String {
-    let size = &journal.size;
+fn compression(stats: &Stats) -> String {
+    let size = &stats.journal;
     let segments = format!("{} in {} segments", bytes(size.compressed_bytes), size.compressed_segments);
-    match journal.compressed_transaction_bytes {
+    match stats.compressed_transaction_bytes {
         0 => segments,
         signed => format!(
             "{segments}, {:.2} times their transactions",
@@ -181,7 +174,7 @@ fn compression(journal: &JournalStats) -> String {
     }
 }
 
-fn stats_json(stats: &Stats, journal: &JournalStats) -> Value {
+fn stats_json(stats: &Stats) -> Value {
     let sums = |kinds: &BTreeMap<String, KindStats>| {
         let sum = |sum: &KindStats| json!({ "entries": sum.entries, "bytes": sum.bytes });
         kinds.iter().map(|(kind, of)| (kind.clone(), sum(of))).collect::<serde_json::Map<_, _>>()
@@ -190,11 +183,11 @@ fn stats_json(stats: &Stats, journal: &JournalStats) -> Value {
         "height": stats.height, "epoch": stats.epoch, "transactions": stats.transactions,
         "failed_transactions": stats.failed, "first_block_ms": stats.first_ms, "last_block_ms": stats.last_ms,
         "checkpoint_height": stats.checkpoint, "journal_segments": stats.segments,
-        "journal_bytes": stats.journal_bytes, "body_bytes": stats.body_bytes,
-        "journal_uncompressed_bytes": journal.size.uncompressed_bytes,
-        "compressed_segments": journal.size.compressed_segments, "compressed_bytes": journal.size.compressed_bytes,
-        "transaction_bytes": journal.transaction_bytes,
-        "compressed_transaction_bytes": journal.compressed_transaction_bytes,
+        "journal_bytes": stats.journal.disk_bytes, "body_bytes": stats.body_bytes,
+        "journal_uncompressed_bytes": stats.journal.uncompressed_bytes,
+        "compressed_segments": stats.journal.compressed_segments, "compressed_bytes": stats.journal.compressed_bytes,
+        "transaction_bytes": stats.transaction_bytes,
+        "compressed_transaction_bytes": stats.compressed_transaction_bytes,
         "commit_bytes": stats.commit_bytes, "store_bytes": stats.store_bytes,
         "store_live_bytes": stats.store_live_bytes(),
         "bytes_per_transaction": stats.bytes_per_transaction(),

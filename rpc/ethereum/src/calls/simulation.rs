@@ -117,7 +117,7 @@ impl<'a> Simulation<'a> {
         &self,
         opcodes: Option<OpcodeOptions>,
     ) -> Result<(Vec<Frame>, OpcodeLog, Option<String>)> {
-        let traced = self.evm.trace_call_with(&self.state, &self.environment, &self.call, opcodes);
+        let traced = self.evm.trace_call(&self.state, &self.environment, &self.call, opcodes);
         let (run, frames, log) = self.in_time(traced)?;
         let failure = match run.result {
             RunResult::Reverted(_) | RunResult::Halted(_) => None,

@@ -2,7 +2,7 @@
 
 use crate::error::{Error, Result};
 use quorate_evm as evm;
-use quorate_rpc_types::traces::{Frame, FrameBytes, FrameKind, FrameLog};
+use quorate_rpc_types::traces::{Frame, FrameBytes, FrameLog};
 
 /// Converts the call frames of one transaction step (instruction), and drops the logs that a failure has
 /// undone. `is_undone` is set if the step's transaction failed.
@@ -13,7 +13,7 @@ pub(crate) fn convert(recorded: Vec<evm::Frame>, is_undone: bool) -> Result<Vec<
         failed.take_if(|depth| *depth >= recorded.depth);
         failed = failed.or(recorded.error.as_ref().map(|_| recorded.depth));
         let mut frame = Frame::default();
-        (frame.depth, frame.kind) = (recorded.depth as u32, kind(recorded.kind)?);
+        (frame.depth, frame.kind) = (recorded.depth as u32, recorded.kind);
         (frame.from, frame.to, frame.value) = (recorded.from, recorded.to, recorded.value);
         (frame.gas, frame.gas_used, frame.error) = (recorded.gas, recorded.gas_used, recorded.error);
         frame.input = bytes(recorded.input)?;
@@ -32,17 +32,4 @@ pub(crate) fn convert(recorded: Vec<evm::Frame>, is_undone: bool) -> Result<Vec<
 
 fn bytes(data: Vec<u8>) -> Result<FrameBytes> {
     FrameBytes::new(data).map_err(|error| Error::internal(error.0))
-}
-
-fn kind(kind: evm::FrameKind) -> Result<FrameKind> {
-    Ok(match kind {
-        evm::FrameKind::Call => FrameKind::Call,
-        evm::FrameKind::StaticCall => FrameKind::StaticCall,
-        evm::FrameKind::DelegateCall => FrameKind::DelegateCall,
-        evm::FrameKind::CallCode => FrameKind::CallCode,
-        evm::FrameKind::Create => FrameKind::Create,
-        evm::FrameKind::Create2 => FrameKind::Create2,
-        evm::FrameKind::SelfDestruct => FrameKind::SelfDestruct,
-        other => return Err(Error::internal(format_args!("the API has no frame for {}", other.name()))),
-    })
 }

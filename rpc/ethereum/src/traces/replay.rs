@@ -101,7 +101,7 @@ impl Replayer {
         let height = block.block.header.height;
         let traces = self.chain.with_state(BlockId::Number(head.number_of(height.previous())), |parent| {
             let state = Overlay::new(parent.state, deadline);
-            let traces = self.evm.trace_block_with(&state, &block.block, positions.clone(), opcodes);
+            let traces = self.evm.trace_block(&state, &block.block, positions.clone(), opcodes);
             traces.or_else(|error| deadline.check().and_then(|()| Err(error.into())))
         })?;
         if !traces.iter().map(|trace| &trace.receipt).eq(&block.receipts[positions]) {

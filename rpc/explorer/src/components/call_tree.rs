@@ -4,7 +4,8 @@ use crate::components::decoded::{self, address, first_bytes};
 use crate::components::formatting::count;
 use crate::components::labels::Labels;
 use maud::{Markup, html};
-use quorate_rpc_types::traces::{Frame, FrameKind, TraceView};
+use quorate_rpc_types::traces::{Frame, TraceView};
+use quorate_types::contracts::FrameKind;
 use quorate_types::{Amount, AssetId};
 
 /// The maximum number of calls that a page shows of one transaction.

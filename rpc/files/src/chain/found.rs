@@ -26,26 +26,12 @@ pub struct Writers {
 
 impl Writers {
     /// Creates a shared folder for these writers and returns its address. The account of `founder` registers
-    /// it.
+    /// it. All files must be encrypted for the `age` recipients, unless their list is empty.
     ///
     /// # Errors
-    /// Fails if the founder may not register the account, if the keys or the threshold are invalid, or if no
+    /// Fails if the founder may not register the account, if a key, a recipient or the threshold is invalid, or if no
     /// node responds in time.
     pub fn found(
-        &self,
-        founder: &SecretKey,
-        nodes: Vec<Node>,
-        trusted: LightClient,
-        patience: Duration,
-    ) -> Result<AccountId> {
-        self.found_encrypted(&[], founder, nodes, trusted, patience)
-    }
-
-    /// Like [`Self::found`], but all files must be encrypted for these `age` recipients, unless the list is empty.
-    ///
-    /// # Errors
-    /// As for [`Self::found`], or if `age` rejects a recipient.
-    pub fn found_encrypted(
         &self,
         recipients: &[String],
         founder: &SecretKey,

@@ -8,7 +8,7 @@ use crate::tasks::{Outcome, argument};
 use crate::trust::proof_file;
 use quorate_sdk::abi::storage::{Layout, Variable, known_slots};
 use quorate_sdk::api::block::Tx;
-use quorate_sdk::api::contracts::{ContractCode, ContractStorage};
+use quorate_sdk::api::contracts::{ContractStorage, FullContractCode};
 use quorate_sdk::api::{At, Call, SavedProof};
 use quorate_sdk::types::Address;
 use quorate_sdk::types::receipt::Event;
@@ -111,7 +111,8 @@ pub(crate) fn verify_variable(arguments: &Value) -> Outcome {
 
 pub(crate) fn verify_code(arguments: &Value) -> Outcome {
     let address: Address = argument(arguments, "contract")?;
-    let Verified { value, height, timestamp_ms } = verified(arguments, ContractCode::METHOD, Some(address))?;
+    let Verified { value, height, timestamp_ms } =
+        verified(arguments, FullContractCode::METHOD, Some(address))?;
     Ok(json!({
         "address": address.checksummed(),
         "code": { "#bytes": hex::encode_prefixed(crate::tasks::bytes(&value, "code")?) },

@@ -166,7 +166,7 @@ fn an_independent_account_adds_only_its_storage_to_the_organisation() {
     // The block is not committed, because `check_state` rejects an organisation above its quota.
     let block = world.block(vec![world.transaction(CLIENT, link(CAROL))]);
     assert_eq!(world.validate(&block), Ok(()));
-    assert_eq!(verdict(&world.executor.trace_block(&world, &block, 0..1).unwrap()[0].receipt), "ok");
+    assert_eq!(verdict(&world.executor.trace_block(&world, &block, 0..1, None).unwrap()[0].receipt), "ok");
 }
 
 #[test]

@@ -173,14 +173,14 @@ fn a_simulated_call_and_its_trace_agree_with_the_block() {
         let input = input_of(&step);
         let call = Call::new(party.address(), Some(REGISTRY), Word::ZERO, GAS_LIMIT, &input);
         let environment = world.environment();
-        let (run, frames) = world.executor.trace_call(&world, &environment, &call).unwrap();
+        let (run, frames, _) = world.executor.trace_call(&world, &environment, &call, None).unwrap();
         assert_eq!(world.executor.run(&world, &environment, &call).unwrap(), run);
         assert_eq!(
             world.executor.run_with_accesses(&world, &environment, &call).unwrap(),
             (run.clone(), Vec::new())
         );
         let block = world.block(vec![world.transaction(party, step.clone())]);
-        let trace = world.executor.trace_block(&world, &block, 0..1).unwrap().remove(0);
+        let trace = world.executor.trace_block(&world, &block, 0..1, None).unwrap().remove(0);
         let receipt = world.act(party, step);
         assert_eq!(trace.receipt, receipt);
         assert_eq!(trace.steps.concat(), frames);
@@ -202,7 +202,7 @@ fn a_trace_keeps_the_order_of_registry_and_evm_steps() {
     let bond = world.issue("BOND", ALL_RULES);
     let steps = vec![bond.allow(BOB, 1), bond.control(PAUSE), idle(), bond.pause(true)];
     let block = world.block(vec![world.transaction(ALICE, admit(Wallet(30))), world.native(ISSUER, steps)]);
-    let trace = world.executor.trace_block(&world, &block, 1..2).unwrap().remove(0);
+    let trace = world.executor.trace_block(&world, &block, 1..2, None).unwrap().remove(0);
     assert_eq!(verdict(&trace.receipt), "ok");
     let callees: Vec<_> = trace.steps.iter().map(|frames| frames[0].to.unwrap()).collect();
     assert_eq!(callees, [bond.address, REGISTRY, bond.address]);
