@@ -133,29 +133,15 @@ pub mod rota;
 pub mod seal;
 pub mod service;
 mod time;
-mod vote_log;
+pub mod vote_log;
 
 pub use evidence::{Evidence, EvidenceKind};
 pub use message::{EpochContext, Message, Outgoing, SealedBlock, Unsigned, Verified};
-pub use record::{DurableState, PersistId, Record};
 #[cfg(debug_assertions)]
 pub use replica::Mistake;
 pub use replica::{
     CommittedTip, Config, Effect, Halt, InFlight, Input, Lost, OVERDUE_TIMEOUTS, OldEpoch, Peer, Pending,
-    Phase, Replica, Tip,
+    Phase, Replica,
 };
 pub use time::{Now, Time};
-
-pub mod record {
-    //! The vote log, which prevents a validator from double signing after a crash.
-    //!
-    //! Before a replica sends a vote, it emits a [`Record`] in an [`Effect::Persist`](crate::Effect::Persist), and
-    //! waits until the driver confirms that the record is durable. To restart, the driver reads the records in their
-    //! original order, applies each to a default [`DurableState`] with [`DurableState::apply`], and passes the result
-    //! to [`Replica::start`](crate::Replica::start).
-    //!
-    //! To compact the log, call [`DurableState::forget`], append the state as a [`Record::Snapshot`], and delete the
-    //! earlier records once the snapshot is durable. Each consensus key has its own vote log (R9–R14, R47).
-
-    pub use crate::vote_log::*;
-}
+pub use vote_log::{DurableState, PersistId, Record};

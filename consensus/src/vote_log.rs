@@ -1,6 +1,12 @@
 //! The vote log, which prevents a validator from double signing after a crash.
 //!
-//! This module is public as `record`, which is its released name.
+//! Before a replica sends a vote, it emits a [`Record`] in an [`Effect::Persist`](crate::Effect::Persist), and
+//! waits until the driver confirms that the record is durable. To restart, the driver reads the records in their
+//! original order, applies each to a default [`DurableState`] with [`DurableState::apply`], and passes the result
+//! to [`Replica::start`](crate::Replica::start).
+//!
+//! To compact the log, call [`DurableState::forget`], append the state as a [`Record::Snapshot`], and delete the
+//! earlier records once the snapshot is durable. Each consensus key has its own vote log (R9–R14, R47).
 
 use crate::message::{NewView, ViewChangeClaims};
 use borsh::{BorshDeserialize, BorshSerialize};

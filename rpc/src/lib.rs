@@ -97,26 +97,17 @@ mod websocket;
 pub use api_monitor::ApiMonitor;
 pub use config::{DemoAccount, ServerConfig};
 pub use diagnosis::{Diagnosis, NotVoting};
-#[deprecated = "it is called `Fate`"]
-#[doc(hidden)]
-pub use errors::Fate as Known;
 pub use errors::{ApiError, ErrorKind, Fate, error_table};
 pub use handlers::bulk::{
     BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
 };
 pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
-#[doc(hidden)]
-pub use listener::Listener;
-pub use listener::ServeError;
+pub use listener::{Listener, ServeError};
 pub use live_tokens::LiveTokens;
-pub use mempool_access::MempoolContent;
-pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
+pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer, MempoolContent};
 pub use openapi::{call_table, openapi_document};
 pub use previous_chain::Before;
 pub use private_access::{Collections, PrivateAccess, PrivateRight};
-pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
-pub use quorate_rpc_types::submit::EvidenceView;
-pub use quorate_types::rejection::Rejection;
 pub use rest_transport::typed_parameter;
 pub use rights::{AccountLimit, Rights, RightsError};
 pub use server::Server;
@@ -126,8 +117,5 @@ pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
 pub use trace_source::TraceSource;
 pub use vault_access::{VaultAccess, VaultAnswer};
-#[deprecated = "it is called `Presence`"]
-#[doc(hidden)]
-pub use view::Presence as Heard;
 pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Submission};
 pub use websocket::SUBSCRIPTIONS_PER_CONNECTION_MAX;

@@ -71,7 +71,7 @@ mod snapshots_and_pruning;
 #[doc(hidden)]
 pub mod sorted_runs;
 mod state_and_index_updates;
-mod state_sync;
+pub mod state_sync;
 mod store;
 mod tail;
 #[cfg(test)]
@@ -92,8 +92,7 @@ pub use journal_repair::{JournalRepair, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;
-pub use quorate_types::genesis::{GenesisState, NATIVE_SYMBOL};
-pub use quorate_types::receipt::accounts_of;
+pub use quorate_types::genesis::GenesisState;
 pub use reader::{
     AccountRecord, BlockCache, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, MerklePaths,
     Reader, Recorded, StateAt, StateProof, StoreUsage, TransactionRecord,
@@ -110,29 +109,6 @@ pub use store::{
 pub use thread_limit::check_threads;
 pub use tip::Tip;
 pub use workers::Workers;
-/// The former name of [`ExecutedBlock`].
-pub use writer::ExecutedBlock as Executed;
 pub use writer::{
     BODIES_MAX, BlockState, ExecutedBlock, JournalSync, Ledger, OVERLAYS_MAX, OpenReport, Opened,
 };
-
-pub mod transfer {
-    //! Downloads a state snapshot from peers, for a node that is far behind or whose own snapshot is damaged.
-    //! The module does no network I/O, and the caller passes in the time.
-    //!
-    //! ```text
-    //!  offers ─► choice ─► proof from one peer ─────────────────────► ranges from all peers ─► catalog
-    //!                      (epoch ends, manifest, headers from the trusted epoch, table)
-    //! ```
-    //!
-    //! | file | content |
-    //! | --- | --- |
-    //! | `messages.rs` | the requests, and how a peer answers them |
-    //! | `snapshot_selection.rs` | chooses among the snapshots that peers offer |
-    //! | `journal_end.rs` | finds the last block of a ledger that cannot be opened |
-    //! | `snapshot_verification.rs` | verifies a snapshot's table, starting from the genesis document (R57) |
-    //! | `chunk_writer.rs` | writes the received ranges into the snapshot file |
-    //! | `chunk_scheduler.rs` | [`Transfer`]: assigns requests to peers |
-
-    pub use crate::state_sync::*;
-}

@@ -1,6 +1,6 @@
 //! Governance proposals and their approvals.
 //!
-//! This module is public as `decision`, which is its released name.
+//! This module is public as `decision`.
 
 // Protocol rules R52, R53.
 

@@ -2,7 +2,7 @@
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Outgoing, SealedBlock, Signed, Unsigned, Verified};
-use crate::record::{DurableState, PersistId, Record};
+use crate::vote_log::{DurableState, PersistId, Record};
 use quorate_types::certificate::CommitVote;
 use quorate_types::parameters::Parameters;
 use quorate_types::{

@@ -5,7 +5,7 @@ use super::effect::{Effect, OldEpoch, Peer};
 use super::epoch_state::EpochState;
 use super::view_state::ViewState;
 use crate::message::{EpochContext, SealedBlock};
-use crate::record::{DurableState, Record};
+use crate::vote_log::{DurableState, Record};
 use quorate_types::{Epoch, Height, PublicKey, ValidatorIndex, View};
 
 /// Maximum number of peers in other epochs that the replica tracks to rate-limit its responses (R30).

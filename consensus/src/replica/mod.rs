@@ -81,8 +81,8 @@ pub use term_limit::OVERDUE_TIMEOUTS;
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Verified};
-use crate::record::{DurableState, PersistId};
 use crate::time::Now;
+use crate::vote_log::{DurableState, PersistId};
 use epoch_state::EpochState;
 use quorate_types::block::PROTOCOL_VERSION;
 use quorate_types::parameters::Parameters;
@@ -190,9 +190,6 @@ pub struct CommittedTip {
     /// The commit certificate of the block or of a descendant. It is `None` at the start of an epoch.
     pub certificate: Option<CommitCertificate>,
 }
-
-/// An alias of [`CommittedTip`], kept for compatibility.
-pub use CommittedTip as Tip;
 
 /// The state of a replica with respect to view changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,7 +12,7 @@ use crate::message::{
     Anchor, AnchorKind, KeyCertificate, Message, NewView, NewViewContents, Outgoing, SealedBlock, Unsigned,
     ViewChange,
 };
-use crate::record::Record;
+use crate::vote_log::Record;
 use quorate_types::codec::List;
 use quorate_types::{CommitCertificate, View};
 use std::collections::BTreeSet;

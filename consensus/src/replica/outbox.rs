@@ -4,7 +4,7 @@
 use super::Replica;
 use super::effect::{Effect, Halt};
 use crate::message::{Ask, Message, NewView, Outgoing, Unsigned};
-use crate::record::{PersistId, Record, ViewChangeRecord};
+use crate::vote_log::{PersistId, Record, ViewChangeRecord};
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Height, View};
 use std::sync::Arc;

@@ -8,7 +8,7 @@ use super::votes::Counted;
 use super::{AHEAD_MAX, Replica};
 use crate::evidence::Evidence;
 use crate::message::{AnchorKind, Proposal, SealedBlock, Signed};
-use crate::record::Record;
+use crate::vote_log::Record;
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Height, PreparedCertificate, ResultHash, TimestampMs};
 use std::sync::Arc;

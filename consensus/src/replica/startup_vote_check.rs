@@ -7,7 +7,7 @@ use super::retransmission::Help;
 use crate::message::{
     Message, Newest, NewestSigned, Outgoing, Recall, Signed, Unsigned, ViewChange, ViewChangeClaims,
 };
-use crate::record::{DurableState, Record};
+use crate::vote_log::{DurableState, Record};
 use quorate_types::certificate::{CommitVote, PrepareVote, Signatures};
 use quorate_types::{CommitCertificate, Height, PreparedCertificate, TimestampMs, ValidatorIndex, View};
 use std::collections::{BTreeMap, BTreeSet};

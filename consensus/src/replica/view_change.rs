@@ -5,7 +5,7 @@ use super::outbox::Withheld;
 use super::{Phase, Replica};
 use crate::evidence::Evidence;
 use crate::message::{Anchor, Ask, AskCounter, Signed, Unsigned, ViewChange, ViewChangeClaims};
-use crate::record::{Record, ViewChangeRecord};
+use crate::vote_log::{Record, ViewChangeRecord};
 use quorate_types::{Height, View};
 use std::sync::Arc;
 

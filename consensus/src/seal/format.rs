@@ -3,7 +3,7 @@
 
 use super::error::SealError;
 use crate::message::{EpochContext, SealedBlock, Signed, ViewChange, ViewChangeClaims};
-use crate::record::DurableState;
+use crate::vote_log::DurableState;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::crypto::{Domain, SecretKey};

@@ -11,8 +11,8 @@ use super::wire::{
 };
 use super::{Error, Service, Storage};
 use crate::message::{Message, Outgoing, SealedBlock, Unsigned, Verified};
-use crate::record::{PersistId, Record};
 use crate::replica::{Effect, Input, OVERDUE_TIMEOUTS, Pending};
+use crate::vote_log::{PersistId, Record};
 use quorate_types::codec::{List, encode};
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{BlockHash, CertifiedHeader, CommitCertificate, Header, Nonce, merkle};

@@ -5,7 +5,7 @@ use crate::{
 };
 use crate::{bare_claims, hex, new_view, signed_claims};
 use quorate_consensus::message::{NewView, NewViewContents, Signed};
-use quorate_consensus::record::ViewChangeRecord;
+use quorate_consensus::vote_log::ViewChangeRecord;
 use quorate_consensus::{DurableState, EpochContext, Evidence, Message, Record, SealedBlock, Unsigned};
 use quorate_journal::{Disk, Journal, MemDisk, Options, Owner};
 use quorate_types::certificate::{CommitVote, PrepareVote, ValidatorSignature};

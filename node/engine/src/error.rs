@@ -4,8 +4,9 @@ use quorate_config::ConfigError;
 use quorate_governance::GovernanceError;
 use quorate_ledger::{LedgerError, StreamError};
 use quorate_platform::PlatformError;
-use quorate_rpc::{Rejection, ServeError};
+use quorate_rpc::ServeError;
 use quorate_signer::SignerError;
+use quorate_types::Rejection;
 
 /// A failure to start a node, the reason why it stopped, or a failed call on its handle.
 #[derive(Debug, thiserror::Error)]

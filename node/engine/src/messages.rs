@@ -10,10 +10,9 @@ use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
 use quorate_ledger::{BlockState, CommittedBlock, Ledger};
 use quorate_mempool::Backlog;
 use quorate_p2p::NetworkKey;
-use quorate_rpc::Rejection;
 use quorate_types::{
-    Block, BlockHash, CommitCertificate, Epoch, Header, Height, TimestampMs, Transaction, TransactionId,
-    ValidatorIndex, View,
+    Block, BlockHash, CommitCertificate, Epoch, Header, Height, Rejection, TimestampMs, Transaction,
+    TransactionId, ValidatorIndex, View,
 };
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -15,6 +15,5 @@ mod trusted_checkpoint;
 pub use chain_state::{ChainState, Rows, describe_quorum, validator_address, validator_names};
 pub use compatibility::can_decode;
 pub use error::GovernanceError;
-pub use quorate_rpc_client::types::proposals::differences;
 pub use quorum_check::Reachability;
 pub use trusted_checkpoint::check_trust;

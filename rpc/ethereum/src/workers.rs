@@ -3,7 +3,8 @@
 
 use crate::error::{Error, Result};
 use crate::metrics::PoolMetrics;
-use quorate_rpc::{ApiError, Rejection};
+use quorate_rpc::ApiError;
+use quorate_types::Rejection;
 use std::collections::VecDeque;
 use std::net::IpAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};

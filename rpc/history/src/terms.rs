@@ -8,10 +8,9 @@ use crate::error::Result;
 use crate::keys::{Position, Table, short_hash};
 use crate::store::{Batch, Store};
 use hashbrown::HashMap;
-use quorate_ledger::accounts_of;
 use quorate_rpc_types::idempotency::{IdempotencyKey, keyed_payments};
 use quorate_rpc_types::movements::TransactionRow;
-use quorate_types::receipt::{Event, Receipt};
+use quorate_types::receipt::{Event, Receipt, accounts_of};
 use quorate_types::{AccountId, AssetId, Digest, Transaction};
 use std::collections::VecDeque;
 

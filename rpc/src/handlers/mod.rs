@@ -241,7 +241,7 @@ impl Api {
             return Ok(());
         }
         let Ok(_waiting) = self.waiting.try_acquire() else {
-            return Err(crate::Rejection::Busy.into());
+            return Err(quorate_types::Rejection::Busy.into());
         };
         let deadline = Instant::now() + self.check_timeout;
         if let Ok(Err(_)) = timeout_at(deadline, committed.wait_for(|tip| *tip >= height)).await {

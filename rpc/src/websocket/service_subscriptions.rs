@@ -43,7 +43,7 @@ impl Session {
             return Err(ApiError::TooManySubscriptions(SERVICE_SUBSCRIPTIONS_MAX).object());
         }
         let place = Arc::clone(&self.door.json_rpc.api.subscriptions).try_acquire_owned();
-        let place = place.map_err(|_| ApiError::from(crate::Rejection::Busy).object())?;
+        let place = place.map_err(|_| ApiError::from(quorate_types::Rejection::Busy).object())?;
         let mut notifications = match self.door.json_rpc.api.limit.as_deref() {
             Some(limit) => service.subscribe_limited(limit, params)?,
             None => service.subscribe(params)?,

@@ -1,6 +1,6 @@
 //! Byzantine peers that serve false state snapshots.
 
-use quorate_ledger::transfer::{Ask, Offer};
+use quorate_ledger::state_sync::{Ask, Offer};
 use quorate_types::codec::{List, decode, encode};
 
 /// A peer that serves state snapshots, modelled as a function from a request to the encoded response, or to

@@ -2,7 +2,7 @@
 //! a time.
 
 use super::lies::Source;
-use quorate_ledger::transfer::{Ask, Need, Transfer, choose};
+use quorate_ledger::state_sync::{Ask, Need, Transfer, choose};
 use quorate_ledger::{LedgerError, Shelf};
 use quorate_types::codec::decode;
 use quorate_types::proof::Pin;

@@ -7,7 +7,7 @@ use super::machine::{BASES, Machine, rot};
 use super::sources::{go_on, transfer};
 use crate::sim::Random;
 use quorate_journal::{Disk, PowerLoss};
-use quorate_ledger::transfer::{Ask, Need};
+use quorate_ledger::state_sync::{Ask, Need};
 use quorate_ledger::{BaseId, Lack, LedgerError, Reader, Shelf};
 use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;

@@ -4,7 +4,7 @@
 use crate::bases::{Chain, Machine, Source, transfer};
 use quorate_journal::PowerLoss;
 use quorate_ledger::Reader;
-use quorate_ledger::transfer::{Ask, Need};
+use quorate_ledger::state_sync::{Ask, Need};
 use quorate_types::Height;
 use quorate_types::codec::{decode, encode};
 use std::collections::BTreeMap;

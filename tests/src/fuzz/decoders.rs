@@ -5,7 +5,9 @@ use super::genuine;
 use super::script::Script;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::message::verify;
-use quorate_consensus::{Config, DurableState, Evidence, Input, Message, Now, Record, Replica, Time, Tip};
+use quorate_consensus::{
+    CommittedTip, Config, DurableState, Evidence, Input, Message, Now, Record, Replica, Time,
+};
 use quorate_ledger::{Applied, journal::Position};
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::CertifiedHeader;
@@ -60,7 +62,7 @@ pub fn record(data: &[u8]) {
     again.apply(decode(&encode(&snapshot)).expect("a snapshot decodes"));
     assert_eq!(again, state);
     let context = genuine::context();
-    let tip = Tip {
+    let tip = CommittedTip {
         height: context.start_height,
         block: context.start_block,
         result: context.start_result,

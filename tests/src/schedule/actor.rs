@@ -3,7 +3,9 @@
 use super::disk::{Committed, Disk};
 use super::executor::Executor;
 use super::setup::Setup;
-use quorate_consensus::{Config, Effect, EpochContext, Input, Now, Pending, Replica, SealedBlock, Time, Tip};
+use quorate_consensus::{
+    CommittedTip, Config, Effect, EpochContext, Input, Now, Pending, Replica, SealedBlock, Time,
+};
 use quorate_types::crypto::SecretKey;
 use quorate_types::execution::RULES_LATEST;
 use quorate_types::validator::fixture::consensus_key;
@@ -113,14 +115,14 @@ impl Actor {
         self.executing.clear();
         let ancestors = committed.iter().map(|c| (c.block.height(), c.block.hash(), c.result));
         let tip = match committed.last() {
-            Some(Committed { block, certificate, result }) => Tip {
+            Some(Committed { block, certificate, result }) => CommittedTip {
                 height: block.height(),
                 block: block.hash(),
                 result: *result,
                 timestamp_ms: block.header().timestamp_ms,
                 certificate: Some(certificate.clone()),
             },
-            None => Tip {
+            None => CommittedTip {
                 height: Height::ZERO,
                 block: setup.context.start_block,
                 result: setup.context.start_result,

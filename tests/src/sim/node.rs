@@ -12,7 +12,7 @@ use super::slip::Slip;
 use super::storage::Storage;
 use super::votes::VoteJournal;
 use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Config, Effect, Now, PersistId, Record, Replica, SealedBlock, Time, Tip};
+use quorate_consensus::{CommittedTip, Config, Effect, Now, PersistId, Record, Replica, SealedBlock, Time};
 use quorate_journal::PowerLoss;
 use quorate_ledger::{GenesisState, LedgerError, Opened};
 use quorate_types::execution::RULES_LATEST;
@@ -215,7 +215,7 @@ impl SimNode {
         let (me, key) = self.seated(&context.set).unzip();
         let journal = key.map(|key| self.storage.open_votes(key)).transpose()?;
         let config = config(context, me, settings);
-        let start_tip = Tip {
+        let start_tip = CommittedTip {
             height: tip.height,
             block: tip.block,
             result: tip.result.hash(),

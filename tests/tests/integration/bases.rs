@@ -2,7 +2,7 @@
 //! the number of seeds for a longer campaign, and `QUORATE_BASE_FROM` skips its first seeds.
 
 use quorate_journal::PowerLoss;
-use quorate_ledger::transfer::{Ask, Need, Transfer, choose};
+use quorate_ledger::state_sync::{Ask, Need, Transfer, choose};
 use quorate_ledger::{IndexLevel, Lack, LedgerError, Table};
 use quorate_tests::bases::{Chain, Lie, Machine, Source, Tally, go_on, run, transfer};
 use quorate_types::codec::decode;

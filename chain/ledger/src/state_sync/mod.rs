@@ -1,7 +1,19 @@
-//! Downloads a state snapshot from peers, for a node that is far behind or whose own snapshot is damaged. The
-//! module does no network I/O, and the caller passes in the time.
+//! Downloads a state snapshot from peers, for a node that is far behind or whose own snapshot is damaged.
+//! The module does no network I/O, and the caller passes in the time.
 //!
-//! This module is public as `transfer`, which is its released name.
+//! ```text
+//!  offers ─► choice ─► proof from one peer ─────────────────────► ranges from all peers ─► catalog
+//!                      (epoch ends, manifest, headers from the trusted epoch, table)
+//! ```
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `messages.rs` | the requests, and how a peer answers them |
+//! | `snapshot_selection.rs` | chooses among the snapshots that peers offer |
+//! | `journal_end.rs` | finds the last block of a ledger that cannot be opened |
+//! | `snapshot_verification.rs` | verifies a snapshot's table, starting from the genesis document (R57) |
+//! | `chunk_writer.rs` | writes the received ranges into the snapshot file |
+//! | `chunk_scheduler.rs` | [`Transfer`]: assigns requests to peers |
 
 mod chunk_scheduler;
 mod chunk_writer;

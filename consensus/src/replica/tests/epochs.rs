@@ -2,8 +2,8 @@
 
 use super::fixture::*;
 use crate::message::{EpochContext, Message};
-use crate::record::Record;
 use crate::replica::{Effect, Input, OldEpoch, Peer, Phase};
+use crate::vote_log::Record;
 use crate::{DurableState, SealedBlock, Unsigned};
 use quorate_types::{Epoch, Height, ValidatorIndex, View};
 use std::collections::BTreeMap;

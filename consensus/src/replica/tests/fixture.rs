@@ -5,9 +5,9 @@ use crate::message::{
     Ask, AskCounter, CommitClaim, EpochContext, Message, NewView, PrepareClaim, Status, Unsigned, ViewChange,
     ViewChangeClaims,
 };
-use crate::record::{PersistId, Record};
 use crate::replica::new_view::new_view_contents;
 use crate::replica::{CommittedTip, Effect, Input, Pending};
+use crate::vote_log::{PersistId, Record};
 use crate::{Outgoing, SealedBlock};
 use quorate_types::block::transactions_root;
 use quorate_types::certificate::fixture::commit_certificate;

@@ -3,8 +3,8 @@
 use super::fixture::*;
 use crate::Evidence;
 use crate::message::Message;
-use crate::record::Record;
 use crate::replica::{Effect, Input};
+use crate::vote_log::Record;
 use crate::{Outgoing, Unsigned};
 use quorate_types::{Height, ResultHash, TimestampMs, ValidatorIndex, View};
 

@@ -3,8 +3,8 @@
 
 use super::fixture::*;
 use crate::message::{Message, Newest, NewestSigned, Recall, Unsigned};
-use crate::record::Record;
 use crate::replica::{Effect, Input};
+use crate::vote_log::Record;
 use crate::{DurableState, Outgoing};
 use quorate_types::{Epoch, TimestampMs, ValidatorIndex};
 use std::collections::BTreeMap;

@@ -2,8 +2,8 @@
 
 use super::fixture::*;
 use crate::message::{Message, Newest, NewestSigned, Recall, Unsigned};
-use crate::record::Record;
 use crate::replica::{Effect, Lost};
+use crate::vote_log::Record;
 use crate::{DurableState, Outgoing, SealedBlock};
 use quorate_types::{Height, ValidatorIndex, View};
 use std::collections::BTreeMap;

@@ -2,9 +2,9 @@
 
 use super::fixture::*;
 use crate::message::{Message, NewView, Newest, NewestSigned, Recall, Unsigned, verify};
-use crate::record::{DurableState, PersistId, Record};
 use crate::replica::{CommittedTip, Config, Effect, Input, Replica};
 use crate::time::{Now, Time};
+use crate::vote_log::{DurableState, PersistId, Record};
 use crate::{Outgoing, SealedBlock, Verified};
 use quorate_types::{BlockHash, CommitCertificate, Epoch, TimestampMs, ValidatorIndex};
 use std::collections::BTreeMap;

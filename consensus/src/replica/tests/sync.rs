@@ -2,9 +2,9 @@
 
 use super::fixture::*;
 use crate::Unsigned;
-use crate::record::Record;
 use crate::replica::retransmission::Help;
 use crate::replica::{Effect, Input};
+use crate::vote_log::Record;
 use crate::{Outgoing, message::Message};
 use quorate_types::{Height, ValidatorIndex};
 

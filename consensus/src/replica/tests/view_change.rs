@@ -3,9 +3,9 @@
 use super::fixture::*;
 use crate::Evidence;
 use crate::message::{AskCounter, Message};
-use crate::record::{Record, ViewChangeRecord};
 use crate::replica::view_change_requests::Asks;
 use crate::replica::{Effect, Input, Phase};
+use crate::vote_log::{Record, ViewChangeRecord};
 use crate::{Outgoing, Unsigned};
 use quorate_types::{CommitCertificate, PreparedCertificate, ValidatorIndex, View};
 

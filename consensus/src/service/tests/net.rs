@@ -1,11 +1,11 @@
 //! The simulated network, service and disks for the host tests.
 
 use crate::message::Message;
-use crate::record::Record;
 use crate::service::storage::{Key, initialise};
 use crate::service::wire::Wire;
 use crate::service::{Alarm, Error, Host, Memory, Output, Reply, Service, Settings, Storage, Ticket};
 use crate::time::{Now, Time};
+use crate::vote_log::Record;
 use quorate_types::certificate::PrepareVote as Vote;
 use quorate_types::codec::{decode, encode};
 use quorate_types::validator::fixture::{consensus_key, validator_set};

@@ -2,8 +2,8 @@
 
 use crate::messages::{DiskLow, MempoolJob, MempoolQuery};
 use crate::runtime::mailbox::Mailbox;
-use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, MempoolContent, Rejection};
-use quorate_types::{AccountId, Transaction, TransactionId, Word};
+use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, MempoolContent};
+use quorate_types::{AccountId, Rejection, Transaction, TransactionId, Word};
 use std::sync::Arc;
 use tokio::sync::{Semaphore, oneshot, watch};
 

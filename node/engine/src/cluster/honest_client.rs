@@ -3,11 +3,11 @@
 use super::endpoints::Doors;
 use super::members;
 use super::settings::patience;
-use quorate_rpc::{NodeView, Rejection, Submission};
+use quorate_rpc::{NodeView, Submission};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::Instruction;
 use quorate_types::transaction::TransactionBody;
-use quorate_types::{Amount, AssetId, ChainId, Height, Nonce, Transaction, TransactionId};
+use quorate_types::{Amount, AssetId, ChainId, Height, Nonce, Rejection, Transaction, TransactionId};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use std::time::{Duration, Instant};

@@ -6,7 +6,7 @@ use quorate_governance::evidence_files::{ACKNOWLEDGED, EvidenceFile};
 use quorate_journal::{Disk, FsDisk};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::replace;
-use quorate_rpc::EvidenceView;
+use quorate_rpc_client::types::submit::EvidenceView;
 use quorate_types::codec::{decode, encode};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};

@@ -6,7 +6,8 @@ use crate::network::peer_reports::Reports;
 use crate::network::peer_status::PeerStatuses;
 use crate::network::wire_format::{Report, Role};
 use quorate_p2p::NetworkKey;
-use quorate_rpc::{NodeStatus, PeerSaid};
+use quorate_rpc::NodeStatus;
+use quorate_rpc_client::types::node::PeerSaid;
 use quorate_types::{Height, ValidatorIndex};
 use std::collections::BTreeMap;
 

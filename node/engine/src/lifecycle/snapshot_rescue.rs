@@ -14,7 +14,7 @@ use crate::sync::snapshot_thread::ASK_EVERY;
 use crate::sync::state_transfer::{Choice, Sources};
 use quorate_config::{NodeConfig, PeerConfig, add_peer};
 use quorate_journal::{FsDisk, Owner, Survey};
-use quorate_ledger::transfer::{Need, last_committed};
+use quorate_ledger::state_sync::{Need, last_committed};
 use quorate_ledger::{LedgerError, Shelf};
 use quorate_p2p::{Event, NetworkKey, PeerAddress};
 use quorate_types::codec::decode;

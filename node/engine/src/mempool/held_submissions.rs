@@ -2,7 +2,8 @@
 //!
 //! They wait before the mempool, so a rejection means that no other node has seen them, and no timer runs for them.
 
-use quorate_rpc::{Rejection, Submission};
+use quorate_rpc::Submission;
+use quorate_types::Rejection;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 

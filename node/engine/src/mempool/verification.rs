@@ -9,9 +9,8 @@ use crate::runtime::mailbox::Mailbox;
 use crate::telemetry::metrics::{Metrics, Outcome};
 use crate::telemetry::transaction_trace;
 use quorate_ledger::Reader;
-use quorate_rpc::Rejection;
-use quorate_types::Transaction;
 use quorate_types::execution::InvalidTransaction;
+use quorate_types::{Rejection, Transaction};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 

@@ -7,7 +7,7 @@ use crate::injected_bugs::{Mistake, makes};
 use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
 use quorate_p2p::{Network, NetworkKey};
-use quorate_rpc::PeerSaid;
+use quorate_rpc_client::types::node::PeerSaid;
 use quorate_types::codec::{decode, encode};
 use quorate_types::quorum::Quorum;
 use quorate_types::{Height, TimestampMs};

@@ -194,7 +194,7 @@ mod tests {
     async fn a_quorum_of_programs_must_be_able_to_read_a_decision() {
         let set = validator_set(4);
         let key = |seat: usize| NetworkKey(set.validators()[seat].network.0);
-        let said = |version: &str| quorate_rpc::PeerSaid {
+        let said = |version: &str| quorate_rpc_client::types::node::PeerSaid {
             at_ms: TimestampMs(1),
             height: Height(1),
             version: version.to_owned(),

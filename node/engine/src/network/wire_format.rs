@@ -3,7 +3,7 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::Message;
 use quorate_consensus::message::CompactProposal;
-use quorate_ledger::transfer::Ask;
+use quorate_ledger::state_sync::Ask;
 use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::{List, Text};

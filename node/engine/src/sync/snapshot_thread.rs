@@ -19,7 +19,7 @@ use journal_repair::JournalRepairs;
 use missing_block::MissingBlock;
 use pacing::Pacer;
 use quorate_config::{NodeConfig, Retention};
-use quorate_ledger::transfer::Need;
+use quorate_ledger::state_sync::Need;
 use quorate_ledger::{JournalRepair, LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_types::Height;

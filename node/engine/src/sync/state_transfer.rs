@@ -5,7 +5,7 @@ use crate::network::wire_format::Request;
 use crate::runtime::cpu_throttle::Rest;
 use bytes::Bytes;
 use quorate_config::NodeConfig;
-use quorate_ledger::transfer::{Ask, Need, Offer, Transfer, choose};
+use quorate_ledger::state_sync::{Ask, Need, Offer, Transfer, choose};
 use quorate_ledger::{LedgerError, Shelf};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{decode, encode};
@@ -36,7 +36,7 @@ const RATE_WINDOW: Duration = Duration::from_secs(30);
 /// How long the sources of a download that was too slow are ignored, unless enough validators offer the same snapshot.
 const IGNORED_FOR: Duration = Duration::from_secs(300);
 
-pub(crate) type Choice = quorate_ledger::transfer::Choice<NetworkKey>;
+pub(crate) type Choice = quorate_ledger::state_sync::Choice<NetworkKey>;
 pub(crate) type Offers = BTreeMap<NetworkKey, Offer>;
 /// The channel for responses to snapshot requests. It is bounded by the number of open requests.
 type Answers = Sender<((NetworkKey, Ask), Option<Bytes>)>;

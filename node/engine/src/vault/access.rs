@@ -1,14 +1,14 @@
 //! Gives the API access to the vault (the node's store of private records), and converts the vault's errors.
 
 use super::notes::notes;
-use quorate_rpc::{ApiError, Collections, ErrorKind, Rejection, VaultAccess, VaultAnswer};
+use quorate_rpc::{ApiError, Collections, ErrorKind, VaultAccess, VaultAnswer};
 use quorate_rpc_client::types::private::{
     CollectionStatus, PrivateErase, PrivateEraseView, PrivateExport, PrivateExportView, PrivateGet,
     PrivateImport, PrivateImportView, PrivateList, PrivateListView, PrivatePut, PrivatePutView,
     PrivateRecord, PrivateStatus, PrivateStatusView,
 };
 use quorate_types::private::{CONTENTS_BYTES_MAX, Contents, ContentsError};
-use quorate_types::{CollectionId, OrganisationId};
+use quorate_types::{CollectionId, OrganisationId, Rejection};
 use quorate_vault::{Figures, Vault, VaultError};
 use serde_json::json;
 

@@ -82,7 +82,8 @@ impl CatchUp {
 mod tests {
     use super::*;
     use crate::runtime::clock::now;
-    use quorate_rpc::{PeerInfo, PeerSaid, Presence};
+    use quorate_rpc::{PeerInfo, Presence};
+    use quorate_rpc_client::types::node::PeerSaid;
     use quorate_types::{PublicKey, TimestampMs, ValidatorIndex};
 
     /// Returns whether the node counts as caught up after each step, which is a time in seconds, the peers'

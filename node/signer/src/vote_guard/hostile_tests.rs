@@ -3,7 +3,7 @@
 use super::*;
 use borsh::BorshSerialize;
 use quorate_consensus::message::{CommitClaim, KeyCertificate, PrepareClaim, Signed};
-use quorate_consensus::record::ViewChangeRecord;
+use quorate_consensus::vote_log::ViewChangeRecord;
 use quorate_journal::{MemDisk, Owner, PowerLoss};
 use quorate_types::certificate::ValidatorSignature;
 use quorate_types::codec::{List, encode};

@@ -56,9 +56,10 @@ fn files(count: u64) -> String {
 mod tests {
     use crate::test_chain::TestChain;
     use crate::view::{NodeStatus, NodeView, Presence};
-    use crate::{ApiError, Diagnosis, Rejection};
+    use crate::{ApiError, Diagnosis};
     use quorate_ledger::LedgerOptions;
     use quorate_rpc_types::node::HealthStatus;
+    use quorate_types::Rejection;
     use std::os::unix::fs::FileExt;
     use tokio::sync::watch;
 

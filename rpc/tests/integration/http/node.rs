@@ -4,7 +4,7 @@ use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, Reader};
 use quorate_rpc::{
-    MoreMetrics, NodeStatus, NodeView, Presence, Question, Rejection, Server, ServerConfig, Sso, Submission,
+    MoreMetrics, NodeStatus, NodeView, Presence, Question, Server, ServerConfig, Sso, Submission,
 };
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
@@ -16,7 +16,7 @@ use quorate_types::state::{Account, AccountStatus, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::fixture::{card, validator_set};
 use quorate_types::{
-    AccountId, Amount, AssetId, Block, ChainId, Epoch, Height, Nonce, TimestampMs, Transaction,
+    AccountId, Amount, AssetId, Block, ChainId, Epoch, Height, Nonce, Rejection, TimestampMs, Transaction,
     TransactionId, ValidatorSet,
 };
 use std::collections::BTreeMap;

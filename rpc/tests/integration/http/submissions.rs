@@ -4,11 +4,10 @@ use crate::http::client::{Answer, PATIENCE, call, get, post, reason, result};
 use crate::http::node::{
     CHAIN, Conduct, Node, QUEUE_MAX, alice, bob, body, carol, key, payment, transfer, validators,
 };
-use quorate_rpc::Rejection;
 use quorate_types::proof::{LightClient, Proof, ProvenState};
 use quorate_types::state::StateReader;
 use quorate_types::transaction::{ChainTag, TRANSACTION_BYTES_MAX, TransactionBody};
-use quorate_types::{AccountId, ChainId, Height, Nonce, Transaction};
+use quorate_types::{AccountId, ChainId, Height, Nonce, Rejection, Transaction};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};

@@ -5,7 +5,9 @@ use super::disk::{Committed, Disk};
 use super::signing::{CHAIN, SET};
 use crate::fuzz::script::Script;
 use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Config, Effect, Input, Now, Pending, PersistId, Replica, SealedBlock, Time, Tip};
+use quorate_consensus::{
+    CommittedTip, Config, Effect, Input, Now, Pending, PersistId, Replica, SealedBlock, Time,
+};
 use quorate_types::{BlockHash, CommitCertificate, Epoch, Height, ResultHash, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeSet, VecDeque};
 
@@ -186,7 +188,7 @@ fn boot(now: Now, config: &mut Config, disk: &mut Disk, script: &mut Script<'_>)
     let make_short = script.byte() & 1 == 1;
     let durable = disk.restart(|most| script.below(most + 1), make_short);
     let ancestors = disk.chain().iter().map(|c| (c.block.height(), c.block.hash(), c.result));
-    let tip = disk.chain().last().map_or_else(genesis, |last| Tip {
+    let tip = disk.chain().last().map_or_else(genesis, |last| CommittedTip {
         height: last.block.height(),
         block: last.block.hash(),
         result: last.result,
@@ -198,8 +200,8 @@ fn boot(now: Now, config: &mut Config, disk: &mut Disk, script: &mut Script<'_>)
     Replica::start(now, config.clone(), durable, tip, ancestors.collect::<Vec<_>>(), bodies)
 }
 
-fn genesis() -> Tip {
-    Tip {
+fn genesis() -> CommittedTip {
+    CommittedTip {
         height: Height::ZERO,
         block: CHAIN.genesis_block(),
         result: ResultHash::default(),

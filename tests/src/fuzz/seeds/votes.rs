@@ -8,7 +8,7 @@ use quorate_consensus::message::{
     Ask, AskCounter, KeyCertificate, NewViewContents, Newest, NewestSigned, Recall, Signed, Status, Suspect,
     ViewChangeClaims,
 };
-use quorate_consensus::record::ViewChangeRecord;
+use quorate_consensus::vote_log::ViewChangeRecord;
 use quorate_consensus::{DurableState, Evidence, Message, Record, SealedBlock, Unsigned};
 use quorate_types::block::{PROTOCOL_VERSION, transactions_root};
 use quorate_types::certificate::{CommitVote, PrepareVote, Signatures, ValidatorSignature};

@@ -7,7 +7,7 @@ use crate::sim::roster::public_key;
 use crate::sim::signing::{check, sign_claims};
 use crate::sim::world::World;
 use quorate_consensus::seal::{Count, LastWord, Seal, SealError, Survivors};
-use quorate_consensus::{SealedBlock, Tip};
+use quorate_consensus::{CommittedTip, SealedBlock};
 use quorate_types::ValidatorSet;
 use quorate_types::codec::List;
 use quorate_types::decision::Decision;
@@ -48,7 +48,7 @@ impl World {
         let tips = nodes.iter().filter_map(|node| Some(self.nodes[*node].executor()?.tip()));
         let Some(longest) = tips.max_by_key(|tip| tip.height) else { return Ok(false) };
         let context = &self.contexts[longest.epoch.0 as usize];
-        let tip = Tip {
+        let tip = CommittedTip {
             height: longest.height,
             block: longest.block,
             result: longest.result.hash(),

@@ -5,8 +5,7 @@
 
 use crate::mempool::limits::LONG_ABOVE;
 use hashbrown::HashMap;
-use quorate_rpc::Rejection;
-use quorate_types::{AccountId, OrganisationId};
+use quorate_types::{AccountId, OrganisationId, Rejection};
 use std::time::{Duration, Instant};
 
 /// The time for which one byte of a replacement counts against its sender. That allows 62,500 bytes per second.

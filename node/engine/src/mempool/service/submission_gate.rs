@@ -7,9 +7,8 @@
 
 use crate::mempool::limits::LONG_ABOVE;
 use hashbrown::{HashMap, HashSet};
-use quorate_rpc::Rejection;
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
-use quorate_types::{AccountId, OrganisationId, Transaction};
+use quorate_types::{AccountId, OrganisationId, Rejection, Transaction};
 use tokio::sync::watch;
 
 /// The bytes of an organisation's short transactions that pass between two measurements of the memory, and as

@@ -8,11 +8,10 @@ use crate::messages::{BatchRequest, Insertion};
 use crate::network::wire_format::{BATCH_BYTES_MAX, Batch};
 use crate::test_support::{CHAIN, transaction, transactions};
 use quorate_ledger::fixture::next_block;
-use quorate_rpc::Rejection;
-use quorate_types::TransactionBody;
 use quorate_types::codec::encode;
 use quorate_types::crypto::SecretKey;
 use quorate_types::transaction::replacement_marker;
+use quorate_types::{Rejection, TransactionBody};
 use tokio::sync::oneshot;
 
 /// The transactions are sized so that fifteen fill a batch exactly.

@@ -7,7 +7,7 @@ use crate::network::peer_status;
 use crate::runtime::clock::now;
 use crate::sync::retention_guard::{Point, Situation, permits};
 use crate::sync::state_transfer::{Choice, Offers, Witnesses};
-use quorate_ledger::transfer::{FAR_HEIGHTS, Need, Offer};
+use quorate_ledger::state_sync::{FAR_HEIGHTS, Need, Offer};
 use quorate_ledger::{Consumer, Tip};
 use quorate_types::codec::List;
 use quorate_types::{Header, Height, TimestampMs};

@@ -9,7 +9,7 @@ use crate::runtime::clock::{SimulatedClock, now};
 use crate::test_support::CHAIN;
 use quorate_ledger::{BlockExecutor, GenesisState, LedgerOptions, NativeExecutor, ParentState};
 use quorate_p2p::NetworkKey;
-use quorate_rpc::{PeerSaid, Rejection};
+use quorate_rpc_client::types::node::PeerSaid;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
 use quorate_types::decision::{Decision, DecisionError};
@@ -20,7 +20,7 @@ use quorate_types::state::{Account, StateError, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::PRESENCE_MS;
 use quorate_types::validator::fixture::{identity_key, validator_set};
-use quorate_types::{AccountId, Height, Instruction, Nonce, TransactionId, ValidatorIndex};
+use quorate_types::{AccountId, Height, Instruction, Nonce, Rejection, TransactionId, ValidatorIndex};
 use std::sync::Arc;
 use tokio::sync::watch;
 

@@ -4,7 +4,6 @@ use super::*;
 use crate::test_support::{CHAIN, readers};
 use quorate_evm::EvmExecutor;
 use quorate_ledger::{GenesisState, LedgerOptions};
-use quorate_rpc::Rejection;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::contracts::{ContractMode, ContractSettings, ContractsEntry, REGISTRY};
 use quorate_types::decision::Approval;
@@ -13,7 +12,8 @@ use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::state::{Account, AccountStatus, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{
-    Address, Amount, AssetId, Instruction, OrganisationId, PublicKey, Signature, TransactionBody, Word,
+    Address, Amount, AssetId, Instruction, OrganisationId, PublicKey, Rejection, Signature, TransactionBody,
+    Word,
 };
 use std::ops::Range;
 
