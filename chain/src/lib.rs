@@ -1,5 +1,7 @@
 //! A facade that exports the chain's crates under one name.
 //!
+//! This crate is internal to Quorate and has no stable API, except for the items that the examples of `quorate-consensus` use.
+//!
 //! ```text
 //!  quorate-types      ids, keys, transactions, certificates, state, execution, proofs: no disk, no clock
 //!    ├──► quorate-mempool    transactions that wait for a block

@@ -16,7 +16,6 @@ use std::path::{Path, PathBuf};
 /// The location of a key pair in a PKCS#11 token, as a key file states it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct TokenKey {
     /// The path of the token's PKCS#11 library.
     pub module: String,
@@ -42,7 +41,6 @@ impl TokenKey {
 
 /// The location of a secret key that is not in its key file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KeyReference {
     /// The secret key is in a PKCS#11 token, such as an HSM.
     Pkcs11(TokenKey),

@@ -1,6 +1,8 @@
 //! Peer-to-peer networking on libp2p. It carries opaque bytes between the peers on an allowlist,
 //! and does not interpret blocks or votes.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! ```text
 //!  Network ──commands──► swarm task ──► gossip · requests · dialling · allow-list
 //!     │                      │

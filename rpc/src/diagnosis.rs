@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The faults of validators and of this node's configuration that health reports show. They supplement
 /// [`NodeStatus`](crate::NodeStatus). The default value has no findings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Diagnosis {
     /// Whether the node started so recently that peers may not have connected yet.
     pub is_starting: bool,
@@ -68,7 +67,6 @@ impl Diagnosis {
 
 /// The reason why a reachable validator does not vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NotVoting {
     /// The validator's vote log (its double-sign protection) is incomplete, so it must not use its consensus
     /// key again.

@@ -1,6 +1,8 @@
 //! The node's HTTP server. It serves JSON-RPC 2.0 at `/`, the same calls as REST under `/v1`, and the
 //! explorer under `/explorer`.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! ```text
 //!  request ─► server (sockets, TLS) ─► guard (host, origin, token, rate, size, load, time)
 //!                                        ├─► json_rpc ◄─ ws ──┐

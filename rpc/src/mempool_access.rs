@@ -33,7 +33,6 @@ pub trait MempoolAccess: Debug + Send + Sync {
 
 /// The size of the mempool, and some of its Ethereum transactions.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct MempoolContent {
     /// The number of all transactions that have no missing nonce before them.
     pub ready_count: usize,
@@ -47,7 +46,6 @@ pub struct MempoolContent {
 
 /// The pending transactions of one account.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct AccountQueue {
     /// The transactions in ascending order of nonce.
     pub transactions: Vec<Transaction>,

@@ -18,7 +18,6 @@ const FORWARDING_HEADERS: [&str; 5] =
 /// An operation on private records that a token can allow. No right implies another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum PrivateRight {
     /// Reading, searching, disclosing and exporting private records, and reading the status of the vaults
     /// that store them.
@@ -56,7 +55,6 @@ impl FromStr for PrivateRight {
 /// or `["all"]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<String>", into = "Vec<String>")]
-#[non_exhaustive]
 pub enum Collections {
     /// Every private data collection, including those that are created later.
     All,
@@ -103,7 +101,6 @@ impl From<Collections> for Vec<String> {
 /// A token's rights to private data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct PrivateAccess {
     /// The private data collections to which the rights apply.
     pub collections: Collections,

@@ -12,7 +12,6 @@ const LIMIT_ACCOUNTS_MAX: usize = 256;
 
 /// The accounts to which a narrow credential is limited.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AccountLimit {
     /// The listed accounts, of which there are 1 to 256.
     Accounts(BTreeSet<AccountId>),
@@ -34,7 +33,6 @@ impl fmt::Display for AccountLimit {
 
 /// Everything that a credential allows. The default allows nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rights {
     /// Whether the credential allows reading. Without a `limit`, this includes `/metrics`.
     pub read: bool,
@@ -54,7 +52,6 @@ pub struct Rights {
 
 /// The reason why a credential cannot have a combination of rights.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum RightsError {
     /// The limit names no account, or too many.
     #[error("a limit must name 1 to {LIMIT_ACCOUNTS_MAX} accounts, not {0}")]

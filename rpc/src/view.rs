@@ -110,7 +110,6 @@ pub struct NodeStatus {
 /// The reports on proactive recovery (scheduled clean restarts with key rotation) that a node has received
 /// from the validators' supervisor processes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recoveries {
     /// The proactive recovery reports by validator identity key, including this node's own.
     pub seats: BTreeMap<PublicKey, Supervised>,

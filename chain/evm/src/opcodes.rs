@@ -15,7 +15,6 @@ pub const OPCODE_LOG_BYTES_MAX: usize = 16 << 20;
 
 /// The contents of an opcode log. The names and defaults are geth's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OpcodeOptions {
     /// Whether entries omit the stack.
     pub disable_stack: bool,
@@ -31,7 +30,6 @@ pub struct OpcodeOptions {
 
 /// The opcodes that one transaction or call has executed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OpcodeLog {
     /// The items of geth's `structLogs`, as JSON objects that are separated by commas.
     pub entries: String,

@@ -18,7 +18,6 @@ use std::ops::Range;
 
 /// The reason why an EVM call or block could not be traced.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TraceError {
     /// The state cannot be read.
     #[error(transparent)]
@@ -33,7 +32,6 @@ pub enum TraceError {
 
 /// A transaction that was executed again to record its EVM call frames.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Trace {
     /// The receipt from the new execution. Compare it with the committed one before you rely on the frames.
     pub receipt: Receipt,

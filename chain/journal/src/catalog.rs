@@ -69,7 +69,6 @@ pub(super) enum Form {
 
 /// The size of a journal's files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Size {
     /// Total length of all segments on disk, including the preallocated part of the last one, in bytes.
     pub disk_bytes: u64,

@@ -1,5 +1,7 @@
 //! Append-only, checksummed, power-loss-safe record log.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! A journal is a directory of preallocated segments `NNNNNNNNNN.journal` and a `lock` file. It stores opaque
 //! records (`kind`, payload) in order and knows nothing of what they mean.
 //!

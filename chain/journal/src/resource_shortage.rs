@@ -6,7 +6,6 @@ use std::io::{self, ErrorKind};
 
 /// A resource whose shortage made an I/O operation fail. Stored data is not damaged by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Lack {
     /// The disk is full, or a quota is used up.
     Space,

@@ -33,7 +33,6 @@ pub enum Chance {
 
 /// A summary of the pending transactions that the next block could include.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Upcoming {
     /// Whether the next block could include any pending transaction.
     pub any: bool,

@@ -1,5 +1,7 @@
 //! The mempool, which holds pending transactions in one nonce-ordered queue per account.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! Blocks are shared equally among *groups*, and a group's share among the accounts that pay for its
 //! transactions. A group is an organisation, or all accounts without one. A transaction's [`Claim`] names its
 //! group, its payer and its cost.

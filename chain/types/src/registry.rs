@@ -41,7 +41,6 @@ const CONTROL_ASSET: &str = "controlAsset(address,uint8)";
 /// The registry rejects a call with a value that is out of range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum Setting {
     /// Whether an account consents to its organisation only explicitly, and not by its first transaction.
     ExplicitConsent(bool),
@@ -126,7 +125,6 @@ impl Setting {
 
 /// A call of the registry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RegistryCall {
     /// Changes a setting from the next block.
     SetSetting(Setting, Approvals),

@@ -7,7 +7,6 @@ use quorate_rpc_client::ClientError;
 
 /// A failure of the load generator.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BenchError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

@@ -1,5 +1,7 @@
 //! An open-loop load generator that measures a network's throughput and latency.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! ```text
 //!  accounts ─► workload (signed ahead) ─► senders ─► nodes ─► commit watcher ─► tracker ─► results ─► text, JSON, HTML
 //!              schedule ───────────────────┘ due                                  │

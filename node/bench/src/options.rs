@@ -15,7 +15,6 @@ pub const HOSTILE_MAX: u32 = 64;
 /// All transactions are signed before the run. The sender accounts are derived from the funding account's
 /// key, and are funded by that account. Ctrl-C ends the run early and prints the results so far.
 #[derive(Clone, Debug, Default, Args)]
-#[non_exhaustive]
 pub struct Options {
     /// The devnet to test: its devnet.json or its directory [default: .quorate/devnet].
     #[arg(long, value_name = "FILE", conflicts_with_all = ["rpc", "key"])]
@@ -84,7 +83,6 @@ fn seconds(most: i64) -> impl TypedValueParser<Value = Duration> {
 
 /// A kind of benchmark transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-#[non_exhaustive]
 pub enum Kind {
     /// Transfer one unit of the native asset to another sending account.
     Transfer,

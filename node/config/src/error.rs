@@ -6,7 +6,6 @@ use quorate_signer::SignerError;
 
 /// A failure to load or validate the configuration of a node.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ConfigError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

@@ -15,7 +15,6 @@ const BUDGET_BYTES_MIN: u64 = 256 * MIB;
 /// The limits add up to more than the budget, because the parts are rarely all full. While the node runs, it shrinks the state
 /// caches to make room for the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MemoryBudget {
     /// The resident memory that the node tries to stay within. If shrinking the caches is not enough, the
     /// node logs a warning and keeps running.

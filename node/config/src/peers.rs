@@ -11,7 +11,6 @@ const CONFIGURED_PEERS_MAX: usize = 256;
 
 /// A peer that may connect to the node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PeerConfig {
     /// The peer's network key.
     pub network: PublicKey,

@@ -19,7 +19,6 @@ const PAGE_BYTES: u64 = 4096;
 
 /// The settings for state snapshots, pruning and state transfer.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Retention {
     /// The settings for snapshots and pruning.
     pub upkeep: UpkeepOptions,

@@ -14,7 +14,6 @@ use std::time::SystemTime;
 // It is read from a table only. Serde would also fill it from a list, and so grant rights by position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "toml::Table")]
-#[non_exhaustive]
 pub struct TokenEntry {
     /// The token's name, hash and permissions for the public API calls (all but those for private data). Decide on
     /// access with [`Self::rights`], which includes the token's limit and expiry.

@@ -33,7 +33,6 @@ const NODE_DIRECTORIES: [&str; 3] = ["data", "keys", "peers"];
 /// start at the node directory.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct VaultTable {
     /// The organisation whose private records the vault stores.
     pub organisation: OrganisationId,
@@ -60,7 +59,6 @@ pub struct VaultTable {
 /// The settings of the `[vault_relay]` table, which makes a node relay between other nodes' vaults.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct VaultRelayTable {
     /// The address on which the relay accepts connections from vaults.
     pub listen: SocketAddr,
@@ -84,7 +82,6 @@ impl VaultRelayTable {
 
 /// The validated settings of a vault (the node's store of private records), with the defaults filled in.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct VaultConfig {
     /// The organisation whose private records the vault stores.
     pub organisation: OrganisationId,

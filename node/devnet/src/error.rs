@@ -7,7 +7,6 @@ use std::net::SocketAddr;
 
 /// A failure to create, start or control a devnet.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum DevnetError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

@@ -1,5 +1,7 @@
 //! Runs several validators on this machine, each in its own process, for development and tests.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! [`run`] generates the keys and files of a new devnet, starts the validators, waits until they can commit,
 //! and monitors them. Everything is stored in one directory:
 //!

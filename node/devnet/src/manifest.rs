@@ -18,7 +18,6 @@ use std::path::{Path, PathBuf};
 
 /// The content of `devnet.json`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Manifest {
     /// The chain id.
     pub chain_id: ChainId,
@@ -40,7 +39,6 @@ pub struct Manifest {
 
 /// The settings with which Ethereum tools use a devnet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Ethereum {
     /// The URL of the first validator that serves the Ethereum API, if any does.
     pub url: Option<String>,
@@ -56,7 +54,6 @@ pub struct Ethereum {
 
 /// A validator of a devnet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Seat {
     /// The validator's index.
     pub index: u16,
@@ -77,7 +74,6 @@ pub struct Seat {
 
 /// A funded account whose key is in the devnet's directory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DemoAccount {
     /// The account's name.
     pub name: String,

@@ -10,7 +10,6 @@ pub(crate) const DELAY_MS_MAX: u32 = 500;
 
 /// The options with which `quorate devnet` starts a devnet.
 #[derive(Clone, Debug, Default, Args)]
-#[non_exhaustive]
 pub struct Options {
     /// The number of validators [default: 4, or the number in the existing devnet].
     #[arg(long, value_name = "N")]

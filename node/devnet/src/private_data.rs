@@ -29,7 +29,6 @@ const TERMS_UNTIL: TimestampMs = TimestampMs(4_102_444_800_000);
 
 /// The organisations and the private data collection of a devnet that was created with `--private`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct PrivateSetup {
     /// The id of the private data collection that the first two organisations share.
     pub collection: CollectionId,
@@ -42,7 +41,6 @@ pub struct PrivateSetup {
 
 /// An organisation of a devnet, with its private data vault, its account and its API token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DemoOrganisation {
     /// The name of the organisation's account and API token: `seller`, `buyer` or `outsider`.
     pub name: String,

@@ -35,7 +35,6 @@ const KEYS: [&str; 20] = [
 
 /// A funded Ethereum account of a devnet. Its key is public knowledge, so it must never hold anything of value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Wallet {
     /// The Ethereum address.
     pub address: Address,

@@ -28,7 +28,6 @@ const PEERS_NAMED: usize = 2;
 pub type Rows = Vec<(&'static str, String)>;
 
 /// The current validator set, parameters and protocol version, as one node reports them.
-#[non_exhaustive]
 pub struct ChainState {
     /// The client for the node that was queried.
     pub node: Client,

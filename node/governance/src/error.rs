@@ -11,7 +11,6 @@ use quorate_types::proof::Pin;
 
 /// A failure to check a validator set change, a trusted checkpoint or a disaster recovery.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum GovernanceError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

@@ -17,7 +17,6 @@ pub const ACKNOWLEDGED: &str = "acknowledged";
 
 /// The name of a file with evidence. A node keeps one file for each epoch, validator and kind of message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct EvidenceFile {
     /// The epoch of the conflicting messages.
     pub epoch: Epoch,

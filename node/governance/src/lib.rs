@@ -1,5 +1,7 @@
 //! The checks and procedures around the validator set: governance proposals, trusted checkpoints and disaster recovery.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! A command reads the [`ChainState`] from a node to show the effect of a proposal, and checks with [`Reachability`] that the
 //! chain can continue after it. The rules that apply a proposal on the chain are in `quorate-types`.
 

@@ -16,7 +16,6 @@ use quorate_types::{Instruction, PublicKey, TimestampMs, ValidatorIndex, Validat
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The validators and peers that one node can reach.
-#[non_exhaustive]
 pub struct Reachability {
     /// The program version of each reachable validator, including the queried node, by identity key.
     programs: BTreeMap<PublicKey, String>,

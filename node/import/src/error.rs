@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 /// The reason why an import failed. Each message names the next step.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ImportError {
     /// An input file cannot be read, or its content is invalid.
     #[error("{}: {cause}", path.display())]

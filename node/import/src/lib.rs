@@ -1,5 +1,7 @@
 //! Turns the state of an Ethereum chain, such as a Besu or GoQuorum network, into the first state of a Quorate chain (V16).
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! ```text
 //!  genesis file or dump ─┐
 //!  debug_accountRange ───┼─► work file ─► Ethereum's state root ─► survey ─► genesis.state

@@ -30,7 +30,6 @@ pub struct Notice {
 
 /// The size of the state that an import creates, and the findings about it.
 #[derive(Clone, Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Survey {
     /// The number of imported accounts, including contracts.
     pub accounts: u64,

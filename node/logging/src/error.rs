@@ -2,7 +2,6 @@
 
 /// The reason why the log could not be set up or changed.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum LogError {
     /// The filter or an exporter setting is invalid, or the process already has a log.
     #[error("{0}")]

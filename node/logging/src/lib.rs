@@ -1,5 +1,7 @@
 //! Sets up the log of a Quorate process, and changes its filter while the process runs.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! A dedicated thread writes the lines. If nothing reads them, for example in a stopped terminal, lines are dropped and the
 //! node continues. `rate_limit.rs` bounds the lines that peers can cause, and `filter.rs` parses the filter.
 

@@ -12,7 +12,6 @@ pub const WARNING_MS: u64 = 14 * 86_400_000;
 
 /// The use of a file with several certificates, which decides when it stops working.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Bundle {
     /// A certificate with its chain, which fails when the first of them expires.
     Chain,

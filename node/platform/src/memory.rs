@@ -5,7 +5,6 @@ use std::path::Path;
 
 /// The resident memory of this process, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Resident {
     /// All resident memory.
     pub total: u64,

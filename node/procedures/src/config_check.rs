@@ -35,7 +35,6 @@ pub const FINDINGS: [&str; 15] = [
 
 /// A setting with which the node starts, but which is unsafe for production.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Finding {
     /// The kind of the finding, which is one of [`FINDINGS`].
     pub name: &'static str,

@@ -17,7 +17,6 @@ use std::path::PathBuf;
 
 /// The reason why a procedure failed. Its text gives the cause and the next step.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

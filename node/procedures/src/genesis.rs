@@ -168,7 +168,6 @@ pub fn warnings(genesis: &Genesis) -> Vec<String> {
 }
 
 /// The results of creating or checking a successor chain that its genesis document does not contain.
-#[non_exhaustive]
 pub struct Found {
     /// The number of inherited accounts.
     pub accounts: usize,

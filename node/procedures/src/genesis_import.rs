@@ -25,7 +25,6 @@ const SHOWN_ADDRESSES: usize = 10;
 
 /// The description of the new chain. Every member must give the same values to get the same chain id.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Plan {
     /// The files with the validators' descriptors, in the order of their indices.
     pub cards: Vec<PathBuf>,
@@ -49,7 +48,6 @@ pub struct Plan {
 
 /// The source block and the state that an import has found.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Report {
     /// The number of the source block, which the new chain has at height 0.
     pub block: u64,

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 
 /// The roles and settings with which an imported chain starts.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct ImportedSettings {
     /// The contract mode and the EVM chain id.
     #[serde(flatten)]

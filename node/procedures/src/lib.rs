@@ -1,5 +1,7 @@
 //! The procedures behind the `quorate` commands, as a library that parses no arguments and prints nothing.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! A procedure takes a [`Session`] and plain values, and returns its result or an [`Error`].
 //!
 //! ```no_run

@@ -64,7 +64,6 @@ pub fn age(at: TimestampMs) -> String {
 }
 
 /// The result of a state query.
-#[non_exhaustive]
 pub struct Read<T> {
     /// The item, with the block that was read. The item is `None` if it is proven not to exist.
     pub found: Verified<Option<T>>,

@@ -22,7 +22,6 @@ thread_local! {
 
 /// The risks of hash-locked holds that the user has accepted.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct AcceptedRisks {
     /// Whether a hold may be created or claimed close to its deadline.
     pub short_deadline: bool,

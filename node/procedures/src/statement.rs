@@ -20,7 +20,6 @@ const NET_WARNING: &str = "the node has not served gross lines. The statement ha
 
 /// The format in which a statement is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Format {
     /// Columns for people.
     Text,

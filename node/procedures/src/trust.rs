@@ -11,7 +11,6 @@ use std::path::{Path, PathBuf};
 
 /// The sources of the validator sets that a light client trusts.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Trust {
     /// The chain's genesis document.
     pub genesis: PathBuf,

@@ -8,7 +8,6 @@ use std::path::Path;
 
 /// A failure of a signer, or of the connection to it.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum SignerError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 
 /// The place of a new identity or consensus key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KeyPlace {
     /// The key file holds the secret key.
     #[default]

@@ -1,5 +1,7 @@
 //! Stores a validator's consensus keys and signs with them, in the node's process or in a separate one.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! The vote log (double-sign protection) is always stored beside its key (R47), and a node starts from the log that its signer
 //! returns. Only a remote signer can use a key in a token or behind a command, and only it distrusts its node:
 //!

@@ -41,7 +41,6 @@ pub trait Signer: Send {
 
 /// The keys that a signer holds.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct HeldKeys {
     /// The public consensus keys, including retired ones and those that are not in the validator set yet.
     pub consensus: Vec<PublicKey>,
@@ -58,7 +57,6 @@ impl HeldKeys {
 
 /// The consensus key that has been selected for voting.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Voter {
     /// The public key.
     pub key: PublicKey,

@@ -18,7 +18,6 @@ use std::sync::Arc;
 
 /// The address of a remote signer, with the credentials of one side.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum SignerAddress {
     /// A Unix socket. The signer serves any process that may open it.
     Socket(PathBuf),

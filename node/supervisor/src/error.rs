@@ -10,7 +10,6 @@ use quorate_signer::SignerError;
 
 /// A failure of the supervisor or of a recovery.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum SupervisorError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]

@@ -20,7 +20,6 @@ const MESSAGE_BYTES: u64 = 4 * 1024;
 
 /// The location of the validator's identity key.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Identity {
     /// A key file. It is read only for signing, so it may be on a disk that is attached just for that. If it names a PKCS#11
     /// token or a command, a child process signs, so that the supervisor itself never loads a token's library.

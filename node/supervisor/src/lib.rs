@@ -1,6 +1,8 @@
 //! Proactive recovery (R54, R55): a parent process that restarts a node on a schedule from clean (trusted)
 //! copies of its program and configuration, and rotates its keys.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! The supervisor assumes that the node is compromised until a clean node has verified its ledger. It therefore never writes in
 //! the node's directory itself, and no response of the node can delay a recovery for longer than R55 allows.
 //!

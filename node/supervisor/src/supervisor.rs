@@ -37,7 +37,6 @@ const TELL_EVERY: Duration = Duration::from_secs(5);
 pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 
 /// The options of `quorate supervise`.
-#[non_exhaustive]
 pub struct Options {
     pub(crate) every: Duration,
     /// The command-line arguments of the node.

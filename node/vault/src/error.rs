@@ -8,7 +8,6 @@ use quorate_types::{CollectionId, Commitment, OrganisationId, PublicKey};
 
 /// The reason why a vault cannot start, or cannot do what a client asked for.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum VaultError {
     /// The given fields do not form a valid private record.
     #[error("{0}")]

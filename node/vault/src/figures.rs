@@ -5,7 +5,6 @@ use quorate_types::Height;
 /// A vault's gauges and counters, summed over all collections. They are updated about once a second. After a
 /// storage failure, the counts of records and bytes can keep their last values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Figures {
     /// Whether the vault has caught up with the chain and its storage works.
     pub ready: bool,

@@ -45,7 +45,6 @@ pub trait Host: StateReader + Send + Sync {
 
 /// Private records that another vault has requested, and that this vault is about to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Transfer {
     /// The key with which the other vault has authenticated.
     pub vault: PublicKey,
@@ -77,7 +76,6 @@ pub struct CollectionScan {
 
 /// An effect of a block that matters to vaults.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Change {
     /// An organisation's status or vault descriptor was set.
     Organisation(OrganisationId),

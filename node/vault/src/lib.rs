@@ -1,5 +1,7 @@
 //! The vault, which stores one organisation's private records and exchanges them with the other members' vaults.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! The chain holds only a commitment to each record. A vault follows the committed blocks of its node, so it never delays
 //! a block. It stores and signs for new records, fetches the ones that it lacks, and deletes erased and expired ones.
 //!

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 /// The identity, directory and limits of a vault.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Settings {
     /// The directory of the vault's files. It is created so that only this user can read it.
     pub directory: PathBuf,

@@ -18,7 +18,6 @@ pub struct Peer {
 
 /// The reason why a request got no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Unreachable {
     /// There is no connection to the vault, or it was lost.
     #[error("its vault is not reachable")]

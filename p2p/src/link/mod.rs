@@ -41,7 +41,6 @@ const RATE_INTERVAL: Duration = Duration::from_millis(900);
 
 /// The measurements of the connection to one peer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Link {
     /// The smoothed round trip, including the time in queues.
     pub round_trip: Duration,

@@ -9,7 +9,6 @@ use std::fmt;
 
 /// A Solidity type whose values fit into one word. Sizes are in bytes, from 1 to 32.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Scalar {
     /// An unsigned integer.
     Uint(u8),

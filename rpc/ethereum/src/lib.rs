@@ -1,5 +1,7 @@
 //! Ethereum's JSON-RPC API (`eth_*`) for a Quorate node.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! [`EthereumApi`] implements the methods. `quorate_rpc::Server::bind_service` serves them over HTTP and WebSocket,
 //! with the node's tokens, TLS and limits. `docs/reference/ethereum-api.md` describes the API for users.
 //!

@@ -176,7 +176,6 @@ pub trait Backend: Send + Sync + 'static {
 
 /// The validator set of the epoch that consensus is in, and the node's view of its members.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ValidatorStatus {
     pub(crate) tip: Arc<Tip>,
     pub(crate) voting: Vec<bool>,
@@ -200,7 +199,6 @@ impl ValidatorStatus {
 
 /// The proposer of a block and the validators that signed its commit certificate.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct BlockSigners {
     pub(crate) epoch: Epoch,
     pub(crate) proposer: ValidatorIndex,
@@ -222,7 +220,6 @@ impl BlockSigners {
 
 /// The throughput and commit latency during one second.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct SecondStats {
     pub(crate) transactions: u64,
     pub(crate) latency_ms: Option<u64>,

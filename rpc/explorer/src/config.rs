@@ -9,7 +9,6 @@ use std::time::Duration;
 
 /// The settings of the explorer. The default is empty and all its time limits are zero, so set every field that applies.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ExplorerConfig {
     /// The genesis document as JSON, which provides the display names of accounts.
     pub genesis_json: Arc<str>,
@@ -37,7 +36,6 @@ pub struct ExplorerConfig {
 
 /// An account whose secret key the node holds, so that visitors of a test network can send transfers.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct DemoAccount {
     pub(crate) name: String,
     pub(crate) key: SecretKey,
@@ -53,7 +51,6 @@ impl DemoAccount {
 
 /// The chain that the current one replaced in a disaster recovery.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct PreviousChain {
     pub(crate) name: String,
     pub(crate) last: LastBlock,
@@ -80,7 +77,6 @@ impl PreviousChain {
 
 /// One call on the API reference page.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CallDescription {
     pub(crate) method: &'static str,
     pub(crate) path: &'static str,

@@ -6,7 +6,6 @@ use quorate_types::Height;
 
 /// The reason why a page cannot be shown. Visitors see the message, so it must not contain internal details.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ExplorerError {
     /// The URL names no page of this node.
     #[error("there is no {0}")]

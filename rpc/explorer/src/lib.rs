@@ -1,5 +1,7 @@
 //! The block explorer that every Quorate node serves at `/explorer`.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! Pages are rendered on the server and are readable without scripts. All static files are compiled into the program, so
 //! there is no front-end build and no request to another host.
 //!

@@ -6,7 +6,6 @@ use quorate_types::state::{StateError, tree};
 
 /// The reason why a query has no result, or why the index cannot follow the chain.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum HistoryError {
     /// A parameter of the request is invalid.
     #[error("{0}")]

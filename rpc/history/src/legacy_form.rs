@@ -14,7 +14,6 @@ const INTRINSIC_GAS: u64 = 21_000;
 
 /// The fields of the legacy transaction. Its gas price is 0.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct LegacyForm<'a> {
     /// The sender's nonce.
     pub nonce: u64,

@@ -1,5 +1,7 @@
 //! A node's index for lists, searches, statements and historical state.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! The index is derived from the ledger and lies beside it in `data/history/`. It takes no part in consensus. If it is
 //! missing or damaged, it is rebuilt from the stored blocks and a verified initial state.
 //!
@@ -62,7 +64,6 @@ const WAIT_BLOCKS: u64 = 1_000;
 const WAKE_EVERY: Duration = Duration::from_millis(2);
 
 /// The settings of an index.
-#[non_exhaustive]
 pub struct Options {
     /// Whether to index past states and transactions, as well as the lists of current assets, accounts and
     /// other entries.

@@ -40,7 +40,6 @@ pub enum Shelf {
 
 /// A request in a board's list.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Listed {
     /// The request's id.
     pub id: Digest,

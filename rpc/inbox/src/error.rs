@@ -10,7 +10,6 @@ use serde_json::json;
 
 /// The reason why a board could not be read or written.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BoardError {
     /// The board's directory or one of its files could not be used.
     #[error(transparent)]

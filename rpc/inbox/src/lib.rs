@@ -1,5 +1,7 @@
 //! Boards, which carry payment requests between their author and their approvers.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! ```text
 //!  quorate inbox ──────────────────────────► DirectoryBoard (a shared drive)
 //!  quorate inbox ─► RemoteBoard ─► routes ─┬─► DirectoryBoard

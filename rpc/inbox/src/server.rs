@@ -42,7 +42,6 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(90);
 const JSON: &str = "application/json";
 
 /// The board, the node and the token of an inbox server.
-#[non_exhaustive]
 pub struct ServerSettings {
     board: DirectoryBoard,
     node: Client,

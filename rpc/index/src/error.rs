@@ -7,7 +7,6 @@ use quorate_types::{ChainId, Height};
 
 /// The reason why indexing stopped. The database is consistent up to its stored height after every error.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum IndexError {
     /// The database's path or one of its connection settings is invalid. The text never contains the password.
     #[error("invalid database location: {0}")]

@@ -26,7 +26,6 @@ const ROUND: Duration = Duration::from_secs(30);
 
 /// The settings of an indexer.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Options {
     /// The database to write.
     pub database: Location,
@@ -51,7 +50,6 @@ impl Options {
 
 /// The state of an indexer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Progress {
     /// The height of the last block in the database.
     pub height: Height,
@@ -65,7 +63,6 @@ pub struct Progress {
 
 /// A notification from a running indexer.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Report<'a> {
     /// The indexer has written a batch, or has compared the database with the node.
     Progress(Progress),

@@ -1,5 +1,7 @@
 //! Follows the chain into SQLite or PostgreSQL, as `quorate index` does.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! ```text
 //! node ──► fetch (several threads) ──► rows ──► batch ──► database ──► sqlite or postgres
 //!          downloads and checks        decodes  collects  computes balances and commits

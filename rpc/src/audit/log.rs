@@ -17,7 +17,6 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 /// The error that an entry could not be written. The action that it describes must not happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the node cannot write its audit log, so it has refused the request. Its log gives the cause")]
-#[non_exhaustive]
 pub struct AuditError;
 
 /// A handle to a node's audit log. The default is a disabled log, which accepts and discards every event.

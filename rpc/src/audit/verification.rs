@@ -11,7 +11,6 @@ pub(super) const FINDINGS_MAX: usize = 100;
 
 /// The result of checking an audit log.
 #[derive(Clone, Debug, Default, Serialize)]
-#[non_exhaustive]
 pub struct Report {
     /// The number of files.
     pub files: u64,
@@ -27,7 +26,6 @@ pub struct Report {
 
 /// Something irregular in an audit log.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Finding {
     /// The machine-readable kind, such as `missing_entries`.
     pub kind: &'static str,

@@ -180,7 +180,6 @@ pub enum ApiError {
     },
     /// A call for private data failed. [`ApiError::private`] creates this variant.
     #[error("{message}")]
-    #[non_exhaustive]
     Private {
         /// The kind of the failure.
         kind: ErrorKind,

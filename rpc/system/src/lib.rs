@@ -1,4 +1,6 @@
 //! The wall clock, TCP listeners, name lookups and reserved threads that Quorate's servers and clients share.
+//!
+//! This crate is internal to Quorate and has no stable API.
 
 #[cfg(feature = "blocking-pool")]
 pub mod blocking_pool;

@@ -1,5 +1,7 @@
 //! Checks the TLS certificates of other people's servers: PostgreSQL for the indexer, and the receivers of webhooks.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! rustls applies the rules of the public web. Private servers often have certificates that these rules reject and
 //! OpenSSL accepts: self-signed ones that are marked as an authority, those of X.509 version 1, and those that name
 //! their host only in the common name. `verifier.rs` therefore asks rustls first. If rustls rejects the certificate and

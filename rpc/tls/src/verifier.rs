@@ -52,7 +52,6 @@ impl Authorities {
 /// The conditions under which a client accepts a server's certificate. The server must always prove that it has the
 /// certificate's key.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Check {
     /// Every certificate is accepted, so the connection is encrypted but the server is not authenticated.
     Nothing,

@@ -32,7 +32,6 @@ const SYNTAX: &str = "expected an amount such as \"5.25 EUR\" or \"525 units\", 
 
 /// The symbol and decimals with which an asset's amounts are written.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unit {
     /// The asset's symbol, such as `EUR`.
     pub symbol: String,
@@ -62,7 +61,6 @@ impl Unit {
 
 /// The treatment of ambiguous amounts. The modes other than `Strict` keep the values that earlier releases read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mode {
     /// Rejects every ambiguous amount.
     Strict,
@@ -84,7 +82,6 @@ impl Mode {
 
 /// The value of a written amount.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Reading {
     /// The amount in the asset's smallest unit.
     pub units: Amount,

@@ -57,7 +57,6 @@ pub struct Topic(Word);
 
 /// The description of one post in its poster's contents entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct Listing {
     /// The BLAKE3 hash of the post.
     pub digest: Digest,
@@ -69,7 +68,6 @@ pub struct Listing {
 
 /// The posts under a topic.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Posts<T> {
     /// The distinct posts that have not expired.
     pub posts: Vec<T>,

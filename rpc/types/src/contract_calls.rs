@@ -133,7 +133,6 @@ pub fn factory_grant(receipt: &ReceiptView) -> Option<&'static str> {
 
 /// The result of one round of a [`GasEstimate`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Estimated {
     /// Another simulation is needed.
     Again,

@@ -21,7 +21,6 @@ use serde_json::json;
 
 /// The properties of an issued asset that are needed to display its amounts. They never change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AssetLabel {
     /// The account that created the asset.
     pub issuer: AccountId,

@@ -87,7 +87,6 @@ impl BlockAtView {
 /// Values at regular times, oldest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "{T}Series"))]
-#[non_exhaustive]
 pub struct Series<T> {
     /// The points. They cover only the part of the period from genesis to the latest block.
     pub points: Vec<T>,

@@ -125,7 +125,6 @@ impl IdempotencyKey {
 
 /// The steps of a transaction that one idempotency key protects.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct KeyedPayment {
     /// The account in whose namespace the key is recorded. It need not be the transaction's sender.
     pub payer: AccountId,

@@ -1,5 +1,8 @@
 //! The request and response types of a Quorate node's API, and the functions that verify responses.
 //!
+//! This crate is internal to Quorate and has no stable API, except where the manual shows it as `quorate_sdk::api` or
+//! `quorate_rpc_client::types`.
+//!
 //! The node and the client in `quorate-rpc-client` both use these types. This crate does no I/O, so it also runs in the
 //! WebAssembly verifier.
 //!

@@ -220,7 +220,6 @@ call! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Order {
     /// Ascending, or oldest first.
     Asc,
@@ -231,7 +230,6 @@ pub enum Order {
 /// One page of a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "{T}Page"))]
-#[non_exhaustive]
 pub struct Page<T> {
     /// The items. A page can be short or empty although more follow.
     pub items: Vec<T>,

@@ -2,6 +2,8 @@
 //! line. Browsers run this crate as WebAssembly. `rpc/wasm_modules.py` compiles it to
 //! `rpc/explorer/assets/verifier.wasm`, which `verifier.js` in the same directory calls.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! | File | Contents |
 //! | --- | --- |
 //! | `reason.rs` | plain-language explanations of invalid proofs |

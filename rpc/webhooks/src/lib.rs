@@ -1,5 +1,7 @@
 //! Delivers committed events to HTTP endpoints as [Standard Webhooks](https://www.standardwebhooks.com).
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! Delivery is in order and at least once. There is no queue: each [`Target`] has a cursor and a thread that reads the
 //! ledger's durable blocks after that cursor, so a slow receiver delays neither commits nor other receivers.
 //!

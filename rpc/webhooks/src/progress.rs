@@ -15,12 +15,10 @@ use std::path::{Path, PathBuf};
 /// restored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "reason", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Stop {
     /// The receiver responded with 410 Gone.
     Gone,
     /// The node no longer has blocks that the target has not received.
-    #[non_exhaustive]
     BlocksLost {
         /// The first missing block.
         from: Height,
@@ -65,7 +63,6 @@ impl fmt::Display for Stop {
 
 /// The oldest event that a target has not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Pending {
     /// The event's position in the chain.
     pub cursor: Cursor,
@@ -75,7 +72,6 @@ pub struct Pending {
 
 /// The state of delivery to one target.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Progress {
     /// The `since` setting (the start cursor) with which delivery started.
     since: Cursor,
@@ -140,7 +136,6 @@ impl Progress {
 
 /// The content of `data/webhooks.json`. A running node saves it about once a second while it changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SavedProgress {
     /// The chain to which the cursors refer.
     pub chain_id: ChainId,

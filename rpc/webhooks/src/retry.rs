@@ -12,7 +12,6 @@ pub const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
 /// A failed attempt to deliver a message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{cause}")]
-#[non_exhaustive]
 pub struct Failure {
     /// The cause in words. It contains neither the URL nor the response's body.
     pub cause: String,

@@ -22,7 +22,6 @@ const REMIND_EVERY: Duration = Duration::from_secs(60);
 
 /// The status of all targets at one moment.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Report {
     /// The node's last durable block.
     pub height: Height,

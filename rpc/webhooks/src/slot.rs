@@ -8,7 +8,6 @@ use std::time::Duration;
 
 /// The live status of one target.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Status {
     /// The cursor and the current problem, if any.
     pub progress: Progress,

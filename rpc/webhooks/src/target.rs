@@ -24,7 +24,6 @@ const _: () = assert!(TARGETS_MAX < quorate_ledger::CONSUMERS_MAX);
 /// One `[[webhook]]` table of `webhooks.toml`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct TargetSettings {
     /// The name that identifies the target in commands, logs and metrics.
     pub name: String,

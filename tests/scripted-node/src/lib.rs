@@ -1,5 +1,7 @@
 //! A mock node with real proofs, against which the command line, the relay and the SDK are tested alike.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! It serves one account, and commits each transaction at once in a block of its own. `tests/run client-bugs` checks
 //! that the tests which use it detect a bug in the clients' shared logic.
 

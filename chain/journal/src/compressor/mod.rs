@@ -33,7 +33,6 @@ const FREE_SEGMENTS_MIN: u64 = 2;
 /// A bug that tests inject into a [`Compressor`], to show that they would find it.
 #[cfg(any(test, debug_assertions))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum CompressionBug {
     /// The compressed copy replaces the original segment before it is durable (R67).
     NoSync,

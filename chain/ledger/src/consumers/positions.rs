@@ -11,7 +11,6 @@ pub const CONSUMER_NAME_BYTES_MAX: usize = 64;
 
 /// A registered consumer of the stream of committed blocks, such as an indexer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Consumer {
     /// The name under which the consumer registered.
     pub name: String,

@@ -4,7 +4,6 @@ use super::Reader;
 
 /// The size of the store's parts. It excludes replaced files that await removal and the saved Merkle tree.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StoreUsage {
     /// Bytes on disk of the database that holds the state.
     pub database_bytes: u64,

@@ -5,7 +5,6 @@ use super::history::whole_tree_bytes;
 
 /// The estimated memory of a ledger's parts, in bytes. The state store's page cache is missing, because sled does not report it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LedgerMemory {
     /// The caches of decoded state values and of Merkle tree leaves.
     pub caches: u64,

@@ -5,7 +5,6 @@ use quorate_types::{Height, TimestampMs};
 
 /// The known damage in a ledger's journal, and the progress of its repair. The default value reports no damage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct JournalDamage {
     /// Number of journal segments that wait for their repair. Some blocks in them cannot be read.
     pub segments: u64,

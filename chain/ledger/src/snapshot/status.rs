@@ -65,7 +65,6 @@ impl Work {
 
 /// A ledger's state snapshots, and the work that is in progress on them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BaseStatus {
     /// The snapshots in ascending order of height, each with a description of its damage if it has any.
     pub bases: Vec<(BaseId, Option<String>)>,

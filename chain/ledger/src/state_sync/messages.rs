@@ -28,7 +28,6 @@ pub(super) type Rows = List<Row, 1, PAGE_ROWS>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
-#[non_exhaustive]
 pub enum Ask {
     /// Requests the peer's [`Offer`], which lists its snapshots.
     Offer = 1,

@@ -3,7 +3,6 @@
 
 /// A storage rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[cfg_attr(not(debug_assertions), allow(unreachable_pub, reason = "only a build with assertions exports it"))]
 pub enum StoreBug {
     /// A store checkpoint lists an index file that is not synced, which breaks R64.

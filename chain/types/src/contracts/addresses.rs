@@ -32,7 +32,6 @@ pub(super) const fn literal<const N: usize>(digits: &[u8]) -> [u8; N] {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum LinkKind {
     /// A native account.
     Account,

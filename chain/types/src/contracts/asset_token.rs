@@ -22,7 +22,6 @@ const FIELD: &[u8; 12] = b"quorate/ast/";
 /// A storage slot of an asset's ERC-20 contract that shows the ledger's own data, such as a balance. All
 /// other slots, such as allowances, are ordinary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AssetSlot {
     /// A holder's balance, which the ERC-20 code writes.
     Balance(Address),

@@ -10,7 +10,6 @@ pub type AccessList = Vec<(Address, Vec<Word>)>;
 
 /// A decoded, canonically encoded Ethereum transaction. It borrows from the raw bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EthereumTransaction<'a> {
     /// The transaction type: 0 for legacy, 1 for EIP-2930 and 2 for EIP-1559.
     pub kind: u8,

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// A log that a contract emitted, which Solidity calls an event.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
 pub struct Log {
     /// The contract that emitted the log.
     pub address: Address,
@@ -31,7 +30,6 @@ impl Log {
 /// The net change of one balance during a contract call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
 pub struct BalanceChange {
     /// The account whose balance changed.
     pub account: AccountId,

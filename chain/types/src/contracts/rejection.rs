@@ -6,7 +6,6 @@ use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
 /// and honest primaries check `IntrinsicGas`, `InitCode` and `InitCodeAboveSetting`, and only mempools check `NoService` and
 /// `Operation`. The other reasons also make a block invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ContractRejection {
     /// The chain's contract mode is `off`.
     #[error(

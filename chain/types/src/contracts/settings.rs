@@ -15,7 +15,6 @@ pub const EVM_CHAIN_ID_MAX: u64 = 1 << 48;
 )]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ContractMode {
     /// Contracts can be neither created nor called. Existing contracts keep their state.
     #[default]
@@ -42,7 +41,6 @@ impl fmt::Display for ContractMode {
 )]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ContractSettings {
     /// Whether contracts run, and who may create them.
     pub mode: ContractMode,
@@ -77,7 +75,6 @@ impl ContractSettings {
 
 /// The state entry that holds a chain's contract settings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct ContractsEntry {
     /// The mode and the EVM chain id.
     pub settings: ContractSettings,

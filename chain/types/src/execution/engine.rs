@@ -40,7 +40,6 @@ pub trait ContractEngine {
 
 /// The block in which a contract runs (C16, C17).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Environment {
     /// The contract mode, which determines who may create contracts.
     pub mode: ContractMode,
@@ -169,7 +168,6 @@ impl Run {
 
 /// The way in which an EVM transaction ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RunResult {
     /// The transaction succeeded.
     Success(Effects),
@@ -189,7 +187,6 @@ pub enum RunResult {
 
 /// The effects of a successful EVM transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Effects {
     /// The data that the call returned.
     pub output: Vec<u8>,
@@ -203,7 +200,6 @@ pub struct Effects {
 
 /// The state of an address after an EVM transaction that changed it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AccountChange {
     /// The address that changed.
     pub address: Address,

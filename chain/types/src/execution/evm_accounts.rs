@@ -10,7 +10,6 @@ use crate::state::{
 
 /// An address as the EVM sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EvmAccount {
     /// The account that holds the address's balance. It is `None` for an asset's address and for an address
     /// in the range reserved for native accounts that is not linked to one yet.

@@ -13,7 +13,6 @@ pub(crate) const WALLET_PREFIX: &[u8; 12] = b"quorate/evm/";
 
 /// An error from parsing an [`Address`] or a [`Word`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ParseHexError {
     /// The text is not `0x` followed by the given number of hexadecimal digits.
     #[error("expected 0x followed by {0} hex digits")]

@@ -14,7 +14,6 @@ use std::fmt;
 
 /// The reason why fields cannot be the contents of a private record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ContentsError {
     /// A field's name is empty, too long or contains a control character.
     #[error("a field name must have 1 to {PRIVATE_NAME_BYTES_MAX} bytes and no control characters")]

@@ -45,7 +45,6 @@ pub struct Terms {
 
 /// The reason why the terms (members and rules) of a private data collection are invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum TermsError {
     /// The version number of the collection's terms is 0, although versions start at 1.
     #[error("the version of the terms must be at least 1")]

@@ -24,7 +24,6 @@ pub struct ServiceId {
     "a service is written as NAME:VERSION, such as kv:1. The name has 1 to {NAME_BYTES_MAX} lower-case letters, digits, \
      hyphens or underscores"
 )]
-#[non_exhaustive]
 pub struct InvalidServiceId;
 
 impl ServiceId {

@@ -21,7 +21,6 @@ const DELEGATES_SLOT: u128 = 6;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Power {
     /// Keeps the list of approved holders. Only they may receive the asset.
     Approve = 1,
@@ -119,7 +118,6 @@ impl schemars::JsonSchema for Powers {
 
 /// The controls of an asset whose issuer has opted in to them. All methods fail if the state cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Controls {
     /// The asset's Ethereum address.
     pub token: Address,
@@ -133,7 +131,6 @@ pub struct Controls {
 
 /// The powers that the office of a controlled asset has granted to a delegate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Grant {
     /// The granted powers that the office has not renounced since.
     pub powers: Powers,

@@ -16,7 +16,6 @@ const LISTS_SLOT: u128 = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum HoldState {
     /// The hold is not decided.
     Open,
@@ -44,7 +43,6 @@ impl HoldState {
 
 /// An amount in the escrow. All methods with a state fail if it cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Hold {
     /// The address that funded the hold.
     pub payer: Address,

@@ -32,7 +32,6 @@ const REQUIRED_FLAGS: u8 = 0x01 | 0x04;
 #[borsh(use_discriminant = true)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[repr(u8)]
-#[non_exhaustive]
 pub enum KeyWitness {
     /// An Ed25519 signature on the message.
     Ed25519 {

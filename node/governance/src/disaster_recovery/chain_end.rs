@@ -29,7 +29,6 @@ pub struct SealPolicy {
 /// The last block and final state of a chain that has lost its quorum, from which disaster recovery starts a
 /// new chain.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ChainEnd {
     /// The description of the old chain for the genesis document of the new chain that succeeds it.
     pub predecessor: Predecessor,

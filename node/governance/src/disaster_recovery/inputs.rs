@@ -28,7 +28,6 @@ const SEAL_FILE: FileKind =
 
 /// The files that the chain's members provide for a disaster recovery, classified by their content.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Inputs {
     /// The validator descriptors (signed names, addresses and public keys), in the order in which they were
     /// given.
@@ -111,7 +110,6 @@ pub(super) fn read_seal(path: &Path) -> Result<Seal, GovernanceError> {
 
 /// The ledger of a stopped node of the chain that a disaster recovery replaces.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct OldChain {
     /// The genesis document of the old chain.
     pub genesis: Genesis,

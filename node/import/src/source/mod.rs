@@ -26,7 +26,6 @@ use std::path::PathBuf;
 
 /// The place from which a chain's state and the block that it belongs to are read.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Source {
     /// The JSON-RPC URL of an Ethereum node, and the number of the block after which to take the state.
     pub node: Option<(String, u64)>,

@@ -17,7 +17,6 @@ use std::str::FromStr;
 
 /// An asset as the user names it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum AssetArg {
     /// The id of the asset.
     Id(AssetId),

@@ -25,7 +25,6 @@ fn values(arguments: &[String]) -> Vec<Value> {
 }
 
 /// An encoded call of a contract's function.
-#[non_exhaustive]
 pub struct FunctionCall {
     address: Address,
     /// The function and the call data.

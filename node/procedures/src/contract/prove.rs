@@ -20,7 +20,6 @@ use serde_json::{Value, json};
 use std::path::Path;
 
 /// A proof and the result that follows from it.
-#[non_exhaustive]
 pub struct Proven {
     /// The proof.
     pub saved: SavedProof,

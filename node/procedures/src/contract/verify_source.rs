@@ -15,7 +15,6 @@ use std::path::Path;
 use std::process::Command;
 
 /// Published sources that compile to a contract's code.
-#[non_exhaustive]
 pub struct VerifiedSource {
     /// The contract's path and name, ready for display.
     pub contract: String,

@@ -18,7 +18,6 @@ use std::path::Path;
 
 /// The place where an account's approvers find its payment requests.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Board {
     /// A directory, such as one on a shared drive.
     Directory(DirectoryBoard),

@@ -17,7 +17,6 @@ use std::str::FromStr;
 
 /// A request as the user names it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Wanted {
     /// The start of the id, with at least [`SHORT_ID_DIGITS`] lower-case hex digits.
     Id(String),
@@ -44,7 +43,6 @@ impl FromStr for Wanted {
 
 /// The requests to list.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Selection {
     /// Only the requests that await this key. With `all`, those that it has created or can sign.
     pub key: Option<PublicKey>,
@@ -73,7 +71,6 @@ fn is_pending(review: &RequestReview) -> bool {
 
 /// The selected requests of a board.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Listing {
     /// The requests, starting with the one that expires first. A request with several payments has only its summary.
     pub requests: Vec<RequestReview>,

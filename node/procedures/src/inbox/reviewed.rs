@@ -9,7 +9,6 @@ pub const SHORT_ID_DIGITS: usize = 32;
 
 /// A payment request with its description and its state on the chain.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Reviewed {
     /// The request with all known signatures.
     pub request: PaymentRequest,

@@ -12,7 +12,6 @@ use std::fmt;
 
 /// The user's answers to the questions that a payment file can leave open.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Options {
     /// The only assets that the file may pay. If there is exactly one, the rows need not name it.
     pub assets: Vec<AssetArg>,
@@ -98,7 +97,6 @@ impl Row {
 
 /// A reason why no row of a file is paid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Problem {
     /// The number that a spreadsheet shows for the row, or `None` if the problem concerns the whole file.
     pub row: Option<usize>,

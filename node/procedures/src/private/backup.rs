@@ -98,7 +98,6 @@ impl Exported {
 
 /// The outcome of exporting all collections.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Exports {
     /// The number of collections that the token may read.
     pub collections: usize,

@@ -115,7 +115,6 @@ pub fn sign(
 
 /// The differences from a collection's current terms, or from the defaults of a new collection.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Changes<'a> {
     /// The collection's name.
     pub name: Option<&'a str>,

@@ -27,7 +27,6 @@ const ABI_ASSUMPTION: &str = "The chain stores only topics and data. The names a
                               except those of linked assets. Any contract can emit any event, so check each address.";
 
 /// The meaning of a proof's raw value.
-#[non_exhaustive]
 pub struct Explanation {
     /// The text that replaces the value.
     pub text: String,

@@ -24,7 +24,6 @@ use std::collections::BTreeSet;
 const YEAR_MS: u64 = 366 * 24 * 3_600_000;
 
 /// The context in which the steps of one transaction are built.
-#[non_exhaustive]
 pub struct StepBuilder<'a> {
     /// The node that is read, and the user who is warned.
     pub session: &'a Session,

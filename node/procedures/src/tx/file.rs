@@ -68,7 +68,6 @@ pub fn read(path: &Path) -> Result<TransactionFile, Error> {
 
 /// The description of a transaction file for its signers.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Review {
     /// The transaction's effects and risks.
     pub description: Description,

@@ -163,7 +163,6 @@ pub struct Member<'a> {
 }
 
 /// A member's approval of a governance proposal.
-#[non_exhaustive]
 pub struct Signed {
     pub(super) approved: Approved,
     /// The approval file, if one was written.

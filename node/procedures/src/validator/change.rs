@@ -104,7 +104,6 @@ pub(super) fn wait(
 }
 
 /// A validator set change that has taken effect.
-#[non_exhaustive]
 pub struct Changed {
     /// The validator that has joined, left or rotated its keys.
     pub validator: Validator,

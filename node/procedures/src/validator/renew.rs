@@ -28,7 +28,6 @@ use std::path::Path;
 use std::time::Duration;
 
 /// The state of a validator's node after a key rotation.
-#[non_exhaustive]
 pub struct Renewed {
     /// The options with which to start the node, or `None` if it runs and has switched to the new keys.
     pub start_with: Option<Vec<String>>,

@@ -11,7 +11,6 @@ use std::ops::ControlFlow::Continue;
 use std::path::Path;
 
 /// The result of replacing a validator's consensus keys with a final signed statement.
-#[non_exhaustive]
 pub struct Sealed {
     /// The final signed statement.
     pub seal: Seal,

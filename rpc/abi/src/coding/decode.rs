@@ -18,7 +18,6 @@ const FREE_BYTES: usize = 4_096;
 
 /// A decoded call, result, log or error. It is displayed like `Transfer(from: 0x…, value: 5)`, which is safe to print.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Decoded {
     /// The name of the function, event or error.
     pub name: String,
@@ -30,7 +29,6 @@ pub struct Decoded {
 
 /// One decoded argument or result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Argument {
     /// The parameter's name, which can be empty.
     pub name: String,

@@ -8,7 +8,6 @@ use std::fmt;
 
 /// The kind of an [`Item`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ItemKind {
     /// A function.
     Function,

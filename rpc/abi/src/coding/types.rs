@@ -30,7 +30,6 @@ pub enum Type {
 
 /// A parameter of a function, event or error, or a field of a tuple.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Param {
     /// The parameter's name, which can be empty.
     pub name: String,

@@ -38,7 +38,6 @@ pub struct Compiled {
 
 /// The details of a successful comparison.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Comparison {
     /// Whether the code carries the hash of the compiled metadata. Otherwise, comments and names in the source can differ
     /// from those that the deployer compiled.

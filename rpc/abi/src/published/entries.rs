@@ -89,7 +89,6 @@ impl Blob {
 /// The on-chain data entry that describes a contract's published ABI and sources, with their sizes and
 /// hashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Head {
     version: u32,
     /// The format of the interface.
@@ -133,7 +132,6 @@ impl Head {
 /// The ABI or compiler metadata, and the sources, that an account publishes on the chain for a contract's
 /// code.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Publication {
     /// The format of `interface`.
     pub kind: Kind,

@@ -25,7 +25,6 @@ pub use trailer::{HashCheck, check_hash, ipfs_hash};
 /// safe to print.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-#[non_exhaustive]
 pub struct PublicationError(String);
 
 impl PublicationError {

@@ -11,7 +11,6 @@ const BLOCK_BYTES: usize = 256 * 1024;
 
 /// The result of comparing metadata with the trailer of a contract's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum HashCheck {
     /// The code carries the hash of this metadata. That does not show that the sources compile to the code.
     Matches,

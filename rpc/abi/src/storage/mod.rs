@@ -47,7 +47,6 @@ pub struct Layout {
 
 /// The value of a state variable, or of a part of one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Variable {
     /// The path that selected the value, as it was given.
     pub path: String,

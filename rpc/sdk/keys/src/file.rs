@@ -37,7 +37,6 @@ pub enum KeySource {
 /// The location of a key in a PKCS#11 token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Pkcs11Key {
     /// The path of the token's PKCS#11 library.
     pub module: String,

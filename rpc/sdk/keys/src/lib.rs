@@ -1,5 +1,7 @@
 //! Account key files, as the command line and the SDKs read them.
 //!
+//! This crate is internal to Quorate and has no stable API, except where the manual shows it as `quorate_sdk::keys`.
+//!
 //! An [`AccountKeyFile`] names an Ed25519, secp256k1 or P-256 key and one [`KeySource`]. The secret key is in the file,
 //! either in plain text or encrypted with a passphrase, or it is in an HSM or behind an external command. With the
 //! feature `native`, `OpenKey` loads any such file and signs with it.
@@ -33,5 +35,4 @@ pub use secrets::SecretSource;
 /// The reason why a key cannot be read or used. The message never contains a secret.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-#[non_exhaustive]
 pub struct KeyError(pub String);

@@ -10,7 +10,6 @@ use zeroize::Zeroizing;
 
 /// The secret key of an account. It is erased from memory when it is dropped.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum AccountSecret {
     /// An Ed25519 key.
     Ed25519(Box<SecretKey>),

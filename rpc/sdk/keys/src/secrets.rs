@@ -9,7 +9,6 @@ use zeroize::Zeroizing;
 
 /// The source of a passphrase or PIN.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub enum SecretSource {
     /// Reads the variables `QUORATE_PASSPHRASE_FILE` and `QUORATE_PASSPHRASE`, or `QUORATE_PIN_FILE` and
     /// `QUORATE_PIN` for a token. If neither is set, prompts on the terminal.

@@ -20,7 +20,6 @@ const PATIENCE: Duration = Duration::from_secs(1);
 
 /// How a transaction was made, which decides when it may be signed again with another nonce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Origin {
     /// The nonce is fixed, for example by a file. Others may have signed the same body.
     Fixed,
@@ -32,7 +31,6 @@ pub enum Origin {
 
 /// The way in which a delivery waits for the commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Wait {
     /// The delivery ends once a node has accepted the transaction.
     No,
@@ -44,7 +42,6 @@ pub enum Wait {
 
 /// The reason why a delivery ended without a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Fate {
     /// No node claims to have accepted the transaction.
     Rejected,
@@ -60,7 +57,6 @@ pub enum Fate {
 
 /// A delivery that ended without a commit.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Undelivered<E> {
     /// The reason why the delivery ended, which determines whether the transaction may be signed again.
     pub fate: Fate,

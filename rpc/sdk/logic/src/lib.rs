@@ -1,5 +1,7 @@
 //! The rules by which every Quorate client sends a transaction. Applications use them through `quorate-sdk`.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! [`Nonces`] chooses the nonce, [`Delivery`] decides whether to retry, and [`status`] gives the verdict from a proof.
 //! The crate does no I/O. Each client supplies a [`Transport`], and a blocking one runs it with [`block_on`].
 

@@ -11,7 +11,6 @@ use std::time::Duration;
 
 /// A transaction's status, in which the final variants are derived from a proof.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Status {
     /// The transaction is in a block.
     Committed(Box<TransactionAnswer>),

@@ -30,7 +30,6 @@ pub struct Asset {
 
 /// An exact amount of one asset.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AssetAmount {
     /// The asset.
     pub asset: Asset,

@@ -40,7 +40,6 @@ impl Sending {
 
 /// A transaction that was sent.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Sent {
     /// A node has accepted the transaction with this id, and its commit was not awaited.
     Accepted(TransactionId),

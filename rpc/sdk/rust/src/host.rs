@@ -32,7 +32,6 @@ pub struct Request {
 }
 
 /// An HTTP response of any status.
-#[non_exhaustive]
 pub struct Response {
     /// The HTTP status code.
     pub status: u16,

@@ -9,7 +9,6 @@ use std::net::IpAddr;
 
 /// An HTTP proxy. A [`Host`](crate::Host) sends it `http` requests as they are, and tunnels `https` with `CONNECT`.
 #[derive(Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Proxy {
     /// The proxy's host name or IP address, without brackets.
     pub host: String,

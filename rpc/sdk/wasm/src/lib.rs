@@ -1,5 +1,7 @@
 //! The Rust SDK as a WebAssembly module, which is the core of the SDKs for Python, TypeScript, Go and Java.
 //!
+//! This crate is internal to Quorate and has no stable API.
+//!
 //! The module imports nothing and does no I/O. The host language starts a *task* for each call. The task runs until it needs
 //! an HTTP request, a pause or a signature, and returns that *effect*. The host performs it and resumes the task with the
 //! result. A blocking, a threaded and an async host can therefore all use the same code.

@@ -11,7 +11,6 @@ use quorate_types::{AccountId, Address, Amount, Instruction, Step, TransactionBo
 
 /// The details of a step that moved an amount. They complement the step's [`Movement`]s.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct GrossStep {
     /// The position of the step's event in the receipt.
     pub event_index: u32,
@@ -27,7 +26,6 @@ pub struct GrossStep {
 
 /// An amount of a native asset that moved during a contract call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct CallTransfer {
     /// The asset's Ethereum address, which is zero for the native asset.
     pub token: Address,

@@ -110,7 +110,6 @@ pub struct DisclosedRecord {
 
 /// A proven field of a private record.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DisclosedField {
     /// The field's name.
     pub name: String,

@@ -15,7 +15,6 @@ use quorate_types::{ChainId, TimestampMs, ValidatorSet};
 
 /// The validator set, the parameters and the protocol version, with a source for the state that only some proposals need.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Governance<'a, S> {
     /// The source of further state.
     pub source: &'a S,

@@ -11,7 +11,6 @@ pub(super) const COUNTING_VERSION: u16 = 3;
 /// The numbers of an account's transactions up to a block. A node reads them to learn which entries it must
 /// prove for an account statement.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Counters {
     /// The number of transactions that the account has sent.
     pub sent: u64,

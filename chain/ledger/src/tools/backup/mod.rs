@@ -45,7 +45,6 @@ pub struct Backup {
 
 /// The reason why a backup could not be created or restored.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum BackupError {
     /// The ledger failed, a block failed verification, or the operation was cancelled.
     #[error(transparent)]

@@ -6,7 +6,6 @@ use super::{Digest, Error, KeyHash, LeafSource, Pair, Prefix, Proof, Tree};
 
 /// A node that differs from the node at the same prefix in an earlier version of the tree.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct ChangedNode<'a> {
     /// The node's position in the tree.
     pub prefix: Prefix,

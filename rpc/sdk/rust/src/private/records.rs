@@ -19,7 +19,6 @@ pub enum Found {
 
 /// One page of a list or a search. It can be empty and still have a successor.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RecordsPage {
     /// The items, in the collection's order.
     pub items: Vec<Found>,

@@ -23,7 +23,6 @@ pub(super) const TOO_MANY_KEYS: &str = "a payment request has room for 15 approv
 /// The state of a payment request. Payments count as made whichever request or transaction has made them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum RequestState {
     /// The request needs more approvals.
     Waiting,

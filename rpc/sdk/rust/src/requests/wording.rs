@@ -45,7 +45,6 @@ pub struct PaymentReview {
 /// The state of one payment of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum PaymentState {
     /// The request can still pay or cancel the reference.
     Waiting,
