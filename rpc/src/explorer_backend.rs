@@ -51,22 +51,29 @@ pub(crate) fn routes(
 ) -> Router<Api> {
     let describe = |call: &Arc<Entry>| {
         let (params, answer) = (call.schemas.params.clone(), call.schemas.answer.clone());
-        CallDescription::new(call.method, call.path, call.posted, params, answer)
+        CallDescription { method: call.method, path: call.path, posted: call.posted, params, answer }
     };
-    let mut config = ExplorerConfig::default();
-    config.genesis_json = Arc::clone(&api.view.genesis_json);
-    config.genesis_time = api.began;
-    config.demo_accounts =
-        server.demo_accounts.iter().map(|one| DemoAccount::new(one.name.clone(), one.key.clone())).collect();
-    config.previous_chain = before
-        .as_ref()
-        .map(|old| PreviousChain::new(old.name.clone(), old.last, old.is_complete).imported(old.is_import));
-    config.calls = calls.entries.values().map(describe).collect();
-    config.schemas = quorate_rpc_types::schemas::SCHEMAS.named.clone();
-    config.commit_timeout = api.commit_timeout;
-    config.search_time = SEARCH_TIME_MAX;
-    config.first_page_search_time = PAGE_TIME_MAX;
-    config.recent_views = VIEWS_MAX;
+    let config = ExplorerConfig {
+        genesis_json: Arc::clone(&api.view.genesis_json),
+        genesis_time: api.began,
+        demo_accounts: server
+            .demo_accounts
+            .iter()
+            .map(|one| DemoAccount { name: one.name.clone(), key: one.key.clone() })
+            .collect(),
+        previous_chain: before.as_ref().map(|old| PreviousChain {
+            name: old.name.clone(),
+            last: old.last,
+            is_complete: old.is_complete,
+            is_import: old.is_import,
+        }),
+        calls: calls.entries.values().map(describe).collect(),
+        schemas: quorate_rpc_types::schemas::SCHEMAS.named.clone(),
+        commit_timeout: api.commit_timeout,
+        search_time: SEARCH_TIME_MAX,
+        first_page_search_time: PAGE_TIME_MAX,
+        recent_views: VIEWS_MAX,
+    };
     let history_reads = Reads::new(api.view.reader.clone(), 1);
     let backend = ApiBackend { api: api.clone(), calls: Arc::clone(calls), before, history_reads };
     quorate_explorer::router(Arc::new(backend), config)
@@ -221,7 +228,7 @@ impl Backend for ApiBackend {
     fn validator_status(&self) -> ValidatorStatus {
         let (node, tip) = self.api.view.seated();
         let reachable = node.validators.iter().map(|validator| validator.present).collect();
-        ValidatorStatus::new(tip, reachable, node.primary, node.me)
+        ValidatorStatus { tip, voting: reachable, primary: node.primary, me: node.me }
     }
 
     fn links(&self) -> LinksView {
@@ -261,12 +268,19 @@ impl Backend for ApiBackend {
     }
 
     fn recent_signers(&self) -> Vec<BlockSigners> {
-        let convert = |block: Signers| BlockSigners::new(block.epoch, block.proposer, block.seats);
+        let convert = |block: Signers| BlockSigners {
+            epoch: block.epoch,
+            proposer: block.proposer,
+            signers: block.seats,
+        };
         self.api.recent.all_blocks().into_iter().map(convert).collect()
     }
 
     fn recent_seconds(&self) -> Vec<SecondStats> {
-        let convert = |second: Second| SecondStats::new(second.transactions, second.latency_ms());
+        let convert = |second: Second| SecondStats {
+            transactions: second.transactions,
+            latency_ms: second.latency_ms(),
+        };
         self.api.recent.seconds(now()).into_iter().map(convert).collect()
     }
 

@@ -214,8 +214,7 @@ impl ContractEngine for WithFees<'_> {
         assert_ne!(run.result, RunResult::Fault);
         let logs = if let RunResult::Success(effects) = run.result { effects.logs } else { Vec::new() };
         self.logs.replace((run.gas_used > 0).then_some(logs));
-        let mut effects = Effects::default();
-        effects.accounts = changes;
+        let effects = Effects { accounts: changes, ..Effects::default() };
         Ok(Run::new(0, 0, RunResult::Success(effects)))
     }
 }

@@ -14,13 +14,11 @@ pub(crate) fn run_of(transacted: Transacted) -> Run {
     let accounts = if transacted.result.is_success() { changes(&transacted) } else { Vec::new() };
     let result = match transacted.result {
         ExecutionResult::Success { logs, output, .. } => {
-            let mut effects = Effects::default();
-            effects.accounts = accounts;
-            effects.created = output.address().copied().map(ours);
-            effects.output = output.into_data().into();
-            logs.into_iter().map(log).collect::<Option<_>>().map_or(RunResult::Fault, |logs| {
-                effects.logs = logs;
-                RunResult::Success(effects)
+            let created = output.address().copied().map(ours);
+            let output = output.into_data().into();
+            let logs = logs.into_iter().map(log).collect::<Option<_>>();
+            logs.map_or(RunResult::Fault, |logs| {
+                RunResult::Success(Effects { accounts, created, output, logs })
             })
         }
         ExecutionResult::Revert { output, .. } => RunResult::Reverted(output.into()),
@@ -40,8 +38,7 @@ pub(crate) fn changes(transacted: &Transacted) -> Vec<AccountChange> {
 }
 
 fn change(address: Address, before: &EvmAccount, after: &Account) -> Option<AccountChange> {
-    let mut change = AccountChange::default();
-    (change.address, change.nonce) = (address, before.nonce);
+    let mut change = AccountChange { address, nonce: before.nonce, ..AccountChange::default() };
     // A contract that destroyed itself was created in this transaction (EIP-6780), so only its balance is lost.
     if !after.is_selfdestructed() {
         // The balances add up to at most the native supply, so only a simulation with overrides can saturate.

@@ -18,13 +18,6 @@ pub struct PeerConfig {
     pub address: Option<String>,
 }
 
-impl PeerConfig {
-    /// Describes a peer by its network key and, if it is known, its `host:port`.
-    pub const fn new(network: PublicKey, address: Option<String>) -> Self {
-        Self { network, address }
-    }
-}
-
 impl FromStr for PeerConfig {
     type Err = String;
 

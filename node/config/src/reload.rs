@@ -243,7 +243,10 @@ mod tests {
             assert_eq!(watcher.poll(), None);
             watcher.poll()
         };
-        assert_eq!(write(&format!("peers = ['{key}']")), Some(vec![PeerConfig::new(key, None)]));
+        assert_eq!(
+            write(&format!("peers = ['{key}']")),
+            Some(vec![PeerConfig { network: key, address: None }])
+        );
         for broken in ["peers = ['", "peers = ['no key']", ""] {
             assert_eq!(write(broken), None, "{broken}");
         }

@@ -27,12 +27,6 @@ pub struct EvidenceFile {
 }
 
 impl EvidenceFile {
-    /// Names the file for evidence against a validator.
-    #[must_use]
-    pub const fn new(epoch: Epoch, validator: ValidatorIndex, kind: String) -> Self {
-        Self { epoch, validator, kind }
-    }
-
     fn parse(name: &str) -> Option<Self> {
         let (epoch, rest) = name.strip_prefix("epoch-")?.strip_suffix(".borsh")?.split_once("-validator-")?;
         let (validator, kind) = rest.split_once('-')?;

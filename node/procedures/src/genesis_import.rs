@@ -233,8 +233,7 @@ mod tests {
         let (keys, state) = (home.path().join("bank"), home.path().join("source.json"));
         quorate_genesis::member::create(&keys, "bank", "127.0.0.1:26601", None).unwrap();
         std::fs::write(&state, r#"{"config": {"chainId": 4242}, "alloc": {}}"#).unwrap();
-        let mut source = Source::default();
-        source.state = Some(state);
+        let source = Source { state: Some(state), ..Source::default() };
         let cards = vec![keys.join("card.json")];
         (home, source, Plan { cards, name: "moved".to_owned(), mode: ContractMode::Open, ..Plan::default() })
     }

@@ -103,24 +103,26 @@ fn parse_roles(text: &str) -> Result<GenesisAccount, String> {
 impl ImportArgs {
     /// Returns the source, the new chain, and the genesis document to write unless this is a dry run.
     pub(super) fn into_parts(self) -> (Source, Plan, Option<PathBuf>) {
-        let mut source = Source::default();
-        source.node = self.source.zip(self.block);
-        source.state = self.state;
-        source.header = self.header;
-        source.trace_from = self.trace_from;
-        source.evm_chain_id = self.evm_chain_id;
         let directory = self.out.as_deref().map_or(Path::new("."), folder_of);
-        source.work = self.work.unwrap_or_else(|| directory.join("import.work"));
-        let mut plan = Plan::default();
-        plan.cards = self.cards;
-        plan.roles = self.roles;
-        plan.name = self.name;
-        plan.parameters = self.parameters;
-        plan.replacements = self.replace;
-        plan.allowlist = self.accounts_allowlist;
-        plan.mode = self.contracts;
-        plan.code_bytes = self.code_bytes;
-        plan.block_interval_ms = self.block_interval_ms;
+        let source = Source {
+            node: self.source.zip(self.block),
+            state: self.state,
+            header: self.header,
+            trace_from: self.trace_from,
+            evm_chain_id: self.evm_chain_id,
+            work: self.work.unwrap_or_else(|| directory.join("import.work")),
+        };
+        let plan = Plan {
+            cards: self.cards,
+            roles: self.roles,
+            name: self.name,
+            parameters: self.parameters,
+            replacements: self.replace,
+            allowlist: self.accounts_allowlist,
+            mode: self.contracts,
+            code_bytes: self.code_bytes,
+            block_interval_ms: self.block_interval_ms,
+        };
         (source, plan, self.out.filter(|_| !self.dry_run))
     }
 }

@@ -229,9 +229,17 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let others = Access { token: args.via_token.clone(), ..own.clone() };
     let node = client(&args.rpc.clone().unwrap_or_else(|| own_url(&settings)), own)?;
     let via = args.via.iter().map(|url| client(url, others.clone())).collect::<Result<_, _>>()?;
-    let mut options = Options::new(every, arguments.to_vec(), cell, identity, account, node, output);
-    options.via = via;
-    options.signer_command = args.signer_command;
+    let options = Options {
+        every,
+        arguments: arguments.to_vec(),
+        cell,
+        identity,
+        account,
+        node,
+        via,
+        signer_command: args.signer_command,
+        output,
+    };
     Ok(Supervisor::run(options, folder)?)
 }
 

@@ -38,20 +38,25 @@ pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 
 /// The options of `quorate supervise`.
 pub struct Options {
-    pub(crate) every: Duration,
+    /// The interval between two proactive recoveries.
+    pub every: Duration,
     /// The command-line arguments of the node.
-    pub(crate) arguments: Vec<OsString>,
-    pub(crate) cell: Sandbox,
-    pub(crate) identity: Identity,
+    pub arguments: Vec<OsString>,
+    /// The sandbox in which the node runs.
+    pub cell: Sandbox,
+    /// The identity key, which signs the key rotation.
+    pub identity: Identity,
     /// The key of the account that submits the key rotation.
-    pub(crate) account: KeyFile,
-    pub(crate) node: Client,
+    pub account: KeyFile,
+    /// The client of the supervised node's API.
+    pub node: Client,
     /// Other members' nodes, through which the key rotation can be submitted. They are not trusted.
     pub via: Vec<Client>,
     /// For a node with a remote signer, a command that runs `quorate supervise --signer-home DIR` on the signer's machine. It is
     /// run with `sh -c`.
     pub signer_command: Option<String>,
-    pub(crate) output: Output,
+    /// The destination of the supervisor's messages.
+    pub output: Output,
 }
 
 /// The reason why a wait or a recovery was cut short.
@@ -99,31 +104,6 @@ pub struct Supervisor {
     pub(crate) network: Option<PublicKey>,
     shown: Option<Notice>,
     stop: Arc<AtomicBool>,
-}
-
-impl Options {
-    /// Creates the options without other members' nodes through which to submit a key rotation.
-    pub const fn new(
-        every: Duration,
-        arguments: Vec<OsString>,
-        cell: Sandbox,
-        identity: Identity,
-        account: KeyFile,
-        node: Client,
-        output: Output,
-    ) -> Self {
-        Self {
-            every,
-            arguments,
-            cell,
-            identity,
-            account,
-            node,
-            via: Vec::new(),
-            signer_command: None,
-            output,
-        }
-    }
 }
 
 impl Supervisor {

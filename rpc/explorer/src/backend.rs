@@ -177,41 +177,28 @@ pub trait Backend: Send + Sync + 'static {
 /// The validator set of the epoch that consensus is in, and the node's view of its members.
 #[derive(Clone, Debug)]
 pub struct ValidatorStatus {
-    pub(crate) tip: Arc<Tip>,
-    pub(crate) voting: Vec<bool>,
-    pub(crate) primary: ValidatorIndex,
-    pub(crate) me: Option<ValidatorIndex>,
-}
-
-impl ValidatorStatus {
-    /// Creates a status whose indexes refer to the validator set of `tip`. `voting` has one entry per validator. `me` is
-    /// this node's index, or `None` for an observer.
-    #[must_use]
-    pub const fn new(
-        tip: Arc<Tip>,
-        voting: Vec<bool>,
-        primary: ValidatorIndex,
-        me: Option<ValidatorIndex>,
-    ) -> Self {
-        Self { tip, voting, primary, me }
-    }
+    /// The tip, to whose validator set the indexes refer.
+    pub tip: Arc<Tip>,
+    /// Whether each validator votes.
+    pub voting: Vec<bool>,
+    /// The primary of the current view.
+    pub primary: ValidatorIndex,
+    /// This node's index, or `None` for an observer.
+    pub me: Option<ValidatorIndex>,
 }
 
 /// The proposer of a block and the validators that signed its commit certificate.
 #[derive(Clone, Copy, Debug)]
 pub struct BlockSigners {
-    pub(crate) epoch: Epoch,
-    pub(crate) proposer: ValidatorIndex,
-    signers: u128,
+    /// The block's epoch.
+    pub epoch: Epoch,
+    /// The validator that proposed the block.
+    pub proposer: ValidatorIndex,
+    /// Bit `i` is set if validator `i` signed the certificate.
+    pub signers: u128,
 }
 
 impl BlockSigners {
-    /// Describes a block of `epoch`. Bit `i` of `signers` is set if validator `i` signed the certificate.
-    #[must_use]
-    pub const fn new(epoch: Epoch, proposer: ValidatorIndex, signers: u128) -> Self {
-        Self { epoch, proposer, signers }
-    }
-
     /// Returns whether the validator signed the certificate.
     pub(crate) fn has(self, index: ValidatorIndex) -> bool {
         self.signers.checked_shr(index.0.into()).unwrap_or(0) & 1 == 1
@@ -221,15 +208,8 @@ impl BlockSigners {
 /// The throughput and commit latency during one second.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SecondStats {
-    pub(crate) transactions: u64,
-    pub(crate) latency_ms: Option<u64>,
-}
-
-impl SecondStats {
-    /// Describes a second by its number of committed transactions and the mean time from a block's timestamp to its commit.
-    /// `latency_ms` is `None` if no block was committed.
-    #[must_use]
-    pub const fn new(transactions: u64, latency_ms: Option<u64>) -> Self {
-        Self { transactions, latency_ms }
-    }
+    /// The number of committed transactions.
+    pub transactions: u64,
+    /// The mean time from a block's timestamp to its commit, or `None` if no block was committed.
+    pub latency_ms: Option<u64>,
 }

@@ -37,65 +37,36 @@ pub struct ExplorerConfig {
 /// An account whose secret key the node holds, so that visitors of a test network can send transfers.
 #[derive(Clone, Debug)]
 pub struct DemoAccount {
-    pub(crate) name: String,
-    pub(crate) key: SecretKey,
-}
-
-impl DemoAccount {
-    /// Creates a demo account from its display name and signing key.
-    #[must_use]
-    pub const fn new(name: String, key: SecretKey) -> Self {
-        Self { name, key }
-    }
+    /// The display name.
+    pub name: String,
+    /// The signing key.
+    pub key: SecretKey,
 }
 
 /// The chain that the current one replaced in a disaster recovery.
 #[derive(Clone, Debug)]
 pub struct PreviousChain {
-    pub(crate) name: String,
-    pub(crate) last: LastBlock,
-    pub(crate) is_complete: bool,
-    pub(crate) is_import: bool,
-}
-
-impl PreviousChain {
-    /// Describes the chain that a disaster recovery replaced, by its name and last block. `is_complete` is
-    /// true if enough validators signed a final statement of their last block to prove that no later block
-    /// was committed.
-    #[must_use]
-    pub const fn new(name: String, last: LastBlock, is_complete: bool) -> Self {
-        Self { name, last, is_complete, is_import: false }
-    }
-
-    /// States whether the previous chain is an Ethereum chain whose state was imported.
-    #[must_use]
-    pub const fn imported(mut self, is_import: bool) -> Self {
-        self.is_import = is_import;
-        self
-    }
+    /// The chain's name.
+    pub name: String,
+    /// The chain's last block.
+    pub last: LastBlock,
+    /// Whether enough validators signed a final statement to prove that no later block was committed.
+    pub is_complete: bool,
+    /// Whether it is an Ethereum chain whose state was imported.
+    pub is_import: bool,
 }
 
 /// One call on the API reference page.
 #[derive(Clone, Debug)]
 pub struct CallDescription {
-    pub(crate) method: &'static str,
-    pub(crate) path: &'static str,
-    pub(crate) posted: bool,
-    pub(crate) params: Value,
-    pub(crate) answer: Value,
-}
-
-impl CallDescription {
-    /// Describes the JSON-RPC `method` whose REST resource is `path` below `/v1`. `posted` is true if the resource takes
-    /// POST instead of GET. `params` and `answer` are JSON schemas.
-    #[must_use]
-    pub const fn new(
-        method: &'static str,
-        path: &'static str,
-        posted: bool,
-        params: Value,
-        answer: Value,
-    ) -> Self {
-        Self { method, path, posted, params, answer }
-    }
+    /// The JSON-RPC method.
+    pub method: &'static str,
+    /// The REST resource, below `/v1`.
+    pub path: &'static str,
+    /// Whether the resource takes POST instead of GET.
+    pub posted: bool,
+    /// The JSON schema of the parameters.
+    pub params: Value,
+    /// The JSON schema of the result.
+    pub answer: Value,
 }

@@ -47,8 +47,12 @@ fn an_asset_is_a_token_with_the_same_balances_once_its_issuer_links_it() {
     assert_eq!((token.balance_of(&world, wallet(1)), token.balance_of(&world, issuer)), (70, 0));
     let receipt = world.steps(ISSUER, vec![call_step(token.address, 0, &transfer(wallet(1), 5))]);
     let Some(Event::ContractRan { balances, .. }) = receipt.events.last() else { panic!("{receipt:?}") };
-    let change =
-        |account, before, after| BalanceChange::new(account, token.id, Amount(before), Amount(after));
+    let change = |account, before, after| BalanceChange {
+        account,
+        asset: token.id,
+        before: Amount(before),
+        after: Amount(after),
+    };
     let mut expected = [change(id(ISSUER), 999_930, 999_925), change(wallet(1).account(), 70, 75)];
     expected.sort_by_key(|change| change.account);
     assert_eq!(**balances, expected);

@@ -63,8 +63,13 @@ fn state_entries() {
 #[test]
 fn events_and_errors() {
     let logs = List::new(vec![Log::new(ADDRESS, List::new(vec![WORD]).unwrap(), byte())]).unwrap();
-    let balances =
-        List::new(vec![BalanceChange::new(AccountId(ID), AssetId::NATIVE, Amount(0), Amount(7))]).unwrap();
+    let balances = List::new(vec![BalanceChange {
+        account: AccountId(ID),
+        asset: AssetId::NATIVE,
+        before: Amount(0),
+        after: Amount(7),
+    }])
+    .unwrap();
     golden! {
         Event::ContractsSet { settings: SETTINGS } => [83, 1], SEVEN;
         Event::ContractRan { gas_used: 7, created: Some(ADDRESS), contracts: List::new(vec![ADDRESS]).unwrap(), logs, balances } =>

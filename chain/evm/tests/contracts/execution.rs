@@ -71,8 +71,11 @@ fn a_receipt_has_the_logs_and_the_changed_balances() {
     );
     let mut expected = [(wallet(1), FUNDS, FUNDS - 10), (contract, 0, 7), (wallet(2), FUNDS, FUNDS + 3)];
     expected.sort();
-    let change = |(address, before, after): (Address, _, _)| {
-        BalanceChange::new(address.account(), AssetId::NATIVE, Amount(before), Amount(after))
+    let change = |(address, before, after): (Address, _, _)| BalanceChange {
+        account: address.account(),
+        asset: AssetId::NATIVE,
+        before: Amount(before),
+        after: Amount(after),
     };
     assert_eq!(**balances, expected.map(change));
     world.send(1, Some(contract), 0, &[]);

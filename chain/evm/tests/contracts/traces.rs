@@ -115,9 +115,13 @@ fn options_select_the_fields_and_the_length_of_an_opcode_log() {
     let mut world = World::new();
     let callee = world.deploy(&[PUSH1, 1, PUSH0, RETURN]);
     let code = [call(CALL, callee, 0), vec![PUSH0, MSTORE, PUSH0, SLOAD]].concat();
-    let mut options = OpcodeOptions::default();
-    (options.disable_stack, options.disable_storage) = (true, true);
-    (options.enable_memory, options.enable_return_data) = (true, true);
+    let mut options = OpcodeOptions {
+        disable_stack: true,
+        disable_storage: true,
+        enable_memory: true,
+        enable_return_data: true,
+        ..OpcodeOptions::default()
+    };
     let complete = opcode_log(&mut world, &code, options);
     let logs = struct_logs(&complete);
     let loaded = json!({
@@ -137,8 +141,7 @@ fn the_opcode_logs_of_a_block_share_one_size_limit() {
     let contract = world.deploy(&[push(1 << 20), vec![MLOAD, JUMPDEST, JUMPDEST, JUMPDEST]].concat());
     let block =
         world.block([1, 2].map(|seed| world.ethereum(seed, Some(contract), 0, 3_000_000, &[])).to_vec());
-    let mut options = OpcodeOptions::default();
-    options.enable_memory = true;
+    let options = OpcodeOptions { enable_memory: true, ..OpcodeOptions::default() };
     let trace = |positions| world.executor.trace_block(&world, &block, positions, Some(options));
     let log = trace(1..2).unwrap().remove(0).opcodes;
     assert!(log.entries.len() > 8 << 20 && !log.is_truncated);

@@ -40,11 +40,3 @@ pub struct BalanceChange {
     /// The balance after the call, in the asset's smallest unit.
     pub after: Amount,
 }
-
-impl BalanceChange {
-    /// Creates a balance change.
-    #[must_use]
-    pub const fn new(account: AccountId, asset: AssetId, before: Amount, after: Amount) -> Self {
-        Self { account, asset, before, after }
-    }
-}

@@ -71,7 +71,7 @@ fn holding_change<R: StateReader>(
     let is_forced = may_force && amount < holding.amount.0;
     ensure(!is_closed && (!holding.frozen || is_forced), EngineFault)?;
     Ok(HoldingChange {
-        balance: BalanceChange::new(owner, asset, holding.amount, Amount(amount)),
+        balance: BalanceChange { account: owner, asset, before: holding.amount, after: Amount(amount) },
         frozen: holding.frozen,
     })
 }

@@ -38,7 +38,12 @@ pub(super) fn write_back<R: StateReader>(
         } else {
             let Some(owner) = before.owner.filter(|_| !before.rejects_value()) else { continue };
             if change.balance != before.balance {
-                balances.push(BalanceChange::new(owner, AssetId::NATIVE, before.balance, change.balance));
+                balances.push(BalanceChange {
+                    account: owner,
+                    asset: AssetId::NATIVE,
+                    before: before.balance,
+                    after: change.balance,
+                });
             }
             new_bytes += write_account(draft, owner, change, before)?;
         }

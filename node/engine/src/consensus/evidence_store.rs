@@ -73,7 +73,7 @@ pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
 fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
     let failed = |action| EngineError::file(action, folder);
     FsDisk.create_dir_all(folder).map_err(failed("create"))?;
-    let file = EvidenceFile::new(evidence.epoch(), evidence.accused(), kind(evidence));
+    let file = EvidenceFile { epoch: evidence.epoch(), validator: evidence.accused(), kind: kind(evidence) };
     let path = file.path(folder);
     // Any client can submit old evidence again, which must not undo an acknowledgement.
     let is_acknowledged = file.path(&folder.join(ACKNOWLEDGED)).exists();
@@ -129,7 +129,10 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let reported = || EvidenceFile::list(folder.path()).unwrap();
         write(folder.path(), &two_prepares(0)).unwrap();
-        assert_eq!(reported(), [EvidenceFile::new(Epoch(0), ValidatorIndex(0), "prepare".to_owned())]);
+        assert_eq!(
+            reported(),
+            [EvidenceFile { epoch: Epoch(0), validator: ValidatorIndex(0), kind: "prepare".to_owned() }]
+        );
         reported()[0].acknowledge(folder.path()).unwrap();
         assert_eq!(write(folder.path(), &two_prepares(0)).unwrap(), None);
         assert_eq!((reported().len(), kept(folder.path()).len()), (0, 1));

@@ -60,7 +60,8 @@ mod tests {
         let (chain, directory) = (Chain::open(), tempfile::tempdir().unwrap());
         let mut watch = EvidenceWatch::new(directory.path().join("evidence"), AuditLog::default());
         assert!(watch.look(&chain.reader).is_empty());
-        let file = EvidenceFile::new(Epoch::ZERO, ValidatorIndex(2), "prepare".to_owned());
+        let file =
+            EvidenceFile { epoch: Epoch::ZERO, validator: ValidatorIndex(2), kind: "prepare".to_owned() };
         std::fs::create_dir(&watch.directory).unwrap();
         std::fs::write(file.path(&watch.directory), "").unwrap();
         std::fs::write(watch.directory.join("notes.txt"), "").unwrap();

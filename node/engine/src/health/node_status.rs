@@ -77,8 +77,7 @@ impl StatusTask {
         fatal: &Fatal,
     ) -> (watch::Receiver<NodeStatus>, watch::Receiver<Diagnosis>) {
         let (status, statuses) = watch::channel(NodeStatus::default());
-        let mut starting = Diagnosis::default();
-        starting.is_starting = true;
+        let starting = Diagnosis { is_starting: true, ..Diagnosis::default() };
         let (diagnosis, diagnoses) = watch::channel(starting);
         tokio::spawn(fatal.task("status", self.run(status, diagnosis, report)));
         (statuses, diagnoses)

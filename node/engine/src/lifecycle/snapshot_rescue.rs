@@ -91,7 +91,10 @@ fn peers(config: &NodeConfig, validators: &ValidatorSet) -> Vec<PeerAddress> {
     let mut peers = config.configured.clone();
     for seat in validators.validators() {
         let card = config.genesis.members().iter().find(|card| card.validator.identity == seat.identity);
-        add_peer(&mut peers, PeerConfig::new(seat.network, card.map(|card| card.address.to_string())));
+        add_peer(
+            &mut peers,
+            PeerConfig { network: seat.network, address: card.map(|card| card.address.to_string()) },
+        );
     }
     peers
         .into_iter()

@@ -98,7 +98,7 @@ impl Admission {
             self.former.retain(|_, ended| is_recent(*ended, now));
         }
         // Nobody dials them: at their address another key may answer by now.
-        let former = self.former.keys().map(|network| PeerConfig::new(*network, None));
+        let former = self.former.keys().map(|network| PeerConfig { network: *network, address: None });
         let mut peers = self.configured.clone();
         self.present.iter().cloned().chain(cards).chain(former).for_each(|peer| add_peer(&mut peers, peer));
         if let Some(Ok(notice)) = self.clean.as_deref().map(Notice::read) {
@@ -118,7 +118,10 @@ impl Admission {
         let peer = |seat: &Validator| {
             let entry = self.reader.seat_entry(seat.identity).ok().flatten();
             let address = entry.map(|entry| entry.address.to_string());
-            PeerConfig::new(seat.network, address.or(self.genesis.get(&seat.identity).cloned()))
+            PeerConfig {
+                network: seat.network,
+                address: address.or(self.genesis.get(&seat.identity).cloned()),
+            }
         };
         self.present = tip.validators.validators().iter().map(peer).collect();
         self.former.retain(|_, ended| is_recent(*ended, now));
@@ -188,7 +191,7 @@ impl PeerFile {
             return Ok(Self { peer: text.trim().parse()?, consensus: None });
         }
         let card = member::load_card(path).map_err(|error| error.to_string())?;
-        let peer = PeerConfig::new(card.validator.network, Some(card.address.to_string()));
+        let peer = PeerConfig { network: card.validator.network, address: Some(card.address.to_string()) };
         Ok(Self { peer, consensus: Some(card.validator.consensus) })
     }
 }

@@ -98,12 +98,12 @@ mod tests {
     use super::*;
 
     fn links(each: &[(u64, u64)]) -> ValidatorLinks {
-        let link = |(round_trip_ms, outstanding_bytes): &(u64, u64)| {
-            let mut link = Link::default();
-            (link.base_round_trip, link.outstanding_bytes) =
-                (Duration::from_millis(*round_trip_ms), *outstanding_bytes);
-            (link.window_bytes, link.received_per_second) = (1_000, 1_000 * outstanding_bytes);
-            link
+        let link = |(round_trip_ms, outstanding_bytes): &(u64, u64)| Link {
+            base_round_trip: Duration::from_millis(*round_trip_ms),
+            outstanding_bytes: *outstanding_bytes,
+            window_bytes: 1_000,
+            received_per_second: 1_000 * outstanding_bytes,
+            ..Link::default()
         };
         ValidatorLinks { links: each.iter().map(link).collect(), needed: 2 }
     }

@@ -52,8 +52,7 @@ pub(crate) fn text(figures: &Figures, writer_bytes_max: u64) -> String {
 #[test]
 fn the_size_of_a_record_does_not_show() {
     let with = |bytes| {
-        let mut figures = Figures::default();
-        (figures.stored_bytes, figures.largest_writer_bytes) = (bytes, bytes);
+        let figures = Figures { stored_bytes: bytes, largest_writer_bytes: bytes, ..Figures::default() };
         text(&figures, 0)
     };
     let largest = quorate_types::private::CONTENTS_BYTES_MAX as u64;

@@ -50,9 +50,8 @@ pub(crate) struct ShowArgs {
 
 pub(super) fn list(args: &ListArgs, output: Output) -> Result<(), CliError> {
     let in_file = args.key.as_deref().map(AccountKeyFile::load).transpose()?.map(|file| file.public);
-    let mut selection = Selection::default();
-    selection.key = in_file.or(args.signer.map(|signer| PublicKey(signer.0)));
-    selection.all = args.all;
+    let selection =
+        Selection { key: in_file.or(args.signer.map(|signer| PublicKey(signer.0))), all: args.all };
     let identity = identity_key(args.member.identity.as_deref(), args.member.home.as_deref())?;
     let session = args.lookup.session(Terminal::new(output))?;
     let inbox = args.lookup.inbox(&session)?;

@@ -154,16 +154,17 @@ fn show(id: CollectionId, chain: &Source, output: Output) -> Result<(), CliError
 }
 
 fn propose(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
-    let mut changes = Changes::default();
-    changes.name = args.name.as_deref();
-    changes.member = &args.member;
-    changes.reader = &args.reader;
-    changes.remove = &args.remove;
-    changes.since = &args.since;
-    changes.copies = args.copies;
-    changes.erasers = args.erasers;
-    changes.lifetime_ms = args.lifetime.as_deref().map(|text| lifetime_ms(text, output)).transpose()?;
-    changes.until_ms = args.until.map(Time::last);
+    let changes = Changes {
+        name: args.name.as_deref(),
+        member: &args.member,
+        reader: &args.reader,
+        remove: &args.remove,
+        since: &args.since,
+        copies: args.copies,
+        erasers: args.erasers,
+        lifetime_ms: args.lifetime.as_deref().map(|text| lifetime_ms(text, output)).transpose()?,
+        until_ms: args.until.map(Time::last),
+    };
     let session = args.chain.session()?;
     let (file, review) = collection::propose(&session, args.collection, &changes)?;
     write_out(&args.out, &file.to_bytes(), |_| false)?;

@@ -32,9 +32,7 @@ pub(crate) struct Margin {
 
 impl Margin {
     pub(super) fn accepted(&self) -> AcceptedRisks {
-        let mut risks = AcceptedRisks::default();
-        risks.short_deadline = self.allow_short_deadline;
-        risks
+        AcceptedRisks { short_deadline: self.allow_short_deadline, ..AcceptedRisks::default() }
     }
 }
 

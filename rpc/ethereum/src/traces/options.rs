@@ -44,13 +44,13 @@ struct LoggerOptions {
 
 impl LoggerOptions {
     fn with_defaults(self) -> OpcodeOptions {
-        let mut options = OpcodeOptions::default();
-        options.disable_stack = self.disable_stack.unwrap_or_default();
-        options.disable_storage = self.disable_storage.unwrap_or_default();
-        options.enable_memory = self.enable_memory.unwrap_or(self.disable_memory == Some(false));
-        options.enable_return_data = self.enable_return_data.unwrap_or_default();
-        options.limit = usize::try_from(self.limit.unwrap_or_default().0).unwrap_or(usize::MAX);
-        options
+        OpcodeOptions {
+            disable_stack: self.disable_stack.unwrap_or_default(),
+            disable_storage: self.disable_storage.unwrap_or_default(),
+            enable_memory: self.enable_memory.unwrap_or(self.disable_memory == Some(false)),
+            enable_return_data: self.enable_return_data.unwrap_or_default(),
+            limit: usize::try_from(self.limit.unwrap_or_default().0).unwrap_or(usize::MAX),
+        }
     }
 }
 

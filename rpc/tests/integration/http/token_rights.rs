@@ -19,8 +19,7 @@ fn status(node: &Node, token: &str, path: &str) -> u16 {
 
 #[test]
 fn the_right_to_metrics_allows_nothing_else_and_reading_includes_it() {
-    let mut metrics = Rights::default();
-    metrics.metrics = true;
+    let metrics = Rights { metrics: true, ..Rights::default() };
     let node = serving([
         ("scraper", metrics),
         ("reader", Rights::new(true, false)),

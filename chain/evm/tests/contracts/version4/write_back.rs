@@ -7,9 +7,11 @@ use quorate_types::receipt::ExecutionError;
 
 /// Returns whether the ledger accepts forged values of an asset's slots, which must not depend on their order.
 fn accepts(world: &World, token: Token, slots: &[(AssetSlot, Word)]) -> bool {
-    let mut change = AccountChange::default();
-    change.address = token.address;
-    change.slots = slots.iter().map(|(slot, value)| (slot.word(), *value)).collect();
+    let change = AccountChange {
+        address: token.address,
+        slots: slots.iter().map(|(slot, value)| (slot.word(), *value)).collect(),
+        ..AccountChange::default()
+    };
     let mut effects = Effects::default();
     effects.accounts.push(change);
     let check =
@@ -107,8 +109,12 @@ fn a_call_reports_only_net_changes_and_a_refused_callee_does_not_fail_it() {
     ];
     let receipt = world.ok(BOB, call_step(contract.address(), 0, &script.concat()));
     let [Event::ContractRan { balances, .. }] = &*receipt.events else { panic!("{receipt:?}") };
-    let change =
-        |party: Party, before, after| BalanceChange::new(party.id(), bond.id, Amount(before), Amount(after));
+    let change = |party: Party, before, after| BalanceChange {
+        account: party.id(),
+        asset: bond.id,
+        before: Amount(before),
+        after: Amount(after),
+    };
     let mut expected = [change(ALICE, FUNDS, FUNDS - 7), change(contract, 0, 7)];
     expected.sort_by_key(|change| change.account);
     assert_eq!(**balances, expected);

@@ -68,11 +68,9 @@ impl MempoolService {
     fn content<'a>(&self, listed: impl Iterator<Item = &'a Transaction>) -> MempoolContent {
         let is_ready =
             |one: &Transaction| Some(one.body().nonce) < self.pool.missing_nonce(one.body().account);
-        let mut content = MempoolContent::default();
-        content.gapped_count = self.pool.gapped();
-        content.ready_count = self.pool.len() - content.gapped_count;
-        (content.ready, content.gapped) = listed.cloned().partition(is_ready);
-        content
+        let gapped_count = self.pool.gapped();
+        let (ready, gapped) = listed.cloned().partition(is_ready);
+        MempoolContent { ready, gapped, ready_count: self.pool.len() - gapped_count, gapped_count }
     }
 
     /// Returns the reason why a pending transaction cannot be in the next block.
@@ -99,14 +97,12 @@ impl MempoolService {
     }
 
     fn queue_of(&mut self, account: AccountId) -> AccountQueue {
-        let mut queue = AccountQueue::default();
-        queue.transactions = self.pool.of_account(account).cloned().collect();
-        let first = queue.transactions.first();
+        let transactions: Vec<_> = self.pool.of_account(account).cloned().collect();
+        let first = transactions.first();
         let obstacle = first.and_then(|first| self.obstacle(first));
-        queue.is_replaceable = obstacle.as_ref().is_some_and(is_lasting);
-        let obstacle = obstacle.or_else(|| self.awaited_quota(first?));
-        queue.obstacle = obstacle.map(Rejection::from);
-        queue
+        let is_replaceable = obstacle.as_ref().is_some_and(is_lasting);
+        let obstacle = obstacle.or_else(|| self.awaited_quota(first?)).map(Rejection::from);
+        AccountQueue { transactions, obstacle, is_replaceable }
     }
 
     fn would_accept(&self, transaction: &Transaction) -> Result<(), Rejection> {
