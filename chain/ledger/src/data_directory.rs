@@ -1,29 +1,16 @@
 //! The `chain` file of a data directory, which holds the chain id and the data format version.
 
 use crate::error::LedgerError;
-use crate::locks::{Mutex, Rank};
 use quorate_types::ids::ChainId;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-/// The data format version of a new data directory.
-const FORMAT: u32 = 5;
-/// The data format version once a block has changed the validator set. Release 0.1.0 cannot read it.
-pub(super) const FORMAT_WITH_CHANGES: u32 = 6;
-/// The data format version once blocks have been pruned, which releases before 0.4.0 would report as damage.
-pub(super) const FORMAT_PRUNED: u32 = 7;
-/// The data format version once a block needs or activates protocol version 3. Releases before 0.5.0 cannot
-/// read it.
-pub(super) const FORMAT_WITH_CONTRACTS: u32 = 8;
-/// The data format version once the journal has a compressed segment or a commit record that refers to values
-/// in its block's body. Releases before 0.5.0 cannot read it.
-pub(super) const FORMAT_COMPACT: u32 = 9;
-/// The highest data format version that this build opens.
-const FORMAT_LATEST: u32 = FORMAT_COMPACT;
-/// The highest value of [`quorate_types::Transaction::readable_since`] that needs no newer data format than
-/// the initial one.
-pub(super) const READABLE_BEFORE: u16 = 2;
+/// The oldest data format version that this release opens.
+const FORMAT_OLDEST: u32 = 5;
+/// The data format version that this release writes. Each format since the oldest has only added kinds of record and file, so
+/// raising a directory's version converts nothing.
+const FORMAT_LATEST: u32 = 9;
 /// Maximum number of bytes read from the `chain` file. A valid file is always shorter.
 const FILE_BYTES: u64 = 128;
 /// A chain id that differs from the expected one in no more hex digits than this is damaged. The ids of two chains are
@@ -69,7 +56,9 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(source) => return Err(LedgerError::Io { path, source }),
     };
-    if let Some(format) = (FORMAT..=FORMAT_LATEST).find(|known| found == text(chain, *known).as_bytes()) {
+    if let Some(format) =
+        (FORMAT_OLDEST..=FORMAT_LATEST).find(|known| found == text(chain, *known).as_bytes())
+    {
         return Ok(Some(format));
     }
     let parsed = std::str::from_utf8(&found).ok().and_then(|found| {
@@ -105,56 +94,26 @@ pub(super) fn is_damage(data: &Path, error: &LedgerError) -> bool {
         }
         LedgerError::OtherFormat { found, .. } => match found.parse::<u32>() {
             // No program that wrote such a format had index files.
-            Ok(..FORMAT) => data.join("state/runs").exists(),
-            Ok(FORMAT..=FORMAT_LATEST) => true,
+            Ok(..FORMAT_OLDEST) => data.join("state/runs").exists(),
+            Ok(FORMAT_OLDEST..=FORMAT_LATEST) => true,
             _ => false,
         },
         _ => matches!(error, LedgerError::ChainFile(_)),
     }
 }
 
-/// Creates the data directory's `chain` file durably and atomically. `is_compact` says that the block journal
-/// already needs the data format [`FORMAT_COMPACT`], which happens if the file was lost (R69).
-pub(super) fn claim(data: &Path, chain: ChainId, is_compact: bool) -> Result<(), LedgerError> {
-    write(data, chain, if is_compact { FORMAT_COMPACT } else { FORMAT })
-}
-
-fn write(data: &Path, chain: ChainId, format: u32) -> Result<(), LedgerError> {
+/// Durably and atomically writes the `chain` file with the latest data format, unless it has that already. Releases that
+/// lack the format then refuse the directory (R69).
+pub(super) fn claim(data: &Path, chain: ChainId) -> Result<(), LedgerError> {
+    if matches!(format_of(data, chain), Ok(Some(FORMAT_LATEST))) {
+        return Ok(());
+    }
     let (path, new) = (data.join("chain"), data.join("chain.new"));
     let write = || -> io::Result<()> {
-        fs::write(&new, text(chain, format))?;
+        fs::write(&new, text(chain, FORMAT_LATEST))?;
         File::open(&new)?.sync_all()?;
         fs::rename(&new, &path)?;
         File::open(data)?.sync_all()
     };
     write().map_err(|source| LedgerError::Io { path: path.clone(), source })
-}
-
-/// A handle that raises a data directory's format version on demand. It does nothing for a ledger without a
-/// directory.
-#[derive(Debug, Default)]
-pub(super) struct DirectoryFormat(Option<(PathBuf, ChainId, Mutex<u32>)>);
-
-impl DirectoryFormat {
-    /// Reads the format version of a data directory, which must belong to this chain (see [`is_of`]).
-    pub(super) fn of(data: &Path, chain: ChainId) -> Result<Self, LedgerError> {
-        let format = format_of(data, chain)?;
-        Ok(Self(format.map(|format| (data.to_path_buf(), chain, Mutex::new(Rank::Format, format)))))
-    }
-
-    /// Durably raises the format version to at least `to`, so that releases that do not support it refuse the
-    /// directory.
-    pub(super) fn raise(&self, to: u32) -> Result<(), LedgerError> {
-        let Some((data, chain, format)) = &self.0 else { return Ok(()) };
-        let mut format = format.lock();
-        if *format < to {
-            write(data, *chain, to)?;
-            *format = to;
-            tracing::info!(
-                format = to,
-                "raised the data directory's format, so older releases can no longer open it"
-            );
-        }
-        Ok(())
-    }
 }

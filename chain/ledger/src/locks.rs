@@ -43,8 +43,6 @@ pub(super) enum Rank {
     Blocks,
     /// The list of state snapshots, or their reported status.
     Snapshots,
-    /// The data directory's format version. It is held while the version is written.
-    Format,
     /// The lock on the in-memory positions of the block stream's consumers.
     ConsumerPositions,
     /// The reported progress of the scrub, or of the journal's repair.

@@ -187,9 +187,7 @@ pub struct ConfigFile {
     ///
     /// Default: 86400.
     pub scrub_interval_s: Option<u64>,
-    /// Whether the journal stores long values only once, and its full segments are compressed in the background. This
-    /// raises the data directory to format 9, which releases before 0.5.0 cannot open. Turn it off for as long as you
-    /// may want to downgrade.
+    /// Whether the journal stores long values only once, and its full segments are compressed in the background.
     ///
     /// Default: true.
     pub compact_journal: Option<bool>,

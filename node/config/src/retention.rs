@@ -32,7 +32,7 @@ pub struct Retention {
     pub verify_all: bool,
     /// The maximum snapshot upload rate per peer, in bytes per second.
     pub transfer_bytes_per_second: u32,
-    /// Whether the journal stores long values once and compresses its closed segments, which needs data format 9.
+    /// Whether the journal stores long values once and compresses its closed segments.
     pub compact_journal: bool,
     /// The number of blocks after which the state store and the history index are saved, if the operator has set it.
     pub checkpoint_blocks: Option<u32>,

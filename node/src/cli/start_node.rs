@@ -169,8 +169,7 @@ pub(crate) struct NodeArgs {
     /// 86400].
     #[arg(long, env = "QUORATE_SCRUB_INTERVAL_S", value_name = "SECONDS")]
     scrub_interval_s: Option<u64>,
-    /// Store long values only once in the journal, and compress its full segments. Releases before 0.5.0 cannot open
-    /// the data directory afterwards [default: true].
+    /// Store long values only once in the journal, and compress its full segments [default: true].
     #[arg(long, env = "QUORATE_COMPACT_JOURNAL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     compact_journal: Option<bool>,
     /// The size of new journal segments in bytes, which is a multiple of 4096 up to 67108864 [default: 67108864].

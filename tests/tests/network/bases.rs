@@ -100,7 +100,7 @@ fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
     assert_says(
         &bundle,
         &[
-            "format 8",
+            "format 9",
             "retain_blocks = 1",
             "created a state snapshot",
             "validators are voting",

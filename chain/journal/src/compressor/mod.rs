@@ -41,8 +41,6 @@ pub enum CompressionBug {
 }
 
 /// Compresses a journal's closed segments. Use it from any thread, but only while the [`Journal`] is open.
-///
-/// Releases before 0.5.0 cannot read a journal that has a compressed segment.
 #[derive(Clone, Debug)]
 pub struct Compressor {
     shared: Arc<Shared>,

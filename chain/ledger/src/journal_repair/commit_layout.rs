@@ -6,9 +6,8 @@
 use super::downloads::{Path, Proven};
 use super::missing::Missing;
 use super::past_state::Outcome;
-use crate::data_directory::FORMAT_COMPACT;
 use crate::error::LedgerError;
-use crate::journal_records::{COMPACT_COMMIT, CommitRef, Reference, find_references, write_commit};
+use crate::journal_records::{CommitRef, Reference, find_references, write_commit};
 use crate::shared::Shared;
 use quorate_journal::{Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, SegmentRepair};
 use quorate_types::certificate::CommitCertificate;
@@ -37,10 +36,6 @@ pub(super) fn supply(
     };
     let Some(records) = records else { return Ok(false) };
     for (position, kind, payload) in records {
-        if kind == COMPACT_COMMIT {
-            // R69: older releases would take the new kind of record for corruption.
-            shared.shelf.format.raise(FORMAT_COMPACT)?;
-        }
         if segment.lacks(position) {
             segment.supply(position, kind, &payload)?;
         }

@@ -5,7 +5,7 @@ use super::file::SnapshotFile;
 use super::files::{Kind, Pace, SnapshotDirectory};
 use super::manifest_file::{BaseId, End, Note, ends_digest};
 use super::status::{BaseStatus, Task, Work};
-use crate::data_directory::{DirectoryFormat, FORMAT_PRUNED};
+use crate::data_directory::{is_of, journal_directory};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank};
 use crate::tip::Tip;
@@ -58,7 +58,6 @@ impl Snapshot {
 #[derive(Debug)]
 pub struct Shelf {
     pub(crate) directory: SnapshotDirectory,
-    pub(crate) format: DirectoryFormat,
     pub(crate) first_validators: ValidatorSet,
     first: AtomicU64,
     snapshots: Mutex<BTreeMap<Height, Arc<Snapshot>>>,
@@ -89,7 +88,6 @@ impl Shelf {
         }
         Ok(Self {
             directory,
-            format: DirectoryFormat::default(),
             first_validators: genesis.validators.clone(),
             first: AtomicU64::new(first),
             snapshots: Mutex::new(Rank::Snapshots, snapshots),
@@ -103,11 +101,8 @@ impl Shelf {
     /// # Errors
     /// Fails like [`Self::open_with`], or if the directory has another chain or an unsupported format.
     pub fn open(data: &Path, genesis: &GenesisState) -> Result<Self, LedgerError> {
-        let (disk, format) = (Arc::new(quorate_journal::FsDisk), DirectoryFormat::of(data, genesis.chain)?);
-        Ok(Self {
-            format,
-            ..Self::open_with(disk, &crate::data_directory::journal_directory(data), genesis)?
-        })
+        is_of(data, genesis.chain)?;
+        Self::open_with(Arc::new(quorate_journal::FsDisk), &journal_directory(data), genesis)
     }
 
     /// Syncs the state snapshots' manifest files before anything relies on them, because a killed process may
@@ -117,7 +112,7 @@ impl Shelf {
             self.directory.keep(Kind::Note, snapshot.id.height.0, &(snapshot.id, snapshot.note.clone()))?;
             self.directory.sync()?;
         }
-        if self.is_pruned() { self.format.raise(FORMAT_PRUNED) } else { Ok(()) }
+        Ok(())
     }
 
     pub(crate) const fn chain(&self) -> ChainId {
@@ -327,13 +322,11 @@ impl Shelf {
         Ok(())
     }
 
-    /// Durably records that the blocks below `first` are pruned. It raises the data format first, because
-    /// older releases would report the missing blocks as damage.
+    /// Durably records that the blocks below `first` are pruned.
     pub(crate) fn keep_from(&self, first: Height) -> Result<(), LedgerError> {
         if first <= self.first() {
             return Ok(());
         }
-        self.format.raise(FORMAT_PRUNED)?;
         self.directory.create(Kind::First, first.0, 0)?.sync()?;
         self.directory.sync()?;
         self.first.store(first.0, Ordering::SeqCst);

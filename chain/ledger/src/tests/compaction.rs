@@ -1,5 +1,4 @@
-//! Tests of storing long values only once in the journal, of compressed segments, and the data format that
-//! both need.
+//! Tests of storing long values only once in the journal, and of compressed segments.
 
 use super::stream::assert_changes_lead_to_each_state_root;
 use super::*;
@@ -70,10 +69,6 @@ fn parts(ledger: &Ledger) -> (usize, usize) {
 
 fn kinds(ledger: &Ledger) -> Vec<u8> {
     ledger.journal.scan(ledger.journal.first()).map(|entry| entry.unwrap().kind).collect()
-}
-
-fn format(data: &Path) -> String {
-    std::fs::read_to_string(data.join("chain")).unwrap().split_whitespace().last().unwrap().to_owned()
 }
 
 fn close_a_segment(ledger: &mut Ledger) {
@@ -158,64 +153,17 @@ fn deployed_code_is_referenced_unless_the_constructor_altered_it() {
 }
 
 #[test]
-fn r69_nothing_of_format_9_is_written_while_compaction_is_off() {
+fn nothing_is_compacted_while_compaction_is_off() {
     let data = tempfile::tempdir().unwrap();
     let mut ledger = compacting(on_disk(data.path()));
     commit_next(&mut ledger).unwrap();
     ledger.set_compact_journal(false).unwrap();
     close_a_segment(&mut ledger);
     assert!(!ledger.compress_journal(&mut go_on).unwrap() && !kinds(&ledger).contains(&COMPACT_COMMIT));
-    assert_eq!(format(data.path()), "5");
 
-    // R69: while the format cannot be raised, no segment is compressed.
     ledger.set_compact_journal(true).unwrap();
-    std::fs::create_dir(data.path().join("chain.new")).unwrap();
-    assert!(ledger.compress_journal(&mut go_on).is_err());
-    assert_eq!(ledger.reader().journal_size().compressed_segments, 0);
-    std::fs::remove_dir(data.path().join("chain.new")).unwrap();
     assert!(ledger.compress_journal(&mut go_on).unwrap());
-    assert_eq!((format(data.path()).as_str(), ledger.reader().journal_size().compressed_segments), ("9", 1));
-}
-
-/// Commits a long value while the data directory's format version cannot be raised, and returns whether a
-/// record of format 9 was written anyway.
-fn writes_references_in_an_old_format(has_bug: bool) -> bool {
-    let data = tempfile::tempdir().unwrap();
-    let mut ledger = compacting(on_disk(data.path()));
-    if has_bug {
-        ledger.raise_format_late();
-    }
-    std::fs::create_dir(data.path().join("chain.new")).unwrap();
-    assert!(commit_value(&mut ledger).is_err());
-    let is_written = kinds(&ledger).contains(&COMPACT_COMMIT);
-    std::fs::remove_dir(data.path().join("chain.new")).unwrap();
-    commit_value(&mut ledger).unwrap();
-    assert_eq!(format(data.path()), "9");
-    is_written
-}
-
-#[test]
-fn r69_the_format_is_raised_before_the_first_commit_with_references() {
-    assert!(!writes_references_in_an_old_format(false));
-    assert!(writes_references_in_an_old_format(true), "the injected bug was not found");
-}
-
-#[test]
-fn r69_a_lost_format_file_is_written_again_with_the_format_that_the_journal_needs() {
-    for (has_references, is_compressed, expected) in
-        [(false, false, "5"), (true, false, "9"), (false, true, "9")]
-    {
-        let data = tempfile::tempdir().unwrap();
-        let mut ledger = on_disk(data.path()).ledger;
-        ledger.set_compact_journal(has_references).unwrap();
-        close_a_segment(&mut ledger);
-        ledger.set_compact_journal(is_compressed).unwrap();
-        assert_eq!(ledger.compress_journal(&mut go_on).unwrap(), is_compressed);
-        drop(ledger);
-        std::fs::remove_file(data.path().join("chain")).unwrap();
-        drop(on_disk(data.path()));
-        assert_eq!(format(data.path()), expected);
-    }
+    assert_eq!(ledger.reader().journal_size().compressed_segments, 1);
 }
 
 #[test]

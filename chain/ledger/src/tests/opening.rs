@@ -72,6 +72,20 @@ fn a_lost_note_of_the_checkpoint_is_said() {
 }
 
 #[test]
+fn r69_an_older_format_is_raised_before_the_ledger_opens() {
+    let (directory, whole) = closed(2);
+    let (path, new) = (directory.path().join("chain"), directory.path().join("chain.new"));
+    for format in 5..9 {
+        fs::write(&path, format!("{CHAIN} format {format}\n")).unwrap();
+        fs::create_dir(&new).unwrap();
+        assert!(Ledger::open(directory.path(), &genesis()).is_err(), "the format cannot be raised");
+        fs::remove_dir(&new).unwrap();
+        assert_eq!(summary(&Ledger::open(directory.path(), &genesis()).unwrap()), whole);
+        assert_eq!(fs::read_to_string(&path).unwrap(), format!("{CHAIN} format 9\n"));
+    }
+}
+
+#[test]
 fn a_damaged_chain_file_is_named_and_may_be_removed() {
     let (directory, whole) = closed(2);
     let path = directory.path().join("chain");

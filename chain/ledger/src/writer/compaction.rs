@@ -1,15 +1,14 @@
-//! Keeps the journal small, using data format 9: commits refer to values in their bodies, and closed segments are
+//! Keeps the journal small: commits refer to values in their bodies, and closed segments are
 //! compressed in the background.
 
 use super::Ledger;
 use crate::background::{IDLE_AFTER, Urgency, rest, stagger};
-use crate::data_directory::FORMAT_COMPACT;
 use crate::error::LedgerError;
-use crate::journal_records::{self, BODY, COMPACT_COMMIT, CommitRef, find_references};
+use crate::journal_records::{self, BODY, CommitRef, find_references};
 use crate::scrub::pause;
 use crate::shared::Shared;
 use crate::snapshot::Pace;
-use quorate_journal::{Compressor, Journal, Lack, Position};
+use quorate_journal::{Compressor, Lack, Position};
 use quorate_types::block::Block;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -35,10 +34,6 @@ pub(super) struct Compaction {
     worker: Option<Worker>,
     /// The thread stops when the sender is dropped.
     thread: Option<(Sender<()>, JoinHandle<()>)>,
-    /// An injected bug: the data directory's format version is raised only after data that needs it has been
-    /// written (R69).
-    #[cfg(any(test, debug_assertions))]
-    raises_format_late: bool,
 }
 
 impl Drop for Compaction {
@@ -59,8 +54,6 @@ struct Worker {
 
 impl Worker {
     fn compress(&self, segment: u64, pace: Pace<'_>) -> Result<(), LedgerError> {
-        // R69: older releases must refuse the directory before it contains a file that they cannot read.
-        self.shared.shelf.format.raise(FORMAT_COMPACT)?;
         let compressed = self.compressor.compress(segment, pace);
         if compressed.as_ref().is_err_and(quorate_journal::Error::is_corruption) {
             // If the damage is in the original and not only in the copy, this reports it and so starts its repair.
@@ -134,28 +127,11 @@ fn log_failure(segment: u64, error: &LedgerError) {
     }
 }
 
-/// Returns whether a journal contains anything that needs data format 9, such as a compressed segment. It may
-/// read the whole journal.
-pub(super) fn is_compact(journal: &Journal) -> Result<bool, LedgerError> {
-    if journal.reader().size().compressed_segments > 0 {
-        return Ok(true);
-    }
-    for entry in journal.scan(journal.first()) {
-        match entry {
-            Ok(entry) if entry.kind == COMPACT_COMMIT => return Ok(true),
-            // Damage ends the scan, and is reported by the first reader that needs the record.
-            Err(error) if !error.is_corruption() => return Err(error.into()),
-            _ => {}
-        }
-    }
-    Ok(false)
-}
-
 impl Ledger {
     /// Turns journal compaction on or off. It is off after opening, and the choice is not stored.
     ///
     /// While it is on, commits refer to long values in their block's body instead of repeating them, and closed segments
-    /// are compressed. The first such write raises the data directory to format 9. Turning it off again does not lower the format.
+    /// are compressed.
     ///
     /// # Errors
     /// Fails if the background thread cannot be started.
@@ -196,22 +172,7 @@ impl Ledger {
             Some(_) => find_references(block, commit.receipts, commit.changes),
             None => Vec::new(),
         };
-        #[cfg(any(test, debug_assertions))]
-        if self.compaction.raises_format_late && !references.is_empty() {
-            let appended = journal_records::append_commit(&mut self.journal, commit, &references)?;
-            return self.shared.shelf.format.raise(FORMAT_COMPACT).map(|()| appended);
-        }
-        if !references.is_empty() {
-            // R69: older releases would take the new kind of record for corruption.
-            self.shared.shelf.format.raise(FORMAT_COMPACT)?;
-        }
         Ok(journal_records::append_commit(&mut self.journal, commit, &references)?)
-    }
-
-    /// Injects a bug: the data format is raised only after a commit that needs it has been appended (R69).
-    #[cfg(any(test, debug_assertions))]
-    pub const fn raise_format_late(&mut self) {
-        self.compaction.raises_format_late = true;
     }
 
     /// Injects a bug into [`Self::compress_journal`]. Compaction must be on.

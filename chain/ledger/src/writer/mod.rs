@@ -29,7 +29,6 @@ pub use open::{OpenReport, Opened};
 pub use speculative_execution::{ExecutedBlock, OVERLAYS_MAX};
 
 use crate::consumers::CloseOnDrop;
-use crate::data_directory;
 use crate::error::LedgerError;
 use crate::journal_records;
 use crate::reader::Reader;
@@ -151,13 +150,6 @@ impl Ledger {
     pub(super) fn write_body(&mut self, hash: BlockHash, block: &Block) -> Result<Position, LedgerError> {
         if let Some((_, position)) = self.bodies.get(&hash) {
             return Ok(*position);
-        }
-        // Raise the format before the directory holds anything that an older release would report as damage.
-        let generation = block.transactions.iter().map(|transaction| transaction.readable_since()).max();
-        if block.header.version >= 3 || generation >= Some(4) {
-            self.shared.shelf.format.raise(data_directory::FORMAT_WITH_CONTRACTS)?;
-        } else if generation > Some(data_directory::READABLE_BEFORE) {
-            self.shared.shelf.format.raise(data_directory::FORMAT_WITH_CHANGES)?;
         }
         let position = self.journal.append(journal_records::BODY, &encode(block))?;
         self.bodies.insert(hash, (block.header.height, position));

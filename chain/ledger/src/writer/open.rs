@@ -173,24 +173,22 @@ pub(super) fn open_directory(
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
     FsDisk.create_dir_all(data).map_err(|source| io(data, source))?;
-    let claimed = match data_directory::is_of(data, genesis.chain) {
+    match data_directory::is_of(data, genesis.chain) {
         Err(error) if on_damage == OnDamage::Repair && data_directory::is_damage(data, &error) => {
             tracing::warn!(
                 "data/chain is damaged, so it is written again if the journal belongs to this chain"
             );
-            false
         }
-        claimed => claimed?,
-    };
+        Err(error) => return Err(error),
+        Ok(_) => {}
+    }
     let open_journal = if on_damage == OnDamage::Repair { Journal::open_damaged } else { Journal::open };
     let directory = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
     let (journal, recovered) =
         open_journal(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
-    if !claimed {
-        data_directory::claim(data, genesis.chain, super::compaction::is_compact(&journal)?)?;
-    }
+    data_directory::claim(data, genesis.chain)?;
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;
     expect_first_block(&journal, shelf.first());

@@ -128,7 +128,7 @@ pub(in crate::tools) fn plant(
     FsDisk
         .create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
-    data_directory::claim(data, genesis.chain, false)?;
+    data_directory::claim(data, genesis.chain)?;
     let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
     let mut verifier = SnapshotVerifier::new(&shelf, id, None);
     while let Some(ask) = verifier.wants() {
