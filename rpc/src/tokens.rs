@@ -1,6 +1,5 @@
 //! The bearer tokens that allow clients to read and to submit transactions.
 
-use crate::private_access::PrivateAccess;
 use crate::rights::Rights;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Deserialize, Serialize};

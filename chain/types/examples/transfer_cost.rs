@@ -6,7 +6,7 @@
 //! ```
 //!
 //! `issued` moves an issued asset instead of the native one, and `organisation` puts the accounts into one. The chain is open,
-//! and has `explicit_consent` in version 4. This file uses only released items, so it also compiles in a checkout of 0.5.0.
+//! and has `explicit_consent` in version 4.
 
 #![allow(clippy::unwrap_used, reason = "a benchmark")]
 

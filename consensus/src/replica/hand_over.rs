@@ -7,7 +7,7 @@ use crate::time::Now;
 use quorate_types::TransactionId;
 
 /// The placeholder id in a complaint (`Suspect`) that concerns no transaction. If the primary itself sends one, it
-/// gives up its view. Older releases count that message as an ordinary Suspect.
+/// gives up its view.
 pub(super) const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
 
 impl Replica {

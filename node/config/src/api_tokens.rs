@@ -4,7 +4,7 @@ use crate::error::ConfigError;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
-use quorate_rpc::{Collections, PrivateAccess, Rights, Token, Tokens};
+use quorate_rpc::{Collections, Rights, Token, Tokens};
 use serde::{Deserialize, Serialize};
 use std::fs::{File, OpenOptions};
 use std::io::Write;
@@ -264,7 +264,8 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let add = |count: usize| {
             let ids = (0..count).map(|id| format!("{id:064}").parse().unwrap()).collect();
-            let access = PrivateAccess::new(Collections::Only(ids), quorate_rpc::PrivateRight::ALL);
+            let access =
+                quorate_rpc::PrivateAccess::new(Collections::Only(ids), quorate_rpc::PrivateRight::ALL);
             add(home.path(), &count.to_string(), Rights { private: Some(access), ..Rights::default() })
         };
         assert!(add(TOKEN_COLLECTIONS_MAX).is_ok() && add(TOKEN_COLLECTIONS_MAX + 1).is_err());
@@ -300,7 +301,7 @@ mod tests {
     #[test]
     fn a_node_has_so_many_tokens_and_no_more() {
         let home = tempfile::tempdir().unwrap();
-        let entry = |i: usize| TokenEntry::new(&i.to_string(), "x", Rights::new(true, true)).unwrap();
+        let entry = |i: usize| TokenEntry::new(&i.to_string(), "x", Rights::new(true, true));
         let token = (1..TOKENS_MAX).map(entry).collect();
         write(home.path(), &TokenFile { open: false, token }).unwrap();
         add(home.path(), "the last", Rights::new(true, true)).unwrap();

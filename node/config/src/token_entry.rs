@@ -1,7 +1,4 @@
 //! One token in `tokens.toml`.
-//!
-//! A field that restricts a token is written only if it is set. Release 0.5.0 rejects a file with a field that it does not
-//! know, so it never takes a narrow or expired token for a full one.
 
 use quorate_rpc::{AccountLimit, PrivateAccess, Rights, Token};
 use quorate_types::{AccountId, OrganisationId};
@@ -119,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn restrictions_survive_the_file_and_release_0_5_0_rejects_them() {
+    fn restrictions_survive_the_file() {
         let id = "01".repeat(32);
         let restrictions = [
             format!("accounts = ['{id}']"),
@@ -131,11 +128,7 @@ mod tests {
             assert_ne!(entry.rights(), Rights::new(true, false), "{fields}");
             let written = toml::to_string(&entry).unwrap();
             assert_eq!(toml::from_str::<TokenEntry>(&written).unwrap(), entry);
-            // That release reads every field but `private` into a `Token`.
-            assert!(toml::from_str::<Token>(&written).is_err(), "{written}");
         }
-        let plain = read("").unwrap();
-        assert_eq!(toml::from_str::<Token>(&toml::to_string(&plain).unwrap()).unwrap(), plain.token);
         let end = SystemTime::UNIX_EPOCH + Duration::from_secs(1_893_456_000);
         assert_eq!(read("expires = 2030-01-01T00:00:00Z").unwrap().expires, Some(end));
     }

@@ -30,8 +30,11 @@ impl EvidenceFile {
     fn parse(name: &str) -> Option<Self> {
         let (epoch, rest) = name.strip_prefix("epoch-")?.strip_suffix(".borsh")?.split_once("-validator-")?;
         let (validator, kind) = rest.split_once('-')?;
-        let file =
-            Self::new(Epoch(epoch.parse().ok()?), ValidatorIndex(validator.parse().ok()?), kind.to_owned());
+        let file = Self {
+            epoch: Epoch(epoch.parse().ok()?),
+            validator: ValidatorIndex(validator.parse().ok()?),
+            kind: kind.to_owned(),
+        };
         (kind.bytes().all(|byte| byte.is_ascii_lowercase()) && file.name() == name).then_some(file)
     }
 

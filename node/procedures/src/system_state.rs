@@ -151,7 +151,6 @@ fn hold_state(hold: &HoldView, now: TimestampMs) -> String {
         HoldState::Claimed => "claimed",
         HoldState::Released => "released",
         HoldState::Refunded => "refunded",
-        _ => "decided",
     };
     format!("{decision}{}", if hold.paid { " and paid" } else { ", but not paid yet" })
 }

@@ -142,7 +142,6 @@ impl Printer {
                 }
                 (format!("retrying: {message}"), json!({ "type": "retrying", "message": message }))
             }
-            _ => return,
         };
         self.printed_at = Instant::now();
         if self.output.is_json() {

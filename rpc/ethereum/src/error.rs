@@ -162,7 +162,6 @@ impl From<TraceError> for Error {
                 "{error}. Trace one transaction at a time, or replay it in a local fork with `cast run`"
             ))
             .or_native(ApiError::ResponseTooLarge(TRACE_BYTES_MAX)),
-            error => Self::internal(error),
         }
     }
 }

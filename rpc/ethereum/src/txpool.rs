@@ -83,8 +83,7 @@ mod tests {
             Transaction::wrap_ethereum(ChainId([1; 32]), key.address(), &raw).unwrap()
         });
         for (most, one) in [(LISTED_MAX, short), (LISTED_BYTES_MAX / long.bytes().len(), long)] {
-            let mut content = MempoolContent::default();
-            content.ready = vec![one.clone(); most];
+            let mut content = MempoolContent { ready: vec![one.clone(); most], ..MempoolContent::default() };
             assert_eq!(check_size(&content), Ok(()));
             content.gapped.push(one);
             assert!(check_size(&content).is_err());

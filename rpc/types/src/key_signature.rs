@@ -173,7 +173,6 @@ pub fn plain_signature(witness: &KeyWitness) -> Signature {
         | KeyWitness::Passkey { r, s, .. } => {
             Signature(std::array::from_fn(|at| if at < 32 { r.0[at] } else { s.0[at - 32] }))
         }
-        _ => Signature([0; 64]),
     }
 }
 

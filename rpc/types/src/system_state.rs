@@ -99,7 +99,6 @@ impl RegistrySettingsView {
             Setting::Service(id) => Some(id) == self.service,
             Setting::CodeBytesMax(bytes) => bytes == self.code_bytes_max,
             Setting::BlockIntervalMs(ms) => ms == self.block_interval_ms,
-            _ => false,
         }
     }
 }

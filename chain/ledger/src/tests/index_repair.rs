@@ -2,6 +2,7 @@
 
 use super::storage::committed_to;
 use super::*;
+use quorate_types::receipt::accounts_of;
 use std::time::{Duration, Instant};
 
 /// The height at which every index file has a page beside its root, which only opening reads.

@@ -406,7 +406,7 @@ impl Core {
     /// Sends a proposal again (R33, R34).
     fn resend_proposal(&self, peers: &[NetworkKey], proposal: Arc<Proposal>) {
         let compact = compact_proposals::again(&proposal, &self.known);
-        let frame = compact.unwrap_or_else(|| Frame::Consensus(Message::Proposal(proposal)));
+        let frame = compact.unwrap_or(Frame::Consensus(Message::Proposal(proposal)));
         let frame = Bytes::from(encode(&frame));
         for peer in peers.iter().copied().filter(|peer| *peer != self.outlet.network.present_key()) {
             self.outlet.send_unless_queued(peer, frame.clone());

@@ -12,7 +12,6 @@ use quorate_ledger::tools::{
 };
 use quorate_ledger::{GenesisState, LedgerError, LedgerOptions, Opened};
 use quorate_platform::ErrorContext;
-use quorate_platform::output::Output;
 use quorate_types::block::BLOCK_BYTES_MAX;
 use quorate_types::validator::Card;
 use quorate_types::{Height, ResultHash};

@@ -19,9 +19,7 @@ use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
 use quorate_rpc_client::types::operations::{explain_service_failure, explain_system_failure};
 use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{
-    CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, ESCROW, REGISTRY, SERVICE, encode_call,
-};
+use quorate_types::contracts::{CREATE2_FACTORY, ContractMode, ESCROW, REGISTRY, SERVICE, encode_call};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};

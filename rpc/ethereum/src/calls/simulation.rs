@@ -131,7 +131,7 @@ impl<'a> Simulation<'a> {
     /// again.
     fn system_refusal(&self, data: &[u8]) -> Option<String> {
         let explanation = explain_system_error(data)?;
-        let (_, frames) = self.evm.trace_call(&self.state, &self.environment, &self.call).ok()?;
+        let (_, frames, _) = self.evm.trace_call(&self.state, &self.environment, &self.call, None).ok()?;
         let source = frames.iter().rfind(|frame| frame.error.is_some() && frame.output == data)?;
         system_abi(source.to?).map(|_| explanation)
     }

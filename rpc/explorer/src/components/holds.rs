@@ -27,7 +27,6 @@ pub(crate) const fn state_name(state: HoldState) -> &'static str {
         HoldState::Claimed => "claimed",
         HoldState::Released => "released",
         HoldState::Refunded => "refunded",
-        _ => "decided",
     }
 }
 

@@ -21,7 +21,7 @@ impl Meaning {
     pub(super) fn of(step: &Step, sender: AccountId, assets: &Assets<'_>) -> Option<Self> {
         let actor = step.actor.unwrap_or(sender);
         if let Some(call) = RegistryCall::of(&step.instruction) {
-            return registry_meaning(&call, actor, assets);
+            return Some(registry_meaning(&call, actor, assets));
         }
         if let Instruction::CallContract { address: SERVICE, input, .. } = &step.instruction {
             let effect = format!("sends the operation {} to the chain's service", quoted(input));
@@ -61,7 +61,7 @@ fn has_its_value(call: &SystemCall<'_>, instruction: &Instruction) -> bool {
     matches!(instruction, Instruction::CallContract { value, .. } if Word::from(value.0) == expected)
 }
 
-fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) -> Option<Meaning> {
+fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) -> Meaning {
     let effect = match call {
         RegistryCall::SetSetting(Setting::ExplicitConsent(is_on), _) => format!(
             "applies the governance proposal that turns the setting explicit_consent {}",
@@ -88,7 +88,6 @@ fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) 
         RegistryCall::ControlAsset(token, powers) => {
             format!("gives the issuer exactly the powers [{powers}] over {}", name(*token, assets))
         }
-        _ => return None,
     };
     let risk = match call {
         RegistryCall::Consent(organisation) => Some(consent_risk(actor, *organisation)),
@@ -98,7 +97,7 @@ fn registry_meaning(call: &RegistryCall, actor: AccountId, assets: &Assets<'_>) 
         }
         _ => None,
     };
-    Some(Meaning { effect, risk })
+    Meaning { effect, risk }
 }
 
 fn consent_risk(account: AccountId, organisation: OrganisationId) -> String {

@@ -1,4 +1,4 @@
-//! Gives the released kinds of governance proposal and the registry's settings one interface.
+//! Gives the governance proposals that are instructions and the registry's settings one interface.
 
 use quorate_types::codec::{DecodeError, List, encode};
 use quorate_types::decision::{Approval, Approvals, Decision};

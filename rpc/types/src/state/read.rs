@@ -50,7 +50,6 @@ pub trait StateCall: Call<Answer = StateAnswer<Self::Value>> {
     fn proven(self) -> Self;
 
     /// Returns the request to send instead if the chain has protocol version 4, or `None` if this one suits every version.
-    /// Nodes of release 0.5.0 reject the returned request.
     #[must_use]
     fn for_version_4(&self) -> Option<Self> {
         None
