@@ -23,7 +23,6 @@ const ITEM_BYTES: usize = 256;
 
 /// One call, creation or self-destruction. A trace lists frames in the order of their start, so each follows its caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Frame {
     /// The number of callers above the frame. It is 0 for the outermost call frame.
     pub depth: usize,

@@ -18,7 +18,6 @@ const FILE: &str = "notice.json";
 
 /// The status and instructions that the supervisor process (`quorate supervise`) writes for its node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Notice {
     /// The identity key of the supervised validator.
     pub identity: PublicKey,

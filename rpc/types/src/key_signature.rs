@@ -20,7 +20,6 @@ pub const fn kind_label(kind: KeyKind) -> &'static str {
         KeyKind::Secp256k1 => "secp256k1",
         KeyKind::P256 => "P-256",
         KeyKind::Passkey => "passkey",
-        _ => "unknown",
     }
 }
 

@@ -16,7 +16,6 @@ const PASSKEY_PREFIX: &[u8; 12] = b"quorate/pkey";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum KeyKind {
     /// An Ed25519 key.
     Ed25519,

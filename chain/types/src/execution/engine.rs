@@ -103,7 +103,6 @@ impl Environment {
 
 /// One EVM transaction (C15).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Call<'a> {
     /// The caller's address, which is both `msg.sender` and `tx.origin`.
     pub sender: Address,
@@ -148,7 +147,6 @@ pub(super) fn call_of(sender: Address, instruction: &Instruction) -> Option<Call
 
 /// The outcome of an EVM transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Run {
     /// The gas that was used, after refunds. Receipts report it.
     pub gas_used: u64,

@@ -93,7 +93,6 @@ pub(crate) fn name_of_point(kind: KeyKind, point: &[u8]) -> Option<PublicKey> {
         KeyKind::Secp256k1 => secp256k1_address(point).map(|address| PublicKey(address.account().0)),
         KeyKind::P256 => compress_p256(point).map(|key| PublicKey::of_p256(&key)),
         KeyKind::Passkey => compress_p256(point).map(|key| PublicKey::of_passkey(&key)),
-        _ => None,
     }
 }
 

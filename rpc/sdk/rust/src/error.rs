@@ -216,7 +216,7 @@ impl Error {
                     Details { kind: ErrorKind::NeverCommitted, is_retry_safe: is_idempotent, ..details };
                 return Self(Box::new(details)).about(transaction);
             }
-            _ => Self::outcome_unknown(transaction, is_idempotent, end.cause),
+            Fate::Unknown => Self::outcome_unknown(transaction, is_idempotent, end.cause),
         };
         error.0.conflict = end.conflict;
         error.about(transaction)
