@@ -101,8 +101,7 @@ pub(crate) struct MergeArgs {
     /// A JSON file with the chain parameters that differ from their defaults.
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
-    /// The protocol version with which the chain starts. Version 2 needs release 0.4.0, and version 3 needs release 0.5.0
-    /// [default: 3 with --contracts, otherwise 2].
+    /// The protocol version with which the chain starts [default: 3 with --contracts, otherwise 2].
     #[arg(long, value_name = "VERSION", visible_alias = "protocol-version")]
     rules: Option<u16>,
     /// The contract mode with which the chain starts [default: off].

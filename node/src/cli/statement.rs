@@ -39,7 +39,7 @@ pub(crate) struct StatementArgs {
     asset: Option<AssetArg>,
     #[command(flatten)]
     period: Period,
-    /// List each contract call with its net effect, and omit references. The lines and CSV columns are then those of release 0.5.0.
+    /// List each contract call with its net effect, and omit references.
     #[arg(long)]
     net: bool,
     #[command(flatten)]

@@ -3,8 +3,8 @@
 //! The code and the balance slots of a ledger asset that is linked to an ERC-20 address are no state entries.
 //! Their proofs cover the link, asset and balance entries from which the EVM engine derives them (C21, C38).
 //!
-//! Protocol version 4 derives an asset's code and some of its slots from further entries. Release 0.5.0 neither proves nor
-//! reads those, so only a request with `version_4` uses them. The verifier's own request thus decides what a proof must cover.
+//! Protocol version 4 derives an asset's code and some of its slots from further entries. Only a request with `version_4`
+//! uses them, so the verifier's own request decides what a proof must cover.
 
 use crate::call::{At, call, is_false};
 use crate::node::Trust;
@@ -32,7 +32,6 @@ state_call! {
     named |this| format!("contract {}", this.address);
     read storage;
     /// Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed.
-    /// Release 0.5.0 rejects it.
     flag version_4 if this.slots.iter().any(|slot| differs_in_version_4(this.address, *slot))
 }
 
@@ -46,7 +45,7 @@ state_call! {
     named |this| format!("contract {}", this.address);
     read code;
     /// Whether to return the code that a controlled asset runs, instead of that of an asset without controls. The SDKs set
-    /// it when it is needed. Release 0.5.0 rejects it.
+    /// it when it is needed.
     flag version_4 if this.address.is_asset()
 }
 
@@ -167,7 +166,7 @@ impl<S: StateReader> StateReader for WithoutRegistry<'_, S> {
     }
 }
 
-/// Reads a slot from the same state entries as release 0.5.0.
+/// Reads a slot as protocol version 3 derives it.
 fn version_3_slot(state: &impl StateReader, address: Address, slot: Word) -> Result<Word, StateError> {
     match AssetSlot::of(slot).filter(|_| address.is_asset()) {
         Some(AssetSlot::Status(_)) => WithoutRegistry(state).storage(address, slot),

@@ -6,7 +6,7 @@ use quorate_types::{PublicKey, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 
 call! {
-    /// Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not measured.
+    /// Lists the round trip, queue and throughput of the connection to each peer.
     Links = "links" -> LinksView {}
 }
 
@@ -18,7 +18,7 @@ pub struct LinksView {
     /// The measured connections.
     pub links: Vec<LinkView>,
     /// How many more validators or relays may fail before the chain stops, given which validators reach each other. It is
-    /// `null` if this node sees no mutually connected quorum, or runs an older release.
+    /// `null` if this node sees no mutually connected quorum.
     #[serde(default)]
     pub tolerated_failures: Option<u32>,
     /// Always `node`, because this response has no proof and you must trust the node.

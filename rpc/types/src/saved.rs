@@ -74,7 +74,7 @@ impl SavedProof {
     #[must_use]
     pub fn new(method: &str, mut params: Value, answer: Result<Value, RpcError>) -> Self {
         if method == StatementOf::METHOD {
-            // Release 0.5.0 rejects a file with this parameter. The evidence records it instead.
+            // A proof file has no such parameter. Its evidence records it instead.
             params.as_object_mut().and_then(|params| params.remove("gross"));
         }
         let (result, error) = match answer {

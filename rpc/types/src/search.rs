@@ -236,7 +236,7 @@ struct WithMovements<'a> {
     #[serde(flatten)]
     transaction: &'a TransactionAnswer,
     /// Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-    /// payments of contract calls. Nodes of earlier releases omit the field.
+    /// payments of contract calls.
     #[cfg_attr(feature = "schema", schemars(skip_serializing_if = "Vec::is_empty"))]
     movements: Vec<Movement>,
     /// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
