@@ -215,7 +215,7 @@ type LinksView struct {
 	Links []LinkView `json:"links"`
 
 	// How many more validators or relays may fail before the chain stops, given which validators reach each other. It is
-	// `null` if this node sees no mutually connected quorum, or runs an older release.
+	// `null` if this node sees no mutually connected quorum.
 	ToleratedFailures *uint64 `json:"tolerated_failures"`
 
 	// Always `node`, because this response has no proof and you must trust the node.
@@ -5376,7 +5376,7 @@ type TransactionNotice struct {
 	Transaction TransactionView `json:"transaction"`
 
 	// Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-	// payments of contract calls. Nodes of earlier releases omit the field.
+	// payments of contract calls.
 	Movements []Movement `json:"movements,omitzero"`
 
 	// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
@@ -5672,7 +5672,7 @@ type ContractCodeParams struct {
 	MaxAgeMs *uint64 `json:"max_age_ms,omitzero"`
 
 	// Whether to return the code that a controlled asset runs, instead of that of an asset without controls. The SDKs set
-	// it when it is needed. Release 0.5.0 rejects it.
+	// it when it is needed.
 	Version4 bool `json:"version_4,omitzero"`
 }
 
@@ -5734,7 +5734,6 @@ type ContractStorageParams struct {
 	MaxAgeMs *uint64 `json:"max_age_ms,omitzero"`
 
 	// Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed.
-	// Release 0.5.0 rejects it.
 	Version4 bool `json:"version_4,omitzero"`
 }
 

@@ -222,8 +222,7 @@ func (m Methods) Light(ctx context.Context, params api.LightParams) (*api.LightV
 	return run[*api.LightView](ctx, m.driver, "call", object{"method": "light", "params": params})
 }
 
-// Links lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not
-// measured.
+// Links lists the round trip, queue and throughput of the connection to each peer.
 func (m Methods) Links(ctx context.Context) (*api.LinksView, error) {
 	return run[*api.LinksView](ctx, m.driver, "call", object{"method": "links", "params": object{}})
 }

@@ -147,7 +147,7 @@ export type Trust = "node";
 export interface LinksView {
   /** The measured connections. */
   links: Array<LinkView>;
-  /** How many more validators or relays may fail before the chain stops, given which validators reach each other. It is `null` if this node sees no mutually connected quorum, or runs an older release. */
+  /** How many more validators or relays may fail before the chain stops, given which validators reach each other. It is `null` if this node sees no mutually connected quorum. */
   tolerated_failures: number | null;
   /** Always `node`, because this response has no proof and you must trust the node. */
   trust: Trust;
@@ -2905,7 +2905,7 @@ export interface ContractStorageRequest {
   min_height?: number | null;
   /** The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`. */
   max_age_ms?: number | null;
-  /** Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed. Release 0.5.0 rejects it. */
+  /** Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed. */
   version_4?: boolean;
 }
 
@@ -3800,7 +3800,7 @@ export interface TransactionNotice {
   timestamp_ms: TimestampMs;
   /** The decoded transaction. */
   transaction: TransactionView;
-  /** Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of contract calls. Nodes of earlier releases omit the field. */
+  /** Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of contract calls. */
   movements?: Array<Movement>;
   /** The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none. */
   actions?: Array<Action>;
@@ -4609,7 +4609,7 @@ export interface Methods {
   holds: { params: { address: AddressLike; offset?: number; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: HoldsViewAnswer };
   /** Returns the last block of each epoch with the next validator set, so that a light client can verify validator set changes. */
   light: { params: { from: number }; result: LightView };
-  /** Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not measured. */
+  /** Lists the round trip, queue and throughput of the connection to each peer. */
   links: { params: Record<string, never>; result: LinksView };
   /** Lists all accounts, or those of one organisation, by address. */
   list_accounts: { params: { organisation?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: AccountRowPage };

@@ -199,8 +199,7 @@ class AsyncMethods:
         return cast("api.LightView", await self._call("light", {"from": from_}))
 
     async def links(self) -> api.LinksView:
-        """Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not
-        measured."""
+        """Lists the round trip, queue and throughput of the connection to each peer."""
         return cast("api.LinksView", await self._call("links", {}))
 
     async def list_accounts(self, organisation: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.AccountRowPage:

@@ -198,8 +198,7 @@ class Methods:
         return cast("api.LightView", self._call("light", {"from": from_}))
 
     def links(self) -> api.LinksView:
-        """Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not
-        measured."""
+        """Lists the round trip, queue and throughput of the connection to each peer."""
         return cast("api.LinksView", self._call("links", {}))
 
     def list_accounts(self, organisation: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.AccountRowPage:

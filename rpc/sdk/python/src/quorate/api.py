@@ -190,7 +190,7 @@ class LinksView(TypedDict):
     """The measured connections."""
     tolerated_failures: int | None
     """How many more validators or relays may fail before the chain stops, given which validators reach each other. It
-    is `null` if this node sees no mutually connected quorum, or runs an older release."""
+    is `null` if this node sees no mutually connected quorum."""
     trust: Trust
     """Always `node`, because this response has no proof and you must trust the node."""
 
@@ -2798,7 +2798,7 @@ class TransactionNotice(TypedDict):
     """The decoded transaction."""
     movements: NotRequired[list[Movement]]
     """Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-    payments of contract calls. Nodes of earlier releases omit the field."""
+    payments of contract calls."""
     actions: NotRequired[list[Action]]
     """The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are
     none."""
@@ -4848,8 +4848,8 @@ class ContractStorageRequest(TypedDict):
     max_age_ms: NotRequired[int | None]
     """The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`."""
     version_4: NotRequired[bool]
-    """Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed.
-    Release 0.5.0 rejects it."""
+    """Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is
+    needed."""
 
 
 class DataManyRequest(TypedDict):

@@ -4255,7 +4255,7 @@ public final class Api {
 
         /**
          * How many more validators or relays may fail before the chain stops, given which validators reach each other. It is
-         * <code>null</code> if this node sees no mutually connected quorum, or runs an older release.
+         * <code>null</code> if this node sees no mutually connected quorum.
          */
         public Optional<Long> toleratedFailures() {
             return find("tolerated_failures", Long.class);
@@ -7546,7 +7546,7 @@ public final class Api {
 
         /**
          * Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of
-         * contract calls. Nodes of earlier releases omit the field.
+         * contract calls.
          */
         public List<Api.Movement> movements() {
             return list("movements", Api.Movement.class);

@@ -664,7 +664,7 @@ public final class Methods {
 
         /**
          * Returns a copy with <code>version_4</code>. Whether to return the code that a controlled asset runs, instead of that of
-         * an asset without controls. The SDKs set it when it is needed. Release 0.5.0 rejects it.
+         * an asset without controls. The SDKs set it when it is needed.
          */
         public ContractCodeRequest withVersion4(boolean version4) {
             return new ContractCodeRequest(client, params.with("version_4", version4));
@@ -823,7 +823,7 @@ public final class Methods {
 
         /**
          * Returns a copy with <code>version_4</code>. Whether to derive an asset's status and role slots as protocol version 4
-         * does. The SDKs set it when it is needed. Release 0.5.0 rejects it.
+         * does. The SDKs set it when it is needed.
          */
         public ContractStorageRequest withVersion4(boolean version4) {
             return new ContractStorageRequest(client, params.with("version_4", version4));
@@ -1242,7 +1242,7 @@ public final class Methods {
         return new Request<>(client, "light", Json.of("from", from), Api.LightView.class);
     }
 
-    /** Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not measured. */
+    /** Lists the round trip, queue and throughput of the connection to each peer. */
     public Request<Api.LinksView> links() {
         return new Request<>(client, "links", Json.of(), Api.LinksView.class);
     }
