@@ -242,11 +242,6 @@ SLOW_STEPS = {
         tests=("tests:network:contract_load::*_under_every_kind_of_expensive_block",),
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
-    "service-lifecycle": Step(
-        "all",
-        "a service under load while its validators are replaced, repaired and upgraded",
-        tests=("tests:network:service_lifecycle::no_operation_*",),
-    ),
     "memory-overload": Step(
         "all",
         "ten minutes of overload with 16 KiB values, for validators with a budget of 300 MiB in control groups of 400 MiB",

@@ -4,8 +4,7 @@
 
 use crate::devnet::Devnet;
 use crate::program::{
-    assert_says, command, command_of, fail, is_alive, program, send, signal_node, succeed, wait_for,
-    wait_until,
+    assert_says, command, fail, is_alive, program, send, signal_node, succeed, wait_for, wait_until,
 };
 use crate::reload::{add_token, is_served};
 use crate::seats::{path, secret};
@@ -23,7 +22,7 @@ use std::time::Duration;
 const WARNING: &str = "proactive recovery gives no protection against an intruder";
 
 /// A `quorate supervise` process that runs validator 3.
-pub(crate) struct Supervisor {
+struct Supervisor {
     child: Child,
     log: PathBuf,
     dir: String,
@@ -31,13 +30,8 @@ pub(crate) struct Supervisor {
 
 impl Supervisor {
     fn start(devnet: &Devnet, node: &Path, options: &[&str]) -> Self {
-        Self::start_with(program(), devnet, node, options)
-    }
-
-    /// Starts the command `supervise` of the given binary, which runs the binary `node`.
-    pub(crate) fn start_with(program: &Path, devnet: &Devnet, node: &Path, options: &[&str]) -> Self {
         let (log, home) = (devnet.beside("supervisor.log"), path(devnet.home(3)));
-        let mut command = command_of(program);
+        let mut command = command();
         command.args([
             "supervise",
             "--every",
@@ -57,11 +51,11 @@ impl Supervisor {
         fs::read_to_string(&self.log).unwrap()
     }
 
-    pub(crate) fn wait_until_it_says(&self, words: &str) {
+    fn wait_until_it_says(&self, words: &str) {
         wait_until(words, || self.said().contains(words));
     }
 
-    pub(crate) fn ask(&self, what: &str) -> String {
+    fn ask(&self, what: &str) -> String {
         succeed(&["supervise", "--dir", &self.dir, what])
     }
 
