@@ -38,8 +38,8 @@ FULL_ONLY = [
     "tests:network:recovery::r54_*",
     "tests:network:seats::r46_keys_are_renewed_*",
     "tests:network:seats::r46b_*",
+    "tests:network:service_lifecycle::an_upgrade_*",
     "tests:network:statements::a_statement_that_is_too_large_*",
-    "tests:network:succession::r49_three_of_four_burn_*",
     "tests:network:succession::r49_what_the_survivor_never_saw_*",
     # Storage faults at many positions.
     "chain/ledger:lib:tests::damage::runs_are_whole_after_every_crash_*",

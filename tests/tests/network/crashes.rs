@@ -27,10 +27,19 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     let receiver = wallets[1].address();
     chain.transfer(0, &mut wallets[0], receiver, 1);
     let dir = devnet.dir().to_str().unwrap().to_owned();
-    let killed = usize::from(chain.wait_for_agreement().primary.0);
+    let before = chain.wait_for_agreement();
+    let killed = usize::from(before.primary.0);
     let old = devnet.manifest().validators[killed].pid;
     devnet.kill(killed);
     let others: Vec<usize> = (0..4).filter(|index| *index != killed).collect();
+    // No transaction is pending, so only the primary's silence reveals its failure.
+    wait_until("the others have left the dead primary's view", || {
+        others.iter().all(|index| chain.status(*index).view > before.view)
+    });
+    assert!(
+        others.iter().all(|index| chain.status(*index).height <= before.height.next()),
+        "one heartbeat at most"
+    );
     chain.transfer(others[0], &mut wallets[0], receiver, 1);
     for number in 0..COMMITS {
         chain.transfer(others[number % 3], &mut wallets[0], receiver, 1);

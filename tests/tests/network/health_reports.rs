@@ -4,6 +4,8 @@ use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::nodes::Node;
 use crate::program::{assert_says, fail, run, succeed, text, wait_until};
+use quorate_rpc_client::types::node::HealthStatus;
+use quorate_types::ValidatorIndex;
 use quorate_types::crypto::SecretKey;
 use serde_json::Value;
 use std::fs;
@@ -103,8 +105,25 @@ fn a_validator_with_an_outdated_vote_log_counts_neither_in_why_nor_for_a_removal
         &refusal,
         &["after the change, 2 of 2 validators are needed, but validator-2", "does not vote"],
     );
-    devnet.pay();
+    check_follows_without_voting(&devnet);
     assert_eq!(metric(&devnet, 0, "quorate_epoch"), Some(0));
+
+    devnet.kill(2);
+    devnet.ask(&["--restart", "2"]);
+    check_follows_without_voting(&devnet);
+}
+
+/// Checks that validator 2 reports its incomplete vote log, gets the next block, and does not sign it (R47).
+fn check_follows_without_voting(devnet: &Devnet) {
+    let node = devnet.node(2);
+    wait_until("its health report names the vote log", || {
+        node.health().is_ok_and(|health| health.status == HealthStatus::RecordLost)
+    });
+    let status = node.status().unwrap();
+    assert!(status.record_lost.is_some() && !status.voting && status.validator.is_none(), "{status:?}");
+    devnet.pay();
+    let signers = devnet.chain().check_all_blocks().pop().unwrap().signers();
+    assert!(!signers.contains(&ValidatorIndex(2)), "{signers:?}");
 }
 
 #[test]
@@ -128,10 +147,11 @@ fn an_observer_behind_a_relay_sees_the_quorum() {
     let _nodes = ["relay", "inner"].map(|name| Node::start(&devnet.beside(name)));
     let phrases = ["Nothing is missing", "4 of 4 validators are voting"];
     wait_for_report(&devnet, EXTRA + 1, ("quorate_peers", 1), &phrases);
+    wait_until("the relay is connected to all five", || metric(&devnet, EXTRA, "quorate_peers") == Some(5));
 }
 
 /// Creates an observer's directory beside the devnet, and returns its network key.
-fn new_observer(devnet: &Devnet, name: &str) -> String {
+pub(crate) fn new_observer(devnet: &Devnet, name: &str) -> String {
     let keys = succeed(&command_line(devnet, &format!("keys new --observer --home @{name} --json")));
     serde_json::from_str::<Value>(&keys).unwrap()["network"].as_str().unwrap().to_owned()
 }

@@ -1,6 +1,7 @@
 //! Changes of API tokens and admitted peers that take effect while the node runs.
 
 use crate::devnet::Devnet;
+use crate::health_reports::new_observer;
 use crate::nodes::Node;
 use crate::program::{DEADLINE, succeed, wait_until};
 use crate::seats::path;
@@ -92,17 +93,26 @@ fn a_token_shows_its_last_use_and_is_refused_once_it_has_expired() {
     assert!(list.contains("app  read  expired 2000-01-01T00:00:00Z  last used 2"), "{list}");
 }
 
+/// Checks that the observer on the ports of index 1 gets earlier and later blocks, forwards a payment, and does not vote.
+fn check_observer_follows(devnet: &Devnet) {
+    let (mut chain, mut wallets) = (devnet.chain(), devnet.wallets());
+    chain.nodes.push(devnet.node(1));
+    chain.wait_for_agreement();
+    let receiver = wallets[1].address();
+    wallets[0].ask_nonce(&chain.nodes[1]);
+    chain.transfer(1, &mut wallets[0], receiver, 1);
+    chain.check_all_blocks();
+    let status = chain.status(1);
+    assert_eq!((status.validator, status.voting), (None, false));
+}
+
 #[test]
 fn an_observer_is_admitted_and_removed_by_the_setting_and_by_a_file() {
     let devnet = Devnet::start(1);
     let (home, observer) = (devnet.home(0), devnet.beside("observer"));
-    let made = succeed(&["keys", "new", "--observer", "--home", &path(&observer), "--json"]);
-    let made: Value = serde_json::from_str(&made).unwrap();
-    let key = made["network"].as_str().unwrap();
-    let (rpc, p2p) = (devnet.spare_port(0), devnet.spare_port(1));
-    let config = format!("rpc_listen = '127.0.0.1:{rpc}'\np2p_listen = '127.0.0.1:{p2p}'\n");
-    fs::write(observer.join("config.toml"), config).unwrap();
-    fs::copy(devnet.dir().join("genesis.json"), observer.join("genesis.json")).unwrap();
+    let (key, p2p) = (new_observer(&devnet, "observer"), devnet.spare_port(1));
+    devnet.furnish(&observer, 1, "");
+    devnet.pay();
     let _observer = Node::start(&observer);
     let wait_for_peers = |count| {
         wait_until(&format!("{count} peers"), || devnet.node(0).status().unwrap().peers == count);
@@ -111,6 +121,7 @@ fn an_observer_is_admitted_and_removed_by_the_setting_and_by_a_file() {
     let config = fs::read_to_string(home.join("config.toml")).unwrap();
     fs::write(home.join("config.toml"), format!("peers = ['{key}']\n{config}")).unwrap();
     wait_for_peers(1);
+    check_observer_follows(&devnet);
     fs::write(home.join("config.toml"), "peers = ['").unwrap();
     wait_for_log(&home, "cannot reload the file");
     assert_eq!(devnet.node(0).status().unwrap().peers, 1);

@@ -1,13 +1,13 @@
 //! Tests disaster recovery (R49): validators are killed under load and their directories destroyed, the
 //! survivors sign statements of their last blocks, and a new (successor) chain continues from those.
 //!
-//! `QUORATE_FIRES=20` repeats each test 20 times, with different survivors and timings.
+//! `QUORATE_FIRES=20` repeats the loss of two validators 20 times, with different survivors and timings.
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
 use crate::load::Load;
 use crate::nodes::Node;
-use crate::program::{fail, succeed};
+use crate::program::{assert_says, fail, succeed};
 use quorate_genesis::Genesis;
 use quorate_rpc_client::types::block::CommittedView;
 use quorate_types::{AccountId, Height};
@@ -233,38 +233,8 @@ fn false_files_are_refused(ashes: &Ashes) {
     assert!(ashes.page("/before/blocks/1").is_ok(), "without a restart");
 }
 
-/// Checks that when three of four validators are destroyed, all lost blocks are above the height that the new
-/// chain's genesis document names after disaster recovery (R49).
-#[test]
-fn r49_three_of_four_burn_and_the_document_says_what_may_be_missing() {
-    for round in rounds() {
-        let devnet = Devnet::start(4);
-        let chain = devnet.chain();
-        let ashes = Ashes::of(devnet, &chain, round, &[]);
-        ashes.spare(&[(3 + round) % 4]);
-        let ledger = ashes.seal("a");
-        let make = "genesis succeed @a.seal @a.seal CARDS --old @a --out @genesis.json";
-        let refusal = fail(&ashes.line(make));
-        assert!(
-            refusal.contains("1 of the 4 validators") && refusal.contains("--too-few-seals"),
-            "{refusal}"
-        );
-        assert_eq!(answer(&ashes.line(&format!("{make} --too-few-seals")))["complete"], false);
-        let (_nodes, last) = ashes.go_on();
-        assert!(
-            succeed(&ashes.line("genesis check @genesis.json"))
-                .contains(&format!("Blocks above {last} may have been"))
-        );
-        assert!(last >= ledger && ashes.page("/before").unwrap().contains("Too few validators"));
-        println!(
-            "three burn: {} told, {} not in the ledger, {} lost",
-            ashes.told.len(),
-            ashes.told_above(ledger),
-            ashes.told_above(last)
-        );
-    }
-}
-
+/// Checks that when three of four validators are destroyed, the new chain's genesis document names the height above which
+/// blocks may be lost (R49).
 #[test]
 fn r49_what_the_survivor_never_saw_is_lost_unless_another_ledger_is_left() {
     let devnet = Devnet::start(4);
@@ -280,14 +250,22 @@ fn r49_what_the_survivor_never_saw_is_lost_unless_another_ledger_is_left() {
     );
     assert!(ashes.devnet.home(0).join("keys/consensus.json").exists());
     ashes.seal("net/validator-3");
-    let make = "genesis succeed @net/validator-3.seal CARDS --old @net/validator-3 --too-few-seals";
+    let twice = "genesis succeed @net/validator-3.seal @net/validator-3.seal CARDS --old @net/validator-3";
+    let refusal = fail(&ashes.line(&format!("{twice} --out @alone.json")));
+    assert_says(&refusal, &["1 of the 4 validators", "--too-few-seals"]);
+    let make = format!("{twice} --too-few-seals");
     let alone = answer(&ashes.line(&format!("{make} --out @alone.json")));
+    assert_eq!(alone["complete"], false);
     assert_eq!(ashes.told_above(alone["predecessor"]["height"].as_u64().unwrap()), ashes.told.len());
     succeed(
         &ashes
             .line(&format!("{make} @net/validator-0 @net/validator-1 @net/validator-2 --out @genesis.json")),
     );
-    assert_eq!(ashes.told_above(ashes.go_on().1), 0);
+    let (_nodes, last) = ashes.go_on();
+    assert_eq!(ashes.told_above(last), 0);
+    let report = succeed(&ashes.line("genesis check @genesis.json"));
+    assert_says(&report, &[&format!("Blocks above {last} may have been")]);
+    assert_says(&ashes.page("/before").unwrap(), &["Too few validators"]);
 }
 
 #[test]
