@@ -30,7 +30,8 @@ fn run_with(program: &Path, devnet: &Devnet, line: &str) -> String {
 fn an_upgrade_stops_a_node_with_the_old_program_until_it_gets_the_new_one() {
     let (old_program, new_program) = (example("key_value"), example("kv_for_tests"));
     let mut shell = Shell::start_with(&old_program, 4, "");
-    let client = shell.sdk().build().unwrap();
+    let urls = (0..4).map(|index| shell.0.url(index));
+    let client = Client::builder(urls).genesis_file(shell.0.beside("genesis")).build().unwrap();
     let root = client.account(signer_from_file(shell.0.beside("root")).unwrap());
     assert_eq!(call(&root, "put colour red"), "");
     shell.0.stop();
