@@ -2,6 +2,7 @@
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
+use crate::health_reports::metric;
 use crate::program::{assert_says, fail, program, succeed};
 use quorate_types::AssetId;
 use quorate_types::receipt::Event;
@@ -11,14 +12,6 @@ use std::fs;
 /// Transactions per second. It is high enough that blocks have more transactions than a proposal carries in
 /// full.
 const RATE: &str = "600";
-
-/// Returns the value of a node's metric, given its name and labels.
-fn metric(base: &str, name: &str) -> u64 {
-    let mut answer = ureq::get(&format!("{base}/metrics")).call().unwrap();
-    let text = answer.body_mut().read_to_string().unwrap();
-    let value = text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok());
-    value.unwrap_or(0)
-}
 
 /// Checks that the report of `quorate bench` accounts for each transaction as committed or rejected, and that
 /// backup validators rebuilt proposed blocks from the transactions in their mempools.
@@ -42,9 +35,8 @@ fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
         let page = fs::read_to_string(report).unwrap();
         assert!(page.contains("<svg") && !page.contains("http"), "it needs nothing else");
     }
-    let bases = devnet.manifest().validators.into_iter().map(|seat| seat.rpc);
-    let filled = |base: String| metric(&base, "quorate_compact_proposals_total{outcome=\"Filled\"}");
-    assert!(bases.map(filled).sum::<u64>() > 0, "no proposal was filled from a pool");
+    let filled = |node| metric(&devnet, node, "quorate_compact_proposals_total{outcome=\"Filled\"}");
+    assert!((0..4).filter_map(filled).sum::<u64>() > 0, "no proposal was filled from a pool");
     devnet.chain().check_all_blocks();
     devnet.stop();
     assert!(

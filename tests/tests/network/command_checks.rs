@@ -37,22 +37,22 @@ pub(crate) fn rpc(devnet: &Devnet, node: u16) -> String {
     format!("--rpc http://127.0.0.1:{}", devnet.base_port + 2 * node)
 }
 
-/// A command that runs in the background. It is killed when this is dropped.
-struct Background {
+/// A command that runs in the background. It is killed when this is dropped. Runs of the same subcommand share a log.
+pub(crate) struct Background {
     child: Child,
     log: PathBuf,
 }
 
 impl Background {
-    fn start(devnet: &Devnet, line: &str) -> Self {
-        let log = devnet.beside("background.log");
-        let output = File::create(&log).unwrap();
+    pub(crate) fn start(devnet: &Devnet, line: &str) -> Self {
+        let log = devnet.beside(&format!("{}.log", line.split_once(' ').unwrap().0));
+        let output = File::options().create(true).append(true).open(&log).unwrap();
         let mut command = command();
         command.args(command_line(devnet, line)).stdout(output.try_clone().unwrap()).stderr(output);
         Self { child: command.spawn().unwrap(), log }
     }
 
-    fn output(&self) -> String {
+    pub(crate) fn output(&self) -> String {
         fs::read_to_string(&self.log).unwrap_or_default()
     }
 

@@ -15,17 +15,6 @@ use serde_json::{Value, json};
 use std::fs;
 use std::time::UNIX_EPOCH;
 
-/// Has a validator's organisation (member) approve a governance proposal, given by options or by another
-/// member's file. Returns the path of its approval file.
-fn approve(devnet: &Devnet, member: usize, what: &[&str]) -> String {
-    let file = devnet.beside(&format!("{member}.yes")).to_str().unwrap().to_owned();
-    let (home, rpc) = (devnet.home(member), &devnet.manifest().validators[member].rpc);
-    let arguments =
-        ["validator", "approve", "--home", home.to_str().unwrap(), "--out", &file, "--rpc", rpc.as_str()];
-    succeed(&[&arguments, what].concat());
-    file
-}
-
 /// Runs a command that must fail, and returns all its output.
 fn refused(arguments: &[String]) -> String {
     let output = run(arguments);
@@ -55,8 +44,8 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     let home = devnet.home(0);
     let nothing = ["validator", "approve", "--rules", "3", "--rpc", &rpc, "--home", home.to_str().unwrap()];
     assert!(refused(&nothing.map(str::to_owned)).contains("nothing would change"));
-    let mut files = vec![approve(&devnet, 0, &["--parameters", change.to_str().unwrap()])];
-    files.push(approve(&devnet, 2, &[&files[0]]));
+    let mut files = vec![devnet.approve(0, "proposal", &["--parameters", change.to_str().unwrap()])];
+    files.push(devnet.approve(2, "proposal", &[&files[0]]));
     let said = refused(&apply(&files));
     for word in ["window: 8 becomes 4", "validator-0, validator-2", "1 more of validator-1, validator-3"] {
         assert!(said.contains(word), "{word:?} is not in: {said}");
@@ -64,8 +53,8 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     // Only inspecting an incomplete set of approvals is not an error.
     let looked = succeed(&["validator", "apply", "--rpc", &rpc, &files[0]]);
     assert!(looked.contains("2 more must approve"), "{looked}");
-    files.push(approve(&devnet, 3, &[&files[0]]));
-    let overtaken = approve(&devnet, 1, &["--admin", &"cd".repeat(32)]);
+    files.push(devnet.approve(3, "proposal", &[&files[0]]));
+    let overtaken = devnet.approve(1, "proposal", &["--admin", &"cd".repeat(32)]);
     succeed(&apply(&files));
     let parameters = call(&node, "consensus_params");
     assert_eq!((&parameters["max_idle_ms"], &parameters["window"]), (&json!(500), &json!(4)));
@@ -79,7 +68,7 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     // A change without approvals must be rejected.
     let member: AccountId = devnet.wallets()[1].address();
     let admin = ["--admin", &member.to_string()];
-    let files: Vec<_> = (0..3).map(|member| approve(&devnet, member, &admin)).collect();
+    let files: Vec<_> = (0..3).map(|member| devnet.approve(member, "proposal", &admin)).collect();
     let approved = fs::read_to_string(&files[0]).unwrap();
     fs::write(&files[0], approved.replace(&member.to_string(), &"ab".repeat(32))).unwrap();
     let said = refused(&apply(&files));

@@ -2,6 +2,7 @@
 //! rotation), as an operator uses it. `tests/hosts/recovery.py` has the scenarios with a schedule and
 //! attackers.
 
+use crate::command_checks::Background;
 use crate::devnet::Devnet;
 use crate::program::{
     assert_says, command, fail, is_alive, program, send, signal_node, succeed, wait_for, wait_until,
@@ -213,22 +214,6 @@ fn r54_a_folder_that_was_emptied_comes_back_once_the_identity_key_is_plugged_in(
     devnet.pay();
 }
 
-/// A process beside the supervisor, which is killed when this is dropped.
-struct Neighbour(Child);
-
-impl Neighbour {
-    fn start(arguments: &[&str], log: &Path) -> Self {
-        Self(command().args(arguments).stderr(File::create(log).unwrap()).spawn().unwrap())
-    }
-}
-
-impl Drop for Neighbour {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 /// Checks that a recovery disconnects a node with the previous ticket from the signer, and creates no keys before that. The
 /// identity key is behind a command.
 #[test]
@@ -246,8 +231,7 @@ fn r54_a_remote_signer_gets_new_keys_and_stops_serving_the_earlier_node() {
     let reference = json!({ "kind": "identity", "public": old.identity, "command": sign });
     fs::write(&identity, reference.to_string()).unwrap();
     fs::set_permissions(&identity, Permissions::from_mode(0o600)).unwrap();
-    let listen = ["signer", "--home", &path(&keys), "--listen", &path(&socket)];
-    let _signer = Neighbour::start(&listen, &devnet.beside("signer.log"));
+    let _signer = Background::start(&devnet, "signer --home @signer --listen @signer.sock");
 
     let line =
         format!("[ ! -e {} ] && {} supervise --signer-home {}", path(&down), path(program()), path(&keys));
@@ -262,8 +246,7 @@ fn r54_a_remote_signer_gets_new_keys_and_stops_serving_the_earlier_node() {
     for name in ["notice.json", "signer.ticket"] {
         fs::copy(format!("{dir}/clean/{name}"), copy.join(name)).unwrap();
     }
-    let log = devnet.beside("copy.log");
-    let _copy = Neighbour::start(&["node", "--home", &path(&copy), "--clean", &path(&copy)], &log);
+    let copied_node = Background::start(&devnet, "node --home @copy --clean @copy");
     wait_until("the copy has connected to the signer", || devnet.node(4).status().is_ok());
 
     fs::write(&down, "").unwrap();
@@ -273,7 +256,7 @@ fn r54_a_remote_signer_gets_new_keys_and_stops_serving_the_earlier_node() {
     assert_eq!(HotKeys::all(&keys).unwrap().len(), 1);
     fs::remove_file(&down).unwrap();
     supervisor.wait_until_it_says("proactive recovery is complete");
-    wait_until("the copy is refused", || fs::read_to_string(&log).unwrap().contains("serves only the node"));
+    wait_until("the copy is refused", || copied_node.output().contains("serves only the node"));
 
     let (new, held) = (seat(), HotKeys::all(&keys).unwrap());
     assert!(new.consensus != old.consensus && new.network != old.network);

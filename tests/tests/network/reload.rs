@@ -37,7 +37,7 @@ fn open(port: u16, request: &str, token: &str, status: &str) -> BufReader<TcpStr
     stream
 }
 
-fn wait_for_log(home: &Path, words: &str) {
+pub(crate) fn wait_for_log(home: &Path, words: &str) {
     wait_until(words, || fs::read_to_string(home.join("node.log")).unwrap().contains(words));
 }
 

@@ -1,42 +1,11 @@
 //! Tests a validator whose keys are in a remote signer, with two nodes that both use that signer.
 
+use crate::command_checks::Background;
 use crate::devnet::Devnet;
 use crate::nodes::Node;
-use crate::program::{command, succeed, wait_until};
+use crate::program::succeed;
+use crate::reload::wait_for_log;
 use quorate_genesis::HotKeys;
-use std::fs;
-use std::path::Path;
-use std::process::Child;
-
-struct Signer(Child);
-
-impl Signer {
-    fn start(home: &Path, socket: &Path) -> Self {
-        let log = fs::File::options().create(true).append(true).open(home.join("signer.log")).unwrap();
-        Self(
-            command()
-                .arg("signer")
-                .arg("--home")
-                .arg(home)
-                .arg("--listen")
-                .arg(socket)
-                .stderr(log)
-                .spawn()
-                .unwrap(),
-        )
-    }
-}
-
-impl Drop for Signer {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
-fn wait_for_log(home: &Path, words: &str) {
-    wait_until(words, || fs::read_to_string(home.join("node.log")).unwrap().contains(words));
-}
 
 /// Checks that two nodes with one signer never double-sign (R47). Validator 2 is down throughout, so each
 /// payment needs the signer's signature.
@@ -53,7 +22,8 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     });
     let first = Node::start(&one);
     wait_for_log(&one, "start `quorate signer`");
-    let signer = Signer::start(&keys, &socket);
+    let start_signer = || Background::start(&devnet, "signer --home @net/validator-3 --listen @signer.sock");
+    let signer = start_signer();
     devnet.pay();
     let _second = Node::start(&other);
     wait_for_log(&other, "serves another node");
@@ -64,7 +34,7 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     devnet.pay();
     drop(signer);
     wait_for_log(&other, "the node has paused");
-    let _signer = Signer::start(&keys, &socket);
+    let signer = start_signer();
     devnet.pay();
 
     let old = HotKeys::all(&keys).unwrap()[0].consensus().public();
@@ -73,7 +43,7 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     devnet.wait_until_it_votes(4, 1);
     assert!(HotKeys::all(&keys).unwrap().iter().all(|keys| keys.consensus().public() != old));
     assert!(!other.join("keys").exists());
-    let log = fs::read_to_string(keys.join("signer.log")).unwrap();
+    let log = signer.output();
     assert!(log.contains("a node connected") && !log.contains("may be compromised"), "{log}");
     assert!(
         (0..2).all(|index| !devnet.home(index).join("data/evidence").exists()),

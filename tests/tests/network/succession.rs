@@ -4,23 +4,20 @@
 //! `QUORATE_FIRES=20` repeats the loss of two validators 20 times, with different survivors and timings.
 
 use crate::chain::{Chain, client};
+use crate::command_checks::command_line;
 use crate::devnet::Devnet;
 use crate::load::Load;
 use crate::nodes::Node;
 use crate::program::{assert_says, fail, succeed};
+use crate::seats::path;
 use quorate_genesis::Genesis;
 use quorate_rpc_client::types::block::CommittedView;
 use quorate_types::{AccountId, Height};
 use serde_json::{Value, json};
 use std::fs;
-use std::path::Path;
 
 fn rounds() -> std::ops::Range<usize> {
     0..std::env::var("QUORATE_FIRES").map_or(1, |text| text.parse().unwrap())
-}
-
-fn name(path: &Path) -> String {
-    path.to_str().unwrap().to_owned()
 }
 
 fn answer(arguments: &[String]) -> Value {
@@ -69,10 +66,7 @@ impl Ashes {
     fn line(&self, text: &str) -> Vec<String> {
         let text =
             text.replace("CARDS", "@new-0/card.json @new-1/card.json @new-2/card.json @new-3/card.json");
-        let word = |word: &str| {
-            word.strip_prefix('@').map_or_else(|| word.to_owned(), |file| name(&self.devnet.beside(file)))
-        };
-        text.split_whitespace().map(word).collect()
+        command_line(&self.devnet, &text)
     }
 
     /// Moves the surviving validators' directories to `a` and `b` beside the devnet, and destroys the others.
@@ -151,9 +145,9 @@ impl Ashes {
 fn r49_two_of_four_burn_and_the_successor_has_every_payment() {
     for round in rounds() {
         let devnet = Devnet::start(4);
-        let (chain, home) = (devnet.chain(), name(&devnet.home(0)));
+        let (chain, home) = (devnet.chain(), path(devnet.home(0)));
         assert!(
-            fail(&["validator", "seal", "--home", &home, "--out", &name(&devnet.beside("early"))])
+            fail(&["validator", "seal", "--home", &home, "--out", &path(devnet.beside("early"))])
                 .contains("stop the node")
         );
         let survivors = [[2, 3], [1, 0], [1, 2], [3, 0], [1, 3], [2, 0]][round % 6];
