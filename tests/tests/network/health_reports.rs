@@ -58,7 +58,7 @@ pub(crate) fn wait_for_report(devnet: &Devnet, node: u16, sample: (&str, u64), p
     report
 }
 
-fn copy_directory(from: &Path, to: &Path) {
+pub(crate) fn copy_directory(from: &Path, to: &Path) {
     assert!(Command::new("cp").arg("-a").arg(from).arg(to).status().unwrap().success());
 }
 

@@ -247,6 +247,9 @@ fn imports_detect_damage_and_restore_no_erased_record(user: &User, recipient: &s
     let imported = user.json(&import("other.age"));
     assert_eq!([&imported["stored"], &imported["erased"]], [1, 1], "{imported}");
     assert_eq!(user.json(&import("all.age"))["already_stored"], 1);
+    user.ok(&format!("private export invoices --recipient {recipient} --out restored.age"));
+    let restored = user.age("age", "--decrypt -i backup.key restored.age");
+    assert!(restored.contains("\"110\"") && !restored.contains("\"120\""), "{restored}");
 }
 
 #[test]

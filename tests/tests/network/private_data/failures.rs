@@ -1,27 +1,12 @@
-//! Acceptance checks 2 and 9 of private data: offline members, lost disks, old backups, timeouts and exports.
+//! Acceptance check 2 of private data: offline members, lost disks, old backups and timeouts.
 
 use super::member::{fields, patiently};
 use super::scenario::{A, B, C, Scenario, three_observers};
-use crate::program::{assert_says, send, succeed, text, wait_until};
-use crate::seats::path;
+use crate::health_reports::copy_directory;
+use crate::program::{assert_says, send, wait_until};
 use quorate_rpc_client::types::private::{PrivateList, PrivatePut, RecordState};
 use quorate_types::Commitment;
 use rustix::process::Signal;
-use std::fs;
-use std::path::Path;
-use std::process::Command;
-
-fn tool(program: &str, arguments: &[&str]) -> String {
-    let output = Command::new(program).args(arguments).output();
-    let output =
-        output.unwrap_or_else(|error| panic!("cannot run {program}: {error}. Run `tests/run tools`"));
-    assert!(output.status.success(), "{program}: {}", text(&output));
-    String::from_utf8(output.stdout).unwrap()
-}
-
-fn copy(from: &Path, to: &Path) {
-    tool("cp", &["-a", &path(from), &path(to)]);
-}
 
 /// Commits a private data record, and waits until all member organisations of its collection have it.
 fn write_to_all(scenario: &mut Scenario, value: &str) -> Commitment {
@@ -49,7 +34,7 @@ fn check_2_failures_end_with_correct_data_or_an_explicit_error() {
 
     // A record is erased while a member is offline.
     scenario.network.kill(C);
-    copy(&home, &backup);
+    copy_directory(&home, &backup);
     erase(&mut scenario, erased);
     let later = scenario.write(A, fields("later"));
     let vaults = scenario.network.members[A].status(scenario.collection).vaults;
@@ -73,7 +58,7 @@ fn check_2_failures_end_with_correct_data_or_an_explicit_error() {
     for directories in [&["vault"][..], &["data"], &["data", "vault"]] {
         scenario.network.kill(C);
         scenario.delete(C, directories);
-        directories.iter().for_each(|name| copy(&backup.join(name), &home));
+        directories.iter().for_each(|name| copy_directory(&backup.join(name), &home));
         expect_recovery(&mut scenario, C);
     }
     a_write_that_times_out_names_the_members_and_commits_nothing(&mut scenario);
@@ -97,34 +82,4 @@ fn a_write_that_times_out_names_the_members_and_commits_nothing(scenario: &mut S
     let listed = patiently(|| scenario.network.members[B].client.ask(&PrivateList::new(collection))).records;
     let values: Vec<_> = listed.iter().map(|record| record.fields.as_ref()?.text("value")).collect();
     assert_eq!(values, [Some("kept"), None, Some("later"), Some("again")]);
-}
-
-#[test]
-#[ignore = "needs the program age: tests/run tools"]
-fn check_9_age_decrypts_an_export_and_an_import_restores_no_erased_record() {
-    let mut scenario = Scenario::start(&three_observers(""), &[A, B, C]);
-    let (kept, erased) =
-        (write_to_all(&mut scenario, "value-kept"), write_to_all(&mut scenario, "value-erased"));
-    let [identity, export] =
-        ["age.key", "export.age"].map(|name| path(scenario.network.directory.path().join(name)));
-    tool("age-keygen", &["-o", &identity]);
-    let recipient = tool("age-keygen", &["-y", &identity]);
-    let (url, token) = (scenario.network.members[C].url.clone(), scenario.network.members[C].token.clone());
-    let private =
-        |words: &[&str]| succeed(&[&["private"], words, &["--rpc", &url, "--vault-token", &token]].concat());
-    private(&["export", &scenario.collection.to_string(), "--out", &export, "--recipient", recipient.trim()]);
-    assert!(!String::from_utf8_lossy(&fs::read(&export).unwrap()).contains("value-"));
-    assert_says(&tool("age", &["-d", "-i", &identity, &export]), &["value-kept", "value-erased"]);
-
-    // With the other vaults stopped, only the import can restore a record.
-    erase(&mut scenario, erased);
-    [A, B, C].into_iter().for_each(|member| scenario.network.kill(member));
-    scenario.delete(C, &["vault"]);
-    scenario.network.restart(C);
-    scenario.expect_never_served(C, erased);
-    assert_eq!(scenario.network.members[C].get(scenario.collection, kept).state, RecordState::NotFetched);
-    private(&["import", &export, "--identity", &identity]);
-    scenario.expect_available(C, kept, &fields("value-kept"));
-    scenario.expect_never_served(C, erased);
-    scenario.expect_stored(C, 1);
 }
