@@ -59,7 +59,7 @@ fn main() {
         ($($call:ty,)*) => {$(
             let params = of_params.subschema_for::<$call>();
             let answer = of_answers.subschema_for::<<$call as Call>::Answer>();
-            calls.insert(<$call>::METHOD.to_owned(), json!({ "params": params, "answer": answer }));
+            calls.insert(<$call>::METHOD.to_owned(), json!({ "params": params.as_value(), "answer": answer.as_value() }));
         )*};
     }
     describe! {
