@@ -23,7 +23,7 @@ def compiling(summary: str, command: str, environment: dict[str, str] | None = N
 
 
 SLOW_STEPS = {
-    "release": compiling("a build with the full optimisation of a release", "cargo build --locked --release"),
+    "release": compiling("a build with the full optimisation of a release", "cargo build --locked --release -p quorate"),
     "release-smoke": Step(
         "all",
         "agreement, a killed primary and the ledger tools with the release binary",

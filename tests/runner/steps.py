@@ -244,6 +244,14 @@ FULL_STEPS = {
         needs=("build",),
         nice=5,
     ),
+    "shipped": Step(
+        "full",
+        "Clippy's lints for the node as it is shipped, with only its own features and without debug assertions",
+        "cargo clippy --locked --profile optimised --config profile.optimised.debug-assertions=false -p quorate",
+        lanes=("cargo",),
+        needs=("build",),
+        nice=5,
+    ),
     "schemas": Step(
         "full",
         "the committed JSON Schemas match the API's types",

@@ -151,6 +151,14 @@ fn no_crate_has_an_import_cycle_at_any_depth() {
     assert!(found.is_empty(), "{found:#?}");
 }
 
+/// Injected bugs exist only with debug assertions, which the profiles for releases must therefore not turn on.
+#[test]
+fn a_released_node_has_no_injected_bugs() {
+    let manifest = fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    assert!(manifest.contains("[profile.dist]\ninherits = \"release\""));
+    assert!(!manifest.contains("debug-assertions = true"));
+}
+
 #[test]
 fn the_tests_see_the_network_from_outside_only() {
     let text =
