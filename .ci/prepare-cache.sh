@@ -20,12 +20,18 @@ else
     find "$build" "$build/examples" -maxdepth 1 -type f -regextype egrep ! -regex '.*-[0-9a-f]{16}(\.d)?' -delete
 fi
 
+# The cache may be inside the checkout, and the previous run may have been killed.
+echo '*' >"$1/.gitignore"
 git init --quiet "$copy"
+find "$copy/.git" -name '*.lock' -delete
+
 git -C "$copy" fetch --quiet --update-shallow "$PWD" HEAD
 git -C "$copy" update-ref --no-deref HEAD FETCH_HEAD
 tree=$(
-    export GIT_DIR=$copy/.git GIT_WORK_TREE=$PWD GIT_INDEX_FILE=$copy/.git/checkout-index
-    git read-tree HEAD && git add --all && git write-tree
+    git ls-files -z --cached --others --exclude-standard | {
+        export GIT_DIR=$copy/.git GIT_WORK_TREE=$PWD GIT_INDEX_FILE=$copy/.git/checkout-index
+        git read-tree --empty && git update-index --add --remove -z --stdin && git write-tree
+    }
 )
 git -C "$copy" read-tree -u --reset "$tree"
 git -C "$copy" clean --quiet -ffdx
