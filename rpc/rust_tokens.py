@@ -11,7 +11,7 @@ TOKEN = re.compile(
       | [bc]?r(?P<hashes>\#*)".*?"(?P=hashes)   # A raw string.
       | "(?: \\. | [^\\"] )*"                   # A string.
       | '(?: \\.[^']* | [^\\'] )'               # A character, as opposed to a lifetime.
-      | \w+ | \S""",
+      | \w+ | && | \|\| | \S""",
     re.DOTALL | re.VERBOSE,
 )
 ONLY_FOR_TESTS = ["#", "[", "cfg", "(", "test", ")", "]"]
@@ -42,7 +42,8 @@ def split_off_tests(source: str) -> tuple[list[str], list[str]]:
         index = end_of_item(tokens, index)
         if tokens[index - 3] == "mod" and tokens[index - 1] == ";":
             test_modules.append(tokens[index - 2])
-    return kept, test_modules
+    compiled_modules = {name for word, name in zip(kept, kept[1:]) if word == "mod"}
+    return kept, [name for name in test_modules if name not in compiled_modules]
 
 
 def compiled_sources(crate: Path) -> Iterator[tuple[Path, bytes]]:

@@ -35,10 +35,11 @@ class Changes(unittest.TestCase):
             "#[cfg(not(test))] struct X;",
         ]:
             self.assertNotEqual(tokens(source), tokens(source.replace("X", "Y")), source)
+        self.assertNotEqual(tokens("a && b"), tokens("a & &b"))
 
     def test_the_files_of_test_modules_do_not_count(self) -> None:
         files = {
-            "lib.rs": "mod a; #[cfg(test)] pub(crate) mod fixtures;",
+            "lib.rs": "#[cfg(test)] mod a; #[cfg(not(test))] mod a; #[cfg(test)] pub(crate) mod fixtures;",
             "a.rs": "#[cfg(test)] mod tests;",
             "a/table.bin": "",
             "a/tests.rs": "",
