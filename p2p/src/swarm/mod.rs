@@ -222,7 +222,7 @@ impl Task {
                 if let Some(key) = self.peers.key(&peer_id)
                     && self.sessions.leave(key, connection_id)
                 {
-                    // An older release that dials this address for another key closes at once. That must not postpone dials to it.
+                    // A peer that dials this address for another key may close at once. That must not postpone dials to it.
                     if self.peers.is_direct(key) {
                         self.dialer.disconnected(Instant::now(), key);
                     }

@@ -271,7 +271,7 @@ fn recorded_payment(
 ) -> Result<Option<TxStatusView>, ApiError> {
     let call = Data::new(sender, key.entry_key());
     let written = match answer(reader, &call, call.options()) {
-        // Every status would be read as "paid" or as "pay again", also by earlier releases.
+        // Every status would be read as "paid" or as "pay again", so a cancelled key is an error.
         Ok(entry) if entry.value.value[..] == *CANCELLED => {
             return Err(ApiError::BadParameters(key.cancellation_message(entry.value.written)));
         }
@@ -302,8 +302,7 @@ fn recorded_payment(
             reader.tip().height,
         )));
     };
-    // Clients of release 0.5.0 reject the proof of another sender's transaction, and that of a replacement, whose fingerprint
-    // they compute differently. Without a proof, they verify the key's entry.
+    // The proof of another sender's transaction, or of a replacement, is omitted. Clients then verify the key's entry instead.
     let body = found.transaction.body();
     committed(reader, &found, prove && body.account == sender && body.replacement_time().is_none()).map(Some)
 }

@@ -124,7 +124,7 @@ fn an_upgrade_that_would_wait_is_refused_and_a_waiting_one_is_reported() {
     );
     assert_eq!(call(&node, "num_unconfirmed_txs")["total"], 0);
 
-    // Older programs submit without a check.
+    // A client of the API can submit without that check.
     let upgrade = approved_upgrade(&devnet);
     for wallet in &devnet.wallets()[..2] {
         let body = TransactionBody::new(wallet.chain, wallet.address(), wallet.nonce, vec![upgrade.clone()]);

@@ -194,7 +194,7 @@ fn a_statement_proves_forced_transfers_mints_and_holds_and_cannot_omit_one() {
     let saved = fs::read_to_string(register.devnet.beside("true.proof")).unwrap();
     assert!(
         !saved.contains("\"actions\"") && !saved.contains("lists_actions"),
-        "release 0.5.0 would reject it"
+        "the verifier derives the actions from the evidence"
     );
     let verify = |change: &dyn Fn(&mut Value)| {
         let mut changed: Value = serde_json::from_str(&saved).unwrap();

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use std::fs;
 
 #[test]
-fn a_controlled_asset_has_its_real_code_unless_the_request_is_that_of_release_0_5() {
+fn a_controlled_asset_has_its_real_code_if_the_request_asks_for_version_4() {
     let shell = Shell::start("--protocol-version 4");
     shell.tx("root", "create-asset --symbol BOND --freezable");
     shell.tx("root", "control-asset --asset BOND --powers freeze");
@@ -43,7 +43,7 @@ fn a_controlled_asset_has_its_real_code_unless_the_request_is_that_of_release_0_
     shell.shows("proof verify @response --genesis @genesis", &[&hash]);
     let released = fetch(false);
     assert_eq!(released["code"], hex::encode(ASSET_CODE));
-    assert_eq!(released.get("version_4"), None, "release 0.5.0 would reject the proof file");
+    assert_eq!(released.get("version_4"), None, "the field appears only if the request asks for it");
 }
 
 fn a_node_cannot_hide_the_version(shell: &Shell, token: Address) {
@@ -78,7 +78,7 @@ fn slots_of_a_frozen_member(shell: &Shell) -> ContractStorage {
 }
 
 #[test]
-fn the_status_slot_of_a_frozen_member_verifies_with_and_without_release_0_5() {
+fn the_status_slot_of_a_frozen_member_verifies_with_and_without_version_4() {
     const CANNOT_SEND: u128 = 2;
     const ISSUER: u128 = 1;
     let values = |view: ContractStorageView| {
@@ -91,7 +91,7 @@ fn the_status_slot_of_a_frozen_member_verifies_with_and_without_release_0_5() {
         assert_eq!(verified.version_4, !options.is_empty());
         assert_eq!(values(verified), expected);
 
-        // Release 0.5.0 proves and reads no slot of the registry, and takes the role slot for an ordinary one.
+        // Without `version_4`, the proof has no slot of the registry, and the role slot counts as an ordinary one.
         let answer = shell.0.node(0).ask(&call.clone().proven()).unwrap();
         let Content::State(entries) = &answer.proof.as_ref().unwrap().content else { panic!("{answer:?}") };
         let keys = entries.iter().map(|entry| &entry.key.0);

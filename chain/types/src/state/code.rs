@@ -1,6 +1,6 @@
 //! Stores contract code in state entries, and splits code that does not fit into one (V15).
 //!
-//! Split code has no entry under its own hash, so a reader of release 0.5.0 fails instead of getting a part of it. The keys of
+//! Split code has no entry under its own hash, so a lookup of that entry never returns only a part of it. The keys of
 //! the parts are BLAKE3 hashes. With Keccak-256, anybody could deploy a key's preimage as code, and take that key.
 
 use super::entry::{StateKey, StateValue};

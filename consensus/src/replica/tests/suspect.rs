@@ -118,11 +118,7 @@ fn r58_a_primary_that_hands_over_says_so_asks_and_proposes_no_more() {
         [relayed(None), sent(given_up(0)), sent(ask(1, 1, 0))]
     );
     assert_eq!(primary.step(pending()), []);
-    assert_eq!(
-        primary.replica.phase(),
-        Phase::Normal,
-        "among older programs nobody follows, and it must not be mute"
-    );
+    assert_eq!(primary.replica.phase(), Phase::Normal, "the primary must not go silent if no backup follows");
     assert!(primary.replica.is_handing_over());
     primary.enter(&new_view_of(1, None, None));
     assert_eq!(backup.replica.hand_over(backup.now), []);

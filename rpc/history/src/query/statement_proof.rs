@@ -135,7 +135,8 @@ impl Query<'_> {
     }
 
     /// Appends the period's debits and credits to an account statement, and returns their proofs and the native parties of
-    /// their actions and gross lines. The statement gets neither, because the verifiers of release 0.5.0 would reject it.
+    /// their actions and gross lines. The statement gets neither, because verifiers derive them from the proofs and reject
+    /// a statement that has them.
     fn prove_movements(
         &self,
         statement: &mut Statement,

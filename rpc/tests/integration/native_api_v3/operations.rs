@@ -147,7 +147,7 @@ fn a_call_of_an_asset_is_estimated_only_after_its_link() {
     let error = chain.client.call::<Value>("prepare_tx", &too_late).unwrap_err();
     assert!(error.to_string().contains("is not linked to an asset"), "{error}");
 
-    // Release 0.5.0 prepared every call that has a gas limit.
+    // The node prepares every call that has a gas limit.
     send(&mut chain, &[json!({ "type": "call_contract", "address": asset_address(note), "gas": 90_000 })]);
     send(&mut chain, &[link, json!({ "type": "control_asset", "asset": note, "powers": ["pause"] }), pause]);
     assert_eq!(chain.proven("asset_controls", json!({ "id": note }))["paused"], true);

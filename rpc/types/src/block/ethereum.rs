@@ -1,7 +1,7 @@
 //! The Ethereum hashes and key kinds of transactions, from protocol version 3.
 //!
-//! [`TransactionView`] cannot get new fields without breaking its users, so its JSON form derives
-//! `signer_kinds` and `ethereum_hash`. Transactions of earlier versions have neither field, because released
+//! The JSON form of [`TransactionView`] derives `signer_kinds` and `ethereum_hash` from its other fields.
+//! Transactions of earlier versions have neither field, because released
 //! verifiers compare the JSON exactly.
 
 use super::TransactionView;

@@ -214,7 +214,7 @@ impl Evidence {
 
     /// Adds the gross lines and the actions of the proven transactions to the result of [`Self::verify`].
     ///
-    /// A response with a proof has neither, because the verifiers of release 0.5.0 would reject it.
+    /// A response with a proof has neither, because it must equal the result of [`Self::verify`].
     pub fn add_details(&self, statement: &mut Statement) {
         details::add(self, statement);
     }
