@@ -9,7 +9,7 @@
 use crate::message::{EpochContext, SealedBlock, Verified};
 use quorate_types::certificate::{CertificateError, PATH_HEADERS_MAX};
 use quorate_types::codec::List;
-use quorate_types::crypto::{SignatureCheck, strict};
+use quorate_types::crypto::SignatureCheck;
 use quorate_types::{Block, BlockHash, CommitCertificate, Header, Height};
 
 /// An unverified block from a peer, with a path of headers and a commit certificate.
@@ -54,23 +54,12 @@ pub enum Unproven {
 /// Verifies consecutive committed blocks that start at height `from`, and returns them with their certificates.
 ///
 /// Verification stops without an error at the first certificate of a later epoch than that of `context`. Request
-/// the remaining blocks again when their epoch has started and its validator set is known.
+/// the remaining blocks again when their epoch has started and its validator set is known. `holds` checks
+/// each signature.
 ///
 /// # Errors
 /// Returns the first check that failed. In that case, discard all blocks of the response.
 pub fn certified(
-    blocks: impl IntoIterator<Item = Claimed>,
-    from: Height,
-    context: &EpochContext,
-) -> Result<Vec<Certified>, Unproven> {
-    certified_by(blocks, from, context, strict)
-}
-
-/// Verifies blocks like [`certified`], but checks signatures with the function `holds`.
-///
-/// # Errors
-/// Returns the first check that failed. In that case, discard all blocks of the response.
-pub fn certified_by(
     blocks: impl IntoIterator<Item = Claimed>,
     from: Height,
     context: &EpochContext,
@@ -112,6 +101,7 @@ mod tests {
     use super::*;
     use quorate_types::block::transactions_root;
     use quorate_types::certificate::{CommitVote, fixture::commit_certificate};
+    use quorate_types::crypto::strict;
     use quorate_types::validator::fixture::validator_set;
     use quorate_types::{ChainId, Epoch, ResultHash, TimestampMs, ValidatorIndex, View};
     use std::sync::Arc;
@@ -159,7 +149,7 @@ mod tests {
         let one = || (first.clone(), path(), proof.clone());
         let two = || (second.clone(), List::default(), proof.clone());
         let check = |blocks: Vec<Claimed>, from| {
-            certified(blocks, Height(from), &context()).map(|blocks| blocks.len())
+            certified(blocks, Height(from), &context(), strict).map(|blocks| blocks.len())
         };
         assert_eq!(check(vec![one(), two()], 5), Ok(2));
         assert_eq!(check(Vec::new(), 5), Ok(0));

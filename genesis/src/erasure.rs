@@ -110,11 +110,11 @@ mod tests {
         let [old, _] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
         let links = [KeyKind::Consensus, KeyKind::Network].map(|kind| {
             let link = home.path().join(kind.to_string());
-            fs::hard_link(old.path(kind), &link).unwrap();
+            fs::hard_link(old.files().path(kind), &link).unwrap();
             fs::set_permissions(&link, Permissions::from_mode(0o400)).unwrap();
             link
         });
-        old.check_erasable().unwrap();
+        old.files().check_erasable().unwrap();
         old.erase().unwrap();
         assert_eq!(fs::read_dir(home.path().join("keys")).unwrap().count(), 2);
         for link in links {

@@ -5,7 +5,6 @@ use crate::error::GenesisError;
 use crate::hot_key_files::{ERASED, HotKeyFiles, KEY, RETIRED, finish_erasing, ids, load, path};
 use crate::key_file::KeyFile;
 use crate::key_kind::KeyKind;
-use quorate_journal::Owner;
 use quorate_types::ValidatorIndex;
 use quorate_types::validator::ValidatorSet;
 use std::path::{Path, PathBuf};
@@ -66,21 +65,6 @@ impl HotKeys {
         Ok(load(home, KeyKind::Network, KEY, KeyFile::load)?.into_iter().map(|(_, key)| key).collect())
     }
 
-    /// Checks that the consensus key's vote log, which prevents double signing, exists.
-    ///
-    /// # Errors
-    /// Fails if the vote log is missing, belongs to another key or cannot be read.
-    pub fn check_record(&self) -> Result<(), GenesisError> {
-        self.files.check_record()
-    }
-
-    /// Returns whether the consensus key's vote log (double-sign protection) is definitely missing or belongs
-    /// to another key. A read error does not count as a loss.
-    #[must_use]
-    pub fn is_lost(&self) -> bool {
-        self.files.is_lost()
-    }
-
     /// Returns the files of these keys.
     #[must_use]
     pub const fn files(&self) -> &HotKeyFiles {
@@ -101,25 +85,6 @@ impl HotKeys {
         self.files.network()
     }
 
-    /// Returns the directory of the consensus key's vote log, which prevents double signing.
-    #[must_use]
-    pub fn record(&self) -> PathBuf {
-        self.files.record()
-    }
-
-    /// Returns the owner id that the journal files of this key's vote log (double-sign protection) must name
-    /// in their headers.
-    #[must_use]
-    pub fn owner(&self) -> Owner {
-        self.files.owner()
-    }
-
-    /// The file of the consensus or the network key.
-    #[must_use]
-    pub fn path(&self, kind: KeyKind) -> PathBuf {
-        self.files.path(kind)
-    }
-
     /// Erases the consensus key, its vote log and its network key. The network key is kept if it is the
     /// node's only one, because the node still needs it as an observer (a non-voting node).
     ///
@@ -127,14 +92,6 @@ impl HotKeys {
     /// Fails if a file cannot be overwritten or removed. The consensus key is erased first.
     pub fn erase(&self) -> Result<(), GenesisError> {
         self.files.erase_files()
-    }
-
-    /// Checks that [`Self::erase`] can overwrite the consensus key. It changes nothing.
-    ///
-    /// # Errors
-    /// Fails if the key is on a read-only file system, for example.
-    pub fn check_erasable(&self) -> Result<(), GenesisError> {
-        self.files.check_erasable()
     }
 
     /// Returns the consensus key files whose erasure has begun and is not complete. Their secrets may still be in
@@ -220,14 +177,14 @@ mod tests {
         let first = HotKeyFiles::create_first(home.path(), KeyFile::generate(KeyKind::Consensus).into());
         let (first, second) =
             (HotKeys::with_secret(first.unwrap()).unwrap(), HotKeys::make(home.path()).unwrap());
-        assert_eq!(first.record(), home.path().join("data/journal/votes"));
-        assert_ne!(first.record(), second.record());
+        assert_eq!(first.files().record(), home.path().join("data/journal/votes"));
+        assert_ne!(first.files().record(), second.files().record());
         let publics = |all: &[HotKeys]| all.iter().map(|keys| keys.consensus().public()).collect::<Vec<_>>();
         let both = OwnKeys::load(home.path()).unwrap();
         assert_eq!(publics(both.hot()), publics(&[first.clone(), second.clone()]));
         assert_ne!(first.network().unwrap().public(), second.network().unwrap().public());
         first.erase().unwrap();
-        assert_eq!((files(home.path()), first.record().exists()), (2, false));
+        assert_eq!((files(home.path()), first.files().record().exists()), (2, false));
         let left = OwnKeys::load(home.path()).unwrap();
         assert_eq!(publics(left.hot()), publics(std::slice::from_ref(&second)));
         // A removed validator keeps its network key, so that it can follow the chain as an observer.
@@ -240,11 +197,11 @@ mod tests {
     fn r46_erasing_goes_on_after_a_crash() {
         let home = tempfile::tempdir().unwrap();
         let [old, _] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
-        let key = old.path(KeyKind::Consensus);
+        let key = old.files().path(KeyKind::Consensus);
         std::fs::rename(&key, key.with_extension(ERASED)).unwrap();
         assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), 1, "it is no key any more");
         HotKeys::finish_erasing(home.path()).unwrap();
-        assert_eq!((files(home.path()), old.record().exists()), (2, false));
+        assert_eq!((files(home.path()), old.files().record().exists()), (2, false));
     }
 
     #[test]
@@ -252,10 +209,10 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let [stuck, other, _] = [(); 3].map(|()| HotKeys::make(home.path()).unwrap());
         // Not even root can overwrite a directory, which stands for a file on a read-only mount here.
-        let key = stuck.path(KeyKind::Consensus);
+        let key = stuck.files().path(KeyKind::Consensus);
         std::fs::remove_file(&key).unwrap();
         std::fs::create_dir(&key).unwrap();
-        assert!(stuck.check_erasable().is_err() && other.check_erasable().is_ok());
+        assert!(stuck.files().check_erasable().is_err() && other.files().check_erasable().is_ok());
         assert!(stuck.erase().is_err());
         other.erase().unwrap();
         assert!(HotKeys::finish_erasing(home.path()).is_err());
@@ -287,7 +244,7 @@ mod tests {
     fn r47_a_key_without_its_record_is_refused() {
         let home = tempfile::tempdir().unwrap();
         let [_, second] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
-        std::fs::remove_dir_all(second.record()).unwrap();
+        std::fs::remove_dir_all(second.files().record()).unwrap();
         let error = OwnKeys::load(home.path()).unwrap_err();
         assert!(matches!(error, GenesisError::Key(KeyFileError::VoteRecordMissing { .. })), "{error}");
     }

@@ -5,7 +5,6 @@ use crate::document::{check_dialled, is_host_port};
 use crate::error::GenesisError;
 use crate::files;
 use crate::hot_key_files::HotKeyFiles;
-use crate::hot_keys::HotKeys;
 use crate::key_error::KeyFileError;
 use crate::key_file::KeyFile;
 use crate::key_kind::KeyKind;
@@ -125,30 +124,6 @@ pub fn check_newcomer(card: &Card, next: &ValidatorSet) -> Result<(), GenesisErr
     dialled(&new.name, &card.address)?;
     let mut others = next.validators().iter().filter(|seat| seat.identity != new.identity);
     others.try_for_each(|seat| names::check_apart([&*seat.name, &*new.name]))
-}
-
-/// Creates and signs a validator descriptor from a member's keys, name, organisation and network address.
-///
-/// # Errors
-/// Fails if a key cannot be read.
-pub fn sign_card(
-    identity: &KeyFile,
-    keys: &HotKeys,
-    (name, organisation): (Text<NAME_BYTES_MAX>, OrganisationId),
-    address: Text<ADDRESS_BYTES_MAX>,
-) -> Result<Card, GenesisError> {
-    let (consensus, network) = (keys.consensus(), keys.network()?);
-    let validator = Validator {
-        name,
-        organisation,
-        identity: identity.public(),
-        consensus: consensus.public(),
-        network: network.public(),
-        recovering: false,
-    };
-    let card = Card::sign(validator, address, identity.secret(), consensus.secret(), network.secret());
-    card.verify()?;
-    Ok(card)
 }
 
 /// Encodes a validator descriptor as the content of `card.json`.

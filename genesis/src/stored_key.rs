@@ -3,7 +3,7 @@
 //! Reading such a file never loads a token's library and never runs a command. `quorate_signer::MemberKey` does that.
 
 use crate::error::GenesisError;
-use crate::key_file::{self, KeyFile, OTHERS, OTHERS_IF_SHARED};
+use crate::key_file::{self, KeyFile, OTHERS};
 use crate::key_kind::KeyKind;
 use crate::record_id::VoteRecordId;
 use quorate_input::{FileKind, json};
@@ -117,19 +117,7 @@ impl StoredKey {
     /// # Errors
     /// Fails like [`KeyFile::load`], except that an identity or consensus key may be outside its file.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::load_unless(OTHERS, path, kind)
-    }
-
-    /// Reads a key file that its group may read.
-    ///
-    /// # Errors
-    /// Fails like [`Self::load`].
-    pub fn load_shared(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::load_unless(OTHERS_IF_SHARED, path, kind)
-    }
-
-    fn load_unless(forbidden_mode: u32, path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        let (text, owner) = key_file::read(forbidden_mode, path)?;
+        let (text, owner) = key_file::read(OTHERS, path)?;
         if !matches!(kind, KeyKind::Identity | KeyKind::Consensus) || !key_file::names_external_key(&text) {
             return KeyFile::parse(&text, path, kind).map(Self::from);
         }

@@ -85,7 +85,7 @@ pub use error::Error;
 pub use event::{Event, GossipVerdict, Responder};
 pub use key::{NetworkKey, PeerAddress};
 pub use link::Link;
-pub use network::{Config, Network, start, start_on, start_on_each};
+pub use network::{Config, Network, start, start_on};
 pub use peer_memory_limits::{KEPT_OVERHEAD_BYTES, PEER_BYTES_MAX};
 pub use probe::probe;
 pub use send_queue::{DIRECT_QUEUE_BYTES_MAX, FRAME_BYTES_MAX};

@@ -20,7 +20,6 @@ use crate::swarm::{COMMANDS_WAITING_MAX, ELSEWHERE_FOR, Elsewhere, Task};
 use bytes::Bytes;
 use futures::{AsyncRead, AsyncWrite};
 use libp2p::Transport;
-use libp2p::identity::Keypair;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -81,34 +80,11 @@ pub async fn start(config: Config) -> Result<(Network, mpsc::Receiver<Event>), E
 ///
 /// Noise and Yamux run on top of it, as they do on TCP. The transport receives addresses such as
 /// `/ip4/10.0.0.1/tcp/7`, from [`Config::listen`] and [`PeerAddress::address`], and must report its
-/// listen address in the same form. [`Network::change_key`] fails on such a network, because it
-/// needs a second transport.
+/// listen address in the same form. `transport` is called again for each [`Network::change_key`].
 ///
 /// # Errors
 /// Returns the same errors as [`start`].
-pub async fn start_on<T>(config: Config, raw: T) -> Result<(Network, mpsc::Receiver<Event>), Error>
-where
-    T: Transport + Send + Unpin + 'static,
-    T::Output: AsyncRead + AsyncWrite + Send + Unpin + 'static,
-    T::Error: Send + Sync + 'static,
-    T::Dial: Send,
-    T::ListenerUpgrade: Send,
-{
-    let mut raw = Some(raw);
-    let make = move |key: Keypair, names: &Names| {
-        let why = "the network key cannot be changed, because the custom transport can be used only once. \
-                   Start the network with `start_on_each` instead of `start_on`";
-        let raw = raw.take().ok_or_else(|| Error::Setup(why.to_owned()))?;
-        swarm(key, names, raw)
-    };
-    start_with(config, Box::new(make)).await
-}
-
-/// Starts a network like [`start_on`], but calls `transport` again for each [`Network::change_key`].
-///
-/// # Errors
-/// Returns the same errors as [`start`].
-pub async fn start_on_each<T>(
+pub async fn start_on<T>(
     config: Config,
     mut transport: impl FnMut() -> T + Send + 'static,
 ) -> Result<(Network, mpsc::Receiver<Event>), Error>

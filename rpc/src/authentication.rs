@@ -11,7 +11,6 @@ use crate::tokens;
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use std::net::IpAddr;
-use std::sync::OnceLock;
 use std::time::SystemTime;
 
 /// The kind of a server's port, which decides the credentials that it accepts.
@@ -32,18 +31,18 @@ pub(crate) struct Authenticator {
     pub(crate) port: Port,
     pub(crate) tokens: LiveTokens,
     /// Single sign-on, if it is configured. The port then serves no anonymous client.
-    pub(crate) sso: OnceLock<Sso>,
+    pub(crate) sso: Option<Sso>,
     monitor: PortMonitor,
 }
 
 impl Authenticator {
-    pub(crate) const fn new(port: Port, tokens: LiveTokens, monitor: PortMonitor) -> Self {
-        Self { port, tokens, sso: OnceLock::new(), monitor }
+    pub(crate) const fn new(port: Port, tokens: LiveTokens, sso: Option<Sso>, monitor: PortMonitor) -> Self {
+        Self { port, tokens, sso, monitor }
     }
 
     /// Returns single sign-on if browsers can log in on this port.
     pub(crate) fn login(&self) -> Option<&Sso> {
-        self.sso.get().filter(|_| self.port == Port::Native)
+        self.sso.as_ref().filter(|_| self.port == Port::Native)
     }
 
     /// Returns whether a path belongs to the login pages, which need no credential.
@@ -66,9 +65,9 @@ impl Authenticator {
             }
         }
         let header = self.authorization(request);
-        let grant = match self.tokens.grant(header.as_deref(), self.sso.get().is_some(), SystemTime::now()) {
+        let grant = match self.tokens.grant(header.as_deref(), self.sso.is_some(), SystemTime::now()) {
             Ok(grant) => grant,
-            Err(refusal) => match (self.sso.get(), header.as_deref().and_then(tokens::jwt)) {
+            Err(refusal) => match (self.sso.as_ref(), header.as_deref().and_then(tokens::jwt)) {
                 (Some(sso), Some(jwt)) => self.by_jwt(sso, &jwt, address).await?,
                 _ => self.by_browser(request, &refusal).ok_or_else(|| self.refuse(&refusal, address))?,
             },

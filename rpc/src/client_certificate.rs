@@ -145,8 +145,13 @@ mod tests {
         let (own, crl) = (directory.path().join("authority.pem"), directory.path().join("list.crl"));
         std::fs::write(&own, authority.pem() + authority.key().serialize_pem().as_str()).unwrap();
         std::fs::write(&crl, list.signed_by(&authority).unwrap().der()).unwrap();
-        let files = TlsFiles { certificate: own.clone(), key: own.clone(), client_ca: Some(own) };
-        (certificate.der().clone(), Tls::load(files, Some(crl)).unwrap())
+        let files = TlsFiles {
+            certificate: own.clone(),
+            key: own.clone(),
+            client_ca: Some(own),
+            client_crl: Some(crl),
+        };
+        (certificate.der().clone(), Tls::load(files).unwrap())
     }
 
     #[tokio::test(start_paused = true)]

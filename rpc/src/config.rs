@@ -1,5 +1,6 @@
 //! The configuration and limits of the API server. The defaults suit the clients of one node.
 
+use crate::sso::Sso;
 use crate::tls::TlsFiles;
 use crate::tokens::Tokens;
 use quorate_types::crypto::SecretKey;
@@ -13,6 +14,9 @@ pub struct ServerConfig {
     pub listen: SocketAddr,
     /// The maximum size of a request body, in bytes. A request that writes private records may be larger.
     pub body_bytes_max: usize,
+    /// The maximum total size of the bodies of all HTTP requests in progress, in bytes, not counting the first 8 KiB of
+    /// each. One address may use half of it. Further requests fail with `busy`. With `None`, there is no limit.
+    pub body_memory_bytes: Option<usize>,
     /// The maximum number of calls in a JSON-RPC batch.
     pub batch_max: usize,
     /// The maximum size of a JSON-RPC response, in bytes. A batch counts as one response.
@@ -58,6 +62,8 @@ pub struct ServerConfig {
     pub origins: Vec<String>,
     /// The accepted API tokens. Without any, public calls need no authentication.
     pub tokens: Tokens,
+    /// Single sign-on, whose logins are accepted beside the API tokens. With it, the server serves no anonymous client.
+    pub sso: Option<Sso>,
     /// The TLS certificate files, or `None` to serve plain HTTP.
     pub tls: Option<TlsFiles>,
     /// Accounts from which any visitor of the explorer may send transfers. Use them on test networks only.
@@ -80,6 +86,7 @@ impl ServerConfig {
         Self {
             listen,
             body_bytes_max: 1024 * 1024,
+            body_memory_bytes: None,
             batch_max: 100,
             response_bytes_max: 32 * 1024 * 1024,
             connections_max: 2048,
@@ -97,6 +104,7 @@ impl ServerConfig {
             hosts: Vec::new(),
             origins: Vec::new(),
             tokens: Tokens::default(),
+            sso: None,
             tls: None,
             demo_accounts: Vec::new(),
         }

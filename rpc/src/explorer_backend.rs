@@ -240,11 +240,11 @@ impl Backend for ApiBackend {
     }
 
     fn vault_organisation(&self) -> Option<OrganisationId> {
-        self.api.vault.get().map(|vault| vault.organisation())
+        self.api.sources.vault.as_ref().map(|vault| vault.organisation())
     }
 
     fn vault_status(&self, collection: CollectionId) -> Option<CollectionStatus> {
-        self.api.vault.get()?.last_status(collection)
+        self.api.sources.vault.as_ref()?.last_status(collection)
     }
 
     fn sync(&self) -> SyncView {

@@ -119,5 +119,7 @@ pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
 pub use trace_source::TraceSource;
 pub use vault_access::{VaultAccess, VaultAnswer};
-pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Submission};
+pub use view::{
+    MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Sources, Submission,
+};
 pub use websocket::SUBSCRIPTIONS_PER_CONNECTION_MAX;

@@ -16,7 +16,6 @@ use quorate_system::listener::listen;
 use std::future::pending;
 use std::io;
 use std::net::SocketAddr;
-use std::path::Path;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -90,7 +89,7 @@ impl Listener {
     /// # Errors
     /// Fails if the address cannot be bound, or if the TLS files are invalid.
     pub fn bind(config: ServerConfig, router: Router) -> Result<Self, ServeError> {
-        let tls = config.tls.clone().map(|files| Tls::load(files, None)).transpose()?;
+        let tls = config.tls.clone().map(Tls::load).transpose()?;
         let bind = |source| ServeError::Bind { address: config.listen, source };
         let socket = listen(config.listen).map_err(bind)?;
         let address = socket.local_addr().map_err(bind)?;
@@ -100,13 +99,6 @@ impl Listener {
     /// Reports connections, refused client certificates and reloads of the TLS files to `monitor`.
     pub(crate) fn monitored(self, monitor: PortMonitor) -> Self {
         Self { monitor, ..self }
-    }
-
-    /// Adds a file with certificate revocation lists to the TLS files.
-    pub(crate) fn set_client_crl(&mut self, path: &Path) -> Result<(), TlsError> {
-        let files = self.config.tls.clone().ok_or_else(|| TlsError::no_client_ca(path))?;
-        self.tls = Some(Tls::load(files, Some(path.to_owned()))?);
-        Ok(())
     }
 
     /// Returns the bound address, with the actual port if port 0 was configured.

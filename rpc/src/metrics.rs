@@ -40,7 +40,7 @@ async fn metrics(State(api): State<Api>) -> Response {
     if let Ok(recovery) = api.recovery() {
         of_recovery(&mut text, &recovery, &tip);
     }
-    if let Some(index) = api.history.get() {
+    if let Some(index) = &api.sources.history {
         let lag = tip.height.0.saturating_sub(index.height().unwrap_or_default().0);
         text.gauge("index_lag_blocks", "Committed blocks that the index of lists and history lacks.", lag);
         text.gauge("index_bytes", "Size of the index of lists and history on disk.", index.disk_bytes());

@@ -24,7 +24,7 @@ use quorate_types::rejection::Rejection;
 use std::any::Any;
 use std::net::{IpAddr, SocketAddr};
 use std::num::NonZeroU32;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tower_http::cors::{AllowOrigin, Any as AnyOf, CorsLayer};
@@ -52,7 +52,7 @@ pub(crate) struct Guard {
     places: Semaphore,
     body_bytes_max: usize,
     /// The memory for ordinary request bodies, if it is limited.
-    bodies: OnceLock<LargeBodies>,
+    bodies: Option<LargeBodies>,
     timeout: Duration,
     names: Names,
     pub(crate) authenticator: Authenticator,
@@ -118,17 +118,19 @@ impl Guard {
     pub(crate) fn new(config: &ServerConfig, port: Port, tokens: LiveTokens, monitor: PortMonitor) -> Self {
         let rate = NonZeroU32::new(config.requests_per_second);
         let rate = rate.map(|rate| RateLimiter::keyed(Quota::per_second(rate)));
+        // One address may use half of the memory for bodies, and the largest body always fits into that half.
+        let half = config.body_memory_bytes.map(|bytes| (bytes / 2).max(config.body_bytes_max));
         Self {
             places: Semaphore::new(config.requests_max),
             body_bytes_max: config.body_bytes_max,
-            bodies: OnceLock::new(),
+            bodies: half.map(|half| LargeBodies::new(half.saturating_mul(2), half)),
             timeout: config.request_timeout,
             names: Names {
                 hosts: config.hosts.clone().into(),
                 origins: config.origins.clone().into(),
                 allows_extensions: port == Port::Service,
             },
-            authenticator: Authenticator::new(port, tokens, monitor.clone()),
+            authenticator: Authenticator::new(port, tokens, config.sso.clone(), monitor.clone()),
             monitor,
             rate,
             has_tls: config.tls.is_some(),
@@ -138,13 +140,6 @@ impl Guard {
 
     fn is_service(&self) -> bool {
         self.authenticator.port == Port::Service
-    }
-
-    /// Limits the total size of the large request bodies in progress. One address may use half of it, and
-    /// the largest body always fits into that half.
-    pub(crate) fn limit_bodies(&self, bytes: usize) {
-        let half = (bytes / 2).max(self.body_bytes_max);
-        let _ = self.bodies.set(LargeBodies::new(half.saturating_mul(2), half));
     }
 
     /// Removes addresses without recent requests from the rate limiter.
@@ -202,7 +197,7 @@ impl Guard {
     async fn reserve_body(&self, request: &mut Request) -> Result<Option<BodyShare<'_>>, ApiError> {
         let is_small =
             request.body().size_hint().upper().is_some_and(|bytes| bytes <= SMALL_BODY_BYTES as u64);
-        let Some(bodies) = self.bodies.get().filter(|_| !is_small) else { return Ok(None) };
+        let Some(bodies) = self.bodies.as_ref().filter(|_| !is_small) else { return Ok(None) };
         let body = std::mem::take(request.body_mut());
         let address = request.extensions().get().map(|Client(client)| network(client.ip()));
         let (body, memory) = bodies.read(address, body, SMALL_BODY_BYTES, self.body_bytes_max).await?;
@@ -407,11 +402,11 @@ mod tests {
 
     #[tokio::test]
     async fn an_address_gets_half_of_the_memory_for_bodies_and_small_ones_need_none() {
-        let config = ServerConfig::new(SocketAddr::from(([127, 0, 0, 1], 0)));
+        let mut config = ServerConfig::new(SocketAddr::from(([127, 0, 0, 1], 0)));
+        config.body_memory_bytes = Some(0);
         let tokens = LiveTokens::new(config.tokens.clone());
         let guard = Guard::new(&config, Port::Native, tokens, PortMonitor::default());
         let largest = config.body_bytes_max;
-        guard.limit_bodies(0);
         let read = async |host: u8, bytes: usize| {
             // A streamed body has no known length.
             let chunks = futures::stream::iter([Ok::<_, std::io::Error>(vec![1_u8; bytes])]);

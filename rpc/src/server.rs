@@ -4,31 +4,26 @@ use crate::api_monitor::ApiMonitor;
 use crate::api_requests;
 use crate::authentication::Port;
 use crate::config::ServerConfig;
-use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::handlers::recent_activity;
 use crate::json_rpc_transport::{JsonRpc, Methods};
 use crate::listener::{Listener, ServeError};
 use crate::live_tokens::LiveTokens;
-use crate::mempool_access::MempoolAccess;
 use crate::middleware::{self, Guard};
 use crate::openapi::Documents;
-use crate::previous_chain::Before;
 use crate::route_table::Calls;
 use crate::service::JsonRpcService;
-use crate::sso::{self, Sso};
-use crate::view::{NodeView, Recoveries};
+use crate::sso;
+use crate::view::{NodeView, Sources};
 use crate::websocket::{self, Door};
 use crate::{admin_server, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
 use axum::Router;
 use axum::http::Uri;
 use axum::response::Redirect;
 use axum::routing::get;
-use quorate_history::History;
 use std::net::SocketAddr;
-use std::path::Path;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tower_http::catch_panic::CatchPanicLayer;
@@ -44,17 +39,12 @@ pub struct Server {
     name: &'static str,
     guard: Arc<Guard>,
     stopping: watch::Sender<bool>,
-    diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
-    mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
-    history: Arc<OnceLock<History>>,
-    traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
-    vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
 }
 
 /// The set of routes that a server offers.
 #[derive(Debug)]
 enum Kind {
-    Clients(Option<Arc<Before>>, watch::Receiver<Recoveries>),
+    Clients,
     Operator,
     Probes,
     Service(Arc<dyn JsonRpcService>, LiveTokens),
@@ -63,7 +53,7 @@ enum Kind {
 impl Kind {
     fn name(&self) -> &'static str {
         match self {
-            Self::Clients(..) => "rpc",
+            Self::Clients => "rpc",
             Self::Operator => "admin",
             Self::Probes => "probe",
             Self::Service(service, _) => service.namespace(),
@@ -76,23 +66,8 @@ impl Server {
     ///
     /// # Errors
     /// Fails if the address cannot be bound, or if the genesis document or the TLS files are invalid.
-    pub async fn bind(config: ServerConfig, view: NodeView) -> Result<Self, ServeError> {
-        Self::bind_with(config, view, None, watch::channel(Recoveries::default()).1).await
-    }
-
-    /// Binds the public API like [`Self::bind`], and also serves the validators' proactive recovery
-    /// reports (on their scheduled clean restarts) from `recoveries`. The explorer also shows `before`, the chain that
-    /// this one replaced in a disaster recovery.
-    ///
-    /// # Errors
-    /// As [`Self::bind`].
-    pub async fn bind_with(
-        config: ServerConfig,
-        view: NodeView,
-        before: Option<Before>,
-        recoveries: watch::Receiver<Recoveries>,
-    ) -> Result<Self, ServeError> {
-        Self::start(config, view, Kind::Clients(before.map(Arc::new), recoveries)).await
+    pub async fn bind(config: ServerConfig, view: NodeView, sources: Sources) -> Result<Self, ServeError> {
+        Self::start(config, view, Kind::Clients, sources).await
     }
 
     /// Binds the admin API, which is for the operator and not for clients.
@@ -100,15 +75,15 @@ impl Server {
     /// # Errors
     /// As [`Self::bind`].
     pub async fn bind_admin(config: ServerConfig, view: NodeView) -> Result<Self, ServeError> {
-        Self::start(config, view, Kind::Operator).await
+        Self::start(config, view, Kind::Operator, Sources::default()).await
     }
 
-    /// Binds a server that offers only `/livez` and `/readyz`, without tokens or TLS.
+    /// Binds a server that offers only `/livez` and `/readyz`.
     ///
     /// # Errors
     /// As [`Self::bind`].
-    pub async fn bind_probes(listen: SocketAddr, view: NodeView) -> Result<Self, ServeError> {
-        Self::start(ServerConfig::new(listen), view, Kind::Probes).await
+    pub async fn bind_probes(config: ServerConfig, view: NodeView) -> Result<Self, ServeError> {
+        Self::start(config, view, Kind::Probes, Sources::default()).await
     }
 
     /// Listens for clients of another set of JSON-RPC methods, over HTTP and WebSocket. The server accepts `tokens`
@@ -122,32 +97,28 @@ impl Server {
         service: Arc<dyn JsonRpcService>,
         tokens: LiveTokens,
     ) -> Result<Self, ServeError> {
-        Self::start(config, view, Kind::Service(service, tokens)).await
+        Self::start(config, view, Kind::Service(service, tokens), Sources::default()).await
     }
 
-    async fn start(config: ServerConfig, view: NodeView, kind: Kind) -> Result<Self, ServeError> {
+    async fn start(
+        config: ServerConfig,
+        view: NodeView,
+        kind: Kind,
+        sources: Sources,
+    ) -> Result<Self, ServeError> {
         let (stopping, stops) = watch::channel(false);
         let (port, tokens) = match &kind {
             Kind::Service(_, tokens) => (Port::Service, tokens.clone()),
             Kind::Operator => (Port::Admin, LiveTokens::new(config.tokens.clone())),
-            Kind::Clients(..) | Kind::Probes => (Port::Native, LiveTokens::new(config.tokens.clone())),
+            Kind::Clients | Kind::Probes => (Port::Native, LiveTokens::new(config.tokens.clone())),
         };
-        let recoveries = match &kind {
-            Kind::Clients(_, recoveries) => recoveries.clone(),
-            Kind::Operator | Kind::Probes | Kind::Service(..) => watch::channel(Recoveries::default()).1,
-        };
-        let api = Api::new(&config, view, recoveries, stops)?;
+        let api = Api::new(&config, view, sources, stops)?;
         let guard = Arc::new(Guard::new(&config, port, tokens, api.monitor.clone()));
-        let diagnosis = Arc::clone(&api.diagnosis);
-        let mempool = Arc::clone(&api.mempool);
-        let history = Arc::clone(&api.history);
-        let traces = Arc::clone(&api.traces);
-        let vault = Arc::clone(&api.vault);
         let name = kind.name();
         let routes = match kind {
-            Kind::Clients(before, _) => {
+            Kind::Clients => {
                 tokio::spawn(recent_activity::follow(api.clone()));
-                routes(&config, &api, before)?
+                routes(&config, &api)?
             }
             Kind::Operator => admin_server::routes(),
             Kind::Probes => probes::routes(),
@@ -165,79 +136,7 @@ impl Server {
             name,
             guard,
             stopping,
-            diagnosis,
-            mempool,
-            history,
-            traces,
-            vault,
         })
-    }
-
-    /// Adds the node's diagnosis of validator and configuration faults to health reports and metrics. Only
-    /// the first call has an effect.
-    #[must_use]
-    pub fn with_diagnosis(self, diagnosis: watch::Receiver<Diagnosis>) -> Self {
-        let _ = self.diagnosis.set(diagnosis);
-        self
-    }
-
-    /// Lets the API report pending transactions and nonces. Without it, the mempool appears to be empty to `tx_status`,
-    /// `pending_nonce` and `check_tx`. Only the first call has an effect.
-    #[must_use]
-    pub fn with_mempool(self, mempool: impl MempoolAccess + 'static) -> Self {
-        let _ = self.mempool.set(Box::new(mempool));
-        self
-    }
-
-    /// Lets the API use an index. Without it, the lists of assets, accounts and data entries, statements and historical
-    /// state fail with `not_indexed`. Only the first call has an effect.
-    #[must_use]
-    pub fn with_history(self, history: History) -> Self {
-        let _ = self.history.set(history);
-        self
-    }
-
-    /// Lets the API trace transactions and read contracts. Without it, `trace_tx` and `contract_read` fail
-    /// with `not_indexed`. Only the first call has an effect.
-    #[must_use]
-    pub fn with_traces(self, traces: impl crate::trace_source::TraceSource + 'static) -> Self {
-        let _ = self.traces.set(Box::new(traces));
-        self
-    }
-
-    /// Lets the API answer calls for private data from the node's vault (its store of private records).
-    /// Without it, they fail with `no_vault`. Only the first call has an effect.
-    #[must_use]
-    pub fn with_vault(self, vault: impl crate::vault_access::VaultAccess + 'static) -> Self {
-        let _ = self.vault.set(Box::new(vault));
-        self
-    }
-
-    /// Limits the total size of the bodies of all HTTP requests in progress to `bytes`, not counting the first
-    /// 8 KiB of each. One address may use half of that. Further requests fail with `busy`.
-    /// Only the first call has an effect.
-    #[must_use]
-    pub fn with_body_memory(self, bytes: usize) -> Self {
-        self.guard.limit_bodies(bytes);
-        self
-    }
-
-    /// Accepts the logins of single sign-on in addition to the API tokens. The server then serves no anonymous
-    /// client, even if it has no tokens. Only the first call has an effect.
-    #[must_use]
-    pub fn with_sso(self, sso: Sso) -> Self {
-        let _ = self.guard.authenticator.sso.set(sso);
-        self
-    }
-
-    /// Refuses the client certificates that the certificate revocation lists in a file name, and those whose authority
-    /// has no current list there. The file is reloaded like the other TLS files.
-    ///
-    /// # Errors
-    /// Fails if the file is invalid, or if the server does not require client certificates.
-    pub fn with_client_crl(mut self, path: &Path) -> Result<Self, ServeError> {
-        self.listener.set_client_crl(path)?;
-        Ok(self)
     }
 
     /// Counts this server's requests in the metrics of `monitor`, and writes to its audit log. Only the first
@@ -280,17 +179,13 @@ impl Server {
     }
 }
 
-fn routes(
-    config: &ServerConfig,
-    api: &Api,
-    before: Option<Arc<Before>>,
-) -> Result<Router<Api>, serde_json::Error> {
+fn routes(config: &ServerConfig, api: &Api) -> Result<Router<Api>, serde_json::Error> {
     let calls = Arc::new(Calls::new());
     let documents = Arc::new(Documents::new(&calls, api.view.version)?);
     let json_rpc = JsonRpc::new(config, api.clone(), Arc::clone(&calls), Arc::clone(&documents));
     let root = get(|| async { Redirect::to("/explorer") })
         .merge(axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone()));
-    let explorer = explorer_backend::routes(config, api, &calls, before);
+    let explorer = explorer_backend::routes(config, api, &calls, api.sources.before.clone());
     Ok(Router::new()
         .route("/", root)
         .route("/websocket", get(websocket::upgrade).with_state(Door::new(config, json_rpc)))

@@ -2,7 +2,7 @@
 
 use crate::config::ServerConfig;
 use crate::handlers::Api;
-use crate::view::{MoreMetrics, NodeStatus, NodeView, Recoveries};
+use crate::view::{MoreMetrics, NodeStatus, NodeView, Sources};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::journal::Options;
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Upkeep, UpkeepOptions};
@@ -92,8 +92,7 @@ impl TestChain {
             metrics: MoreMetrics::default(),
         };
         let config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
-        let api =
-            Api::new(&config, view, watch::channel(Recoveries::default()).1, stopping.subscribe()).unwrap();
+        let api = Api::new(&config, view, Sources::default(), stopping.subscribe()).unwrap();
         Self {
             api,
             config,

@@ -41,6 +41,9 @@ pub struct TlsFiles {
     /// The certificate authorities for client certificates. If this is set, every client must present a
     /// certificate.
     pub client_ca: Option<PathBuf>,
+    /// The certificate revocation lists. The server refuses the client certificates that they name, and those whose
+    /// authority has no current list. It needs `client_ca`.
+    pub client_crl: Option<PathBuf>,
 }
 
 /// An error in loading a TLS certificate, key or revocation list.
@@ -49,13 +52,6 @@ pub struct TlsFiles {
 pub struct TlsError {
     path: PathBuf,
     what: String,
-}
-
-impl TlsError {
-    /// Creates the error for a revocation list on a server that does not require client certificates.
-    pub(crate) fn no_client_ca(path: &Path) -> Self {
-        bad(path)("a revocation list needs the authorities of client certificates. Set tls_client_ca")
-    }
 }
 
 fn bad<E: std::fmt::Display>(path: &Path) -> impl FnOnce(E) -> TlsError + '_ {
@@ -173,25 +169,15 @@ struct Loaded {
 }
 
 impl TlsFiles {
-    /// Checks that a server can load these files, together with a file of certificate revocation lists. Returns a warning
-    /// if an authority's list is missing, is about to expire or has expired.
+    /// Checks that a server can load these files. Returns a warning if an authority's revocation list is missing,
+    /// is about to expire or has expired.
     ///
     /// # Errors
     /// Fails if a file is missing or invalid, or if the key does not belong to the certificate.
-    pub fn check(&self, client_crl: Option<&Path>) -> Result<Option<String>, TlsError> {
-        let sources = Sources { files: self.clone(), client_crl: client_crl.map(Path::to_owned) };
-        Ok(sources.load()?.content.warning())
+    pub fn check(&self) -> Result<Option<String>, TlsError> {
+        Ok(self.load()?.content.warning())
     }
-}
 
-/// The paths of all TLS files of a listener.
-#[derive(Debug)]
-struct Sources {
-    files: TlsFiles,
-    client_crl: Option<PathBuf>,
-}
-
-impl Sources {
     fn load(&self) -> Result<Loaded, TlsError> {
         let revoked = self.revoked(&RevocationLists::default())?;
         self.build(Content { own: self.own()?, authorities: self.authorities()?, revoked })
@@ -208,8 +194,8 @@ impl Sources {
 
     fn version(&self, part: Part) -> Version {
         let paths = match part {
-            Part::Own => [Some(&self.files.certificate), Some(&self.files.key)],
-            Part::Authorities => [self.files.client_ca.as_ref(), None],
+            Part::Own => [Some(&self.certificate), Some(&self.key)],
+            Part::Authorities => [self.client_ca.as_ref(), None],
             Part::Lists => [self.client_crl.as_ref(), None],
         };
         let files = paths.into_iter().flatten().map(|path| path.metadata().ok());
@@ -217,7 +203,7 @@ impl Sources {
     }
 
     fn own(&self) -> Result<Arc<CertifiedKey>, TlsError> {
-        let TlsFiles { certificate, key: key_file, .. } = &self.files;
+        let Self { certificate, key: key_file, .. } = self;
         let key = pem::private_key(&read(key_file)?).map_err(bad(key_file))?;
         let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(bad(key_file))?;
         let own = CertifiedKey::from_der(certificates(certificate)?, key, &ring::default_provider());
@@ -225,7 +211,7 @@ impl Sources {
     }
 
     fn authorities(&self) -> Result<Option<Authorities>, TlsError> {
-        let Some(path) = self.files.client_ca.as_deref() else { return Ok(None) };
+        let Some(path) = self.client_ca.as_deref() else { return Ok(None) };
         let (mut roots, mut names) = (RootCertStore::empty(), Vec::new());
         for certificate in certificates(path)? {
             let parsed = Certificate::from_der(&certificate).ok();
@@ -243,7 +229,7 @@ impl Sources {
     fn build(&self, content: Content) -> Result<Loaded, TlsError> {
         let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
-            .map_err(bad(&self.files.certificate))?;
+            .map_err(bad(&self.certificate))?;
         let verifier = self.verifier(&content)?;
         let config = match &verifier {
             None => config.with_no_client_auth(),
@@ -260,9 +246,10 @@ impl Sources {
     fn verifier(&self, content: &Content) -> Result<Option<Arc<dyn ClientCertVerifier>>, TlsError> {
         let client_crl = self.client_crl.as_deref();
         let (Some(Authorities { roots, .. }), Some(client_ca)) =
-            (&content.authorities, self.files.client_ca.as_deref())
+            (&content.authorities, self.client_ca.as_deref())
         else {
-            return client_crl.map_or(Ok(None), |path| Err(TlsError::no_client_ca(path)));
+            let why = "a revocation list needs the authorities of client certificates. Set tls_client_ca";
+            return client_crl.map_or(Ok(None), |path| Err(bad(path)(why)));
         };
         let provider = Arc::new(ring::default_provider());
         let builder = WebPkiClientVerifier::builder_with_provider(Arc::clone(roots), provider);
@@ -275,18 +262,17 @@ impl Sources {
 /// The TLS files of one listener, and their current content.
 #[derive(Debug)]
 pub(crate) struct Tls {
-    sources: Sources,
+    files: TlsFiles,
     /// The version of each part when it was first loaded.
     first_seen: [Version; 3],
     current: watch::Sender<Loaded>,
 }
 
 impl Tls {
-    pub(crate) fn load(files: TlsFiles, client_crl: Option<PathBuf>) -> Result<Self, TlsError> {
-        let sources = Sources { files, client_crl };
-        let first_seen = PARTS.map(|part| sources.version(part));
-        let current = watch::Sender::new(sources.load()?);
-        Ok(Self { sources, first_seen, current })
+    pub(crate) fn load(files: TlsFiles) -> Result<Self, TlsError> {
+        let first_seen = PARTS.map(|part| files.version(part));
+        let current = watch::Sender::new(files.load()?);
+        Ok(Self { files, first_seen, current })
     }
 
     pub(crate) fn current(&self) -> CurrentTls {
@@ -313,12 +299,12 @@ impl Tls {
     fn reload(&self, seen: &mut [Version; 3], monitor: &PortMonitor) -> Vec<String> {
         let (mut failures, mut has_reloaded) = (Vec::new(), false);
         for (part, seen) in PARTS.into_iter().zip(seen) {
-            let version = self.sources.version(part);
+            let version = self.files.version(part);
             if version == *seen {
                 continue;
             }
             let content = self.current.borrow().content.clone();
-            match self.sources.reload(part, content) {
+            match self.files.reload(part, content) {
                 Ok(loaded) => {
                     self.current.send_replace(loaded);
                     *seen = version;
@@ -387,13 +373,17 @@ mod tests {
             };
             std::fs::write(&crl, list.signed_by(&authority).unwrap().der()).unwrap();
         };
-        let files = TlsFiles { certificate: own.clone(), key: own.clone(), client_ca: Some(own) };
-        let sources = Sources { files, client_crl: Some(crl.clone()) };
+        let files = TlsFiles {
+            certificate: own.clone(),
+            key: own.clone(),
+            client_ca: Some(own),
+            client_crl: Some(crl.clone()),
+        };
         issue(2020);
-        let mut content = sources.load().unwrap().content;
+        let mut content = files.load().unwrap().content;
         for (year, is_accepted) in [(2019, false), (2020, true), (3000, true), (2021, true), (2020, false)] {
             issue(year);
-            let reloaded = sources.reload(Part::Lists, content.clone());
+            let reloaded = files.reload(Part::Lists, content.clone());
             assert_eq!(reloaded.is_ok(), is_accepted, "{year}");
             content = reloaded.map_or(content, |loaded| loaded.content);
         }

@@ -2,6 +2,7 @@
 //! Certificates are signed with the well-known keys of [`quorate_types::validator::fixture`].
 
 use crate::error::LedgerError;
+use crate::options::LedgerOptions;
 use crate::reader::CommittedBlock;
 use crate::writer::Ledger;
 use quorate_types::block::{Block, transactions_root};
@@ -14,6 +15,12 @@ use quorate_types::state::StateReader;
 use quorate_types::transaction::{Transaction, TransactionBody};
 use quorate_types::{AccountId, Header, Instruction, ResultHash};
 use std::sync::Arc;
+
+/// Returns the default options without background threads, so that a test controls every write.
+#[must_use]
+pub fn without_threads() -> LedgerOptions {
+    LedgerOptions { background: false, ..LedgerOptions::default() }
+}
 
 /// Builds a child of the tip with these transactions, proposed by validator 0 one millisecond after the tip.
 ///

@@ -87,7 +87,9 @@ pub use consumers::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Consumer, StreamErro
 pub use error::{LedgerError, StoreError};
 pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 #[cfg(debug_assertions)]
-pub use index_runs::{fuzzing::decode_store_files, legacy::move_runs_to_table};
+pub use index_runs::fuzzing::decode_store_files;
+#[cfg(any(test, debug_assertions))]
+pub use index_runs::legacy::move_runs_to_table;
 pub use journal_repair::{JournalRepair, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
@@ -101,10 +103,8 @@ pub use scrub::ScrubStatus;
 pub use shared::{JournalDamage, LedgerMemory, VersionReader};
 pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
-#[cfg(debug_assertions)]
-pub use store::StoreBug;
 pub use store::{
-    Applied, Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, Table, TreeFile,
+    Applied, Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, Table, TreeFile,
 };
 pub use thread_limit::check_threads;
 pub use tip::Tip;

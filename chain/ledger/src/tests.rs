@@ -24,7 +24,9 @@ mod verifying;
 
 use super::journal::{Disk, Journal, MemDisk, Options, Owner, PowerLoss};
 use super::reader::blocks::{CACHED_BLOCKS_MAX, CACHED_BYTES_MAX};
+use super::tools::{Backup, BackupError, VerifyOptions, restore_backup_with_executor};
 use super::*;
+use crate::fixture::without_threads;
 use quorate_types::block::{Block, BlockResult, Header, PROTOCOL_VERSION, transactions_root};
 use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::certificate::{CommitCertificate, CommitVote};
@@ -192,6 +194,20 @@ pub(crate) fn shelf() -> Shelf {
 /// Returns ledger options without background threads.
 fn manual() -> LedgerOptions {
     LedgerOptions { background: false, ..LedgerOptions::default() }
+}
+
+fn open_in(data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
+    LedgerOptions::default().open(data, genesis)
+}
+
+fn native(options: &VerifyOptions) -> WithExecutor<VerifyOptions> {
+    options.clone().with_executor(Arc::new(NativeExecutor))
+}
+
+/// Restores a backup with the native executor, and without a trusted checkpoint.
+fn restore(data: &Path, backup: &[u8]) -> Result<Backup, BackupError> {
+    let go_on = &mut |_, _, _| std::ops::ControlFlow::Continue(());
+    restore_backup_with_executor(data, &genesis(), backup, None, Arc::new(NativeExecutor), go_on)
 }
 
 fn with(disk: &MemDisk, store: &MemoryStore, options: LedgerOptions) -> Result<Opened, LedgerError> {
@@ -375,23 +391,23 @@ fn an_entry_and_its_absence_are_proven_under_the_certified_root() {
 #[test]
 fn a_folder_has_one_process_and_one_chain() {
     let directory = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(directory.path(), &genesis()).unwrap();
+    let mut opened = open_in(directory.path(), &genesis()).unwrap();
     for _ in 0..4 {
         commit_next(&mut opened.ledger).unwrap();
     }
-    assert!(matches!(Ledger::open(directory.path(), &genesis()), Err(LedgerError::Locked(_))));
+    assert!(matches!(open_in(directory.path(), &genesis()), Err(LedgerError::Locked(_))));
     let first = summary(&opened);
     drop(opened);
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
-    assert!(matches!(Ledger::open(directory.path(), &other), Err(LedgerError::OtherChain { .. })));
-    let again = Ledger::open(directory.path(), &genesis()).unwrap();
+    assert!(matches!(open_in(directory.path(), &other), Err(LedgerError::OtherChain { .. })));
+    let again = open_in(directory.path(), &genesis()).unwrap();
     assert_eq!(summary(&again), first);
     drop(again);
     // A store that sled cannot open is moved aside and rebuilt.
     std::fs::write(directory.path().join("state/sled/db"), b"garbage").unwrap();
     std::fs::write(directory.path().join("state/sled/conf"), b"garbage").unwrap();
     std::fs::write(directory.path().join("state/sled/snap.0000000000000000.generating"), b"half").unwrap();
-    let mended = Ledger::open(directory.path(), &genesis()).unwrap();
+    let mended = open_in(directory.path(), &genesis()).unwrap();
     assert!(mended.report.rebuilt.is_some());
     assert_eq!(summary(&mended), first);
 }
@@ -462,6 +478,6 @@ fn an_account_is_shown_with_as_many_balances_as_may_be() {
     }
     let many = GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
     let (disk, store) = (Arc::new(MemDisk::new(41)), Box::new(MemoryStore::default()));
-    let opened = Ledger::open_with(disk, Path::new("/journal"), store, &many).unwrap();
+    let opened = without_threads().open_with(disk, Path::new("/journal"), store, &many).unwrap();
     assert_eq!(opened.reader.account(id(1)).unwrap().unwrap().balances.len(), BALANCES_MAX);
 }

@@ -93,48 +93,17 @@ impl Limits {
 }
 
 impl Mempool {
-    /// Adds a transaction like [`Self::take_in`], but does not return the evicted transactions.
-    ///
-    /// # Errors
-    /// Returns the reason for the rejection. The account's transactions with nonces below `next` may have
-    /// been removed even then, but nothing else has changed.
-    pub fn insert(&mut self, transaction: Transaction, next: Nonce, now: TimestampMs) -> Result<(), Refused> {
-        self.take_in(transaction, next, now).map(drop)
-    }
-
     /// Adds a validated transaction, and returns the transactions that were evicted to make room for it.
     /// `next` is the account's next nonce in the last committed state. A transaction for which
     /// [`Self::is_replacement`] holds takes the place of the pending one with its nonce.
     ///
-    /// The transaction has no share of blocks. It takes turns with other such transactions, in the space that
-    /// those from [`Self::take_in_with`] leave.
+    /// `claim` is its claim on its payer's share of blocks and of the mempool. Transactions without one take turns
+    /// in the space that the others leave.
     ///
     /// # Errors
-    /// Returns the reason for the rejection. No transaction is evicted in that case.
-    pub fn take_in(
-        &mut self,
-        transaction: Transaction,
-        next: Nonce,
-        now: TimestampMs,
-    ) -> Result<Vec<Transaction>, Refused> {
-        self.add(transaction, None, next, now)
-    }
-
-    /// Adds a transaction like [`Self::take_in`], with a claim on its payer's share of blocks and of the mempool.
-    ///
-    /// # Errors
-    /// Returns the reason for the rejection. No transaction is evicted in that case.
-    pub fn take_in_with(
-        &mut self,
-        transaction: Transaction,
-        claim: Claim,
-        next: Nonce,
-        now: TimestampMs,
-    ) -> Result<Vec<Transaction>, Refused> {
-        self.add(transaction, Some(claim), next, now)
-    }
-
-    fn add(
+    /// Returns the reason for the rejection. The account's transactions with nonces below `next` may have
+    /// been removed even then, but nothing else has changed.
+    pub fn insert(
         &mut self,
         transaction: Transaction,
         claim: Option<Claim>,
@@ -198,22 +167,13 @@ impl Mempool {
         self.forget([replaced]);
     }
 
-    /// Returns whether [`Self::take_in`] would accept the transaction, without changing the mempool.
+    /// Returns whether [`Self::insert`] would accept the transaction, without changing the mempool.
     ///
     /// # Errors
     /// Returns the reason why the transaction would be rejected.
-    pub fn check(&self, transaction: &Transaction, next: Nonce) -> Result<(), Refused> {
+    pub fn check(&self, transaction: &Transaction, claim: Option<Claim>, next: Nonce) -> Result<(), Refused> {
         self.limits.check_nonce(next, transaction.body().nonce)?;
-        self.find_place(transaction, None, next).map(drop)
-    }
-
-    /// Returns whether [`Self::take_in_with`] would accept the transaction, without changing the mempool.
-    ///
-    /// # Errors
-    /// Returns the reason why the transaction would be rejected.
-    pub fn check_with(&self, transaction: &Transaction, claim: Claim, next: Nonce) -> Result<(), Refused> {
-        self.limits.check_nonce(next, transaction.body().nonce)?;
-        self.find_place(transaction, Some(&claim), next).map(drop)
+        self.find_place(transaction, claim.as_ref(), next).map(drop)
     }
 
     /// Checks that the nonce is free or the transaction replaces its rival, and that there is room.

@@ -342,14 +342,10 @@ impl Mempool {
 
     /// Removes the transactions of the block committed at `height`, other transactions with the same nonces,
     /// and transactions that have expired.
-    pub fn committed(&mut self, height: Height, transactions: &[Transaction]) {
-        self.committed_with(height, transactions, |_| None);
-    }
-
-    /// Processes a block like [`Self::committed`]. While any transaction is pending, `claim_of` gives the claims of those that
-    /// are not. Otherwise a sender could escape the charge for a proposed transaction, by replacing it with one that is cheap or
-    /// expires at once.
-    pub fn committed_with(
+    ///
+    /// While any transaction is pending, `claim_of` gives the claims of those that are not. Otherwise a sender could escape
+    /// the charge for a proposed transaction, by replacing it with one that is cheap or expires at once.
+    pub fn committed(
         &mut self,
         height: Height,
         transactions: &[Transaction],

@@ -26,6 +26,13 @@ fn transaction(from: u8, nonce: u64, valid_until: u64) -> Transaction {
     Transaction::sign(body, chain, &[&key]).unwrap()
 }
 
+impl Mempool {
+    /// Inserts a transaction without a claim, and ignores evictions.
+    fn add(&mut self, transaction: Transaction, next: Nonce, now: TimestampMs) -> Result<(), Refused> {
+        self.insert(transaction, None, next, now).map(drop)
+    }
+}
+
 fn small() -> Mempool {
     Mempool::new(Limits {
         transactions_max: 8,
@@ -44,10 +51,10 @@ fn nonces(batch: &[Transaction]) -> Vec<u64> {
 fn accounts_take_turns_and_nonces_keep_their_order() {
     let mut pool = small();
     for nonce in [2, 0, 1] {
-        pool.insert(transaction(1, nonce, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(1, nonce, 0), Nonce(0), NOW).unwrap();
     }
-    pool.insert(transaction(2, 0, 0), Nonce(0), NOW).unwrap();
-    pool.insert(transaction(3, 1, 0), Nonce(0), NOW).unwrap();
+    pool.add(transaction(2, 0, 0), Nonce(0), NOW).unwrap();
+    pool.add(transaction(3, 1, 0), Nonce(0), NOW).unwrap();
     let batch = pool.batch(Height(1), 100, 1 << 20, |_| Some(Nonce(0)), |_| true);
     assert_eq!(nonces(&batch), [0, 0, 1, 2], "one of each account first; a gap waits");
     let first = pool.batch(Height(1), 1, 1 << 20, |_| Some(Nonce(0)), |_| true)[0].body().account;
@@ -61,7 +68,7 @@ fn accounts_take_turns_and_nonces_keep_their_order() {
     assert_eq!(includable(2, true), [transaction(1, 2, 0).id()]);
     assert_eq!(includable(2, false), []);
     assert_eq!(includable(3, true), []);
-    pool.committed(Height(1), &batch[..1]);
+    pool.committed(Height(1), &batch[..1], |_| None);
     let second = pool.batch(Height(2), 1, 1 << 20, |_| Some(Nonce(0)), |_| true)[0].body().account;
     assert_ne!(first, second, "and then last");
 }
@@ -70,7 +77,7 @@ fn accounts_take_turns_and_nonces_keep_their_order() {
 fn r33_relayed_transactions_come_after_their_predecessors_whenever_they_arrived() {
     let mut pool = small();
     for (from, nonce) in [(1, 2), (2, 0), (1, 1), (1, 0)] {
-        pool.insert(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
     }
     let relayed: Vec<_> = pool.relayed(None, NOW).cloned().collect();
     assert_eq!(relayed, [(1, 0), (2, 0), (1, 1), (1, 2)].map(|(from, nonce)| transaction(from, nonce, 0)));
@@ -82,10 +89,10 @@ fn r41_a_transaction_is_overdue_by_its_own_arrival_and_not_by_its_turn() {
     let [first, second, gapped, other] =
         [(1, 0), (1, 1), (2, 1), (3, 0)].map(|(from, n)| transaction(from, n, 0));
     for (transaction, ms) in [(&gapped, 1), (&first, 10), (&second, 10), (&other, 20)] {
-        pool.insert(transaction.clone(), Nonce(0), at(ms)).unwrap();
+        pool.add(transaction.clone(), Nonce(0), at(ms)).unwrap();
     }
     assert_eq!([9, 10].map(|ms| pool.overdue(at(ms), |_| true)), [None, Some(&first)]);
-    pool.committed(Height(1), &[first]);
+    pool.committed(Height(1), &[first], |_| None);
     assert_eq!(pool.overdue(at(10), |_| true), Some(&second));
     assert_eq!(pool.overdue(at(20), |one| *one != other), Some(&second));
     pool.excuse(second.id());
@@ -100,7 +107,7 @@ fn the_search_for_an_overdue_transaction_looks_at_a_limited_number_of_deferred_a
         account.0[..8].copy_from_slice(&number.to_le_bytes());
         let body = TransactionBody { account, ..template.body().clone() };
         let signatures = vec![(quorate_types::PublicKey(account.0), quorate_types::Signature([3; 64]))];
-        pool.insert(Transaction::with_signatures(body, signatures).unwrap(), Nonce(0), NOW).unwrap();
+        pool.add(Transaction::with_signatures(body, signatures).unwrap(), Nonce(0), NOW).unwrap();
         pool.defer(&[account]);
     }
     let reject = |_: &Transaction| {
@@ -124,17 +131,17 @@ fn r38_the_first_of_each_account_stands_in_line() {
         found.collect::<Vec<_>>()
     };
     for (from, nonce) in [(3, 1), (3, 0), (1, 0), (2, 0), (2, 1)] {
-        pool.insert(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
     }
     let [one, two, three] = [1, 2, 3].map(|from| transaction(from, 0, 0).id());
     assert_eq!(oldest(&pool, [0; 3]), [three, one, two]);
-    pool.committed(Height(1), &[transaction(3, 0, 0), transaction(2, 0, 0)]);
+    pool.committed(Height(1), &[transaction(3, 0, 0), transaction(2, 0, 0)], |_| None);
     let [second, third] = [2, 3].map(|from| transaction(from, 1, 0).id());
     assert_eq!(oldest(&pool, [0, 1, 1]), [one, third, second], "who was served is last");
     pool.excuse(one);
     pool.excuse(two);
     assert!(pool.is_excused(one) && !pool.is_excused(two), "that one is gone");
-    pool.committed(Height(2), &[transaction(1, 0, 0)]);
+    pool.committed(Height(2), &[transaction(1, 0, 0)], |_| None);
     assert!(!pool.is_excused(one), "nothing is kept of what has left");
     assert_eq!(oldest(&pool, [1; 3]), [third, second]);
     assert_eq!(pool.turns.line().count(), 2);
@@ -143,17 +150,17 @@ fn r38_the_first_of_each_account_stands_in_line() {
 #[test]
 fn what_does_not_fit_is_refused_with_its_reason() {
     let mut pool = small();
-    pool.insert(transaction(1, 5, 0), Nonce(5), NOW).unwrap();
-    assert_eq!(pool.insert(transaction(1, 5, 0), Nonce(5), NOW), Err(Refused::Duplicate));
-    assert_eq!(pool.insert(transaction(1, 5, 7), Nonce(5), NOW), Err(Refused::NonceTaken(Nonce(5))));
+    pool.add(transaction(1, 5, 0), Nonce(5), NOW).unwrap();
+    assert_eq!(pool.add(transaction(1, 5, 0), Nonce(5), NOW), Err(Refused::Duplicate));
+    assert_eq!(pool.add(transaction(1, 5, 7), Nonce(5), NOW), Err(Refused::NonceTaken(Nonce(5))));
     for nonce in [4, 9] {
         let refused = Refused::Nonce { expected: Nonce(5), found: Nonce(nonce), ahead_max: 4 };
-        assert_eq!(pool.insert(transaction(1, nonce, 0), Nonce(5), NOW), Err(refused));
+        assert_eq!(pool.add(transaction(1, nonce, 0), Nonce(5), NOW), Err(refused));
     }
     for from in 2..9 {
-        pool.insert(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
     }
-    assert_eq!(pool.insert(transaction(9, 0, 0), Nonce(0), NOW), Err(Refused::Full));
+    assert_eq!(pool.add(transaction(9, 0, 0), Nonce(0), NOW), Err(Refused::Full));
     assert_eq!(pool.len(), 8);
 }
 
@@ -162,15 +169,15 @@ fn committed_and_expired_transactions_leave() {
     let mut pool = small();
     let rival = transaction(1, 1, 50);
     for t in [transaction(1, 0, 0), rival.clone(), transaction(1, 2, 0), transaction(2, 0, 6)] {
-        pool.insert(t, Nonce(0), NOW).unwrap();
+        pool.add(t, Nonce(0), NOW).unwrap();
     }
-    pool.committed(Height(5), &[transaction(1, 0, 0), transaction(1, 1, 0)]);
+    pool.committed(Height(5), &[transaction(1, 0, 0), transaction(1, 1, 0)], |_| None);
     assert!(!pool.contains(rival.id()), "its nonce was used by another");
     assert_eq!(pool.len(), 2);
     assert!(pool.batch(Height(7), 9, 1 << 20, |_| Some(Nonce(0)), |_| true).is_empty(), "expired at 7");
-    pool.committed(Height(6), &[]);
+    pool.committed(Height(6), &[], |_| None);
     assert_eq!(pool.len(), 1);
-    pool.committed(Height(7), &[transaction(1, 2, 0)]);
+    pool.committed(Height(7), &[transaction(1, 2, 0)], |_| None);
     assert!(pool.is_empty());
     assert_eq!((pool.bytes(), pool.accounts.len()), (0, 0));
 }
@@ -183,9 +190,9 @@ fn a_pool_is_filled_with_bytes_and_takes_no_more() {
     for (bytes_max, last) in [(bytes(3), Ok(())), (bytes(3) - 1, Err(Refused::Full))] {
         let mut pool = Mempool::new(limits(bytes_max));
         for from in 1..3 {
-            pool.insert(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
+            pool.add(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
         }
-        assert_eq!(pool.insert(transaction(3, 0, 0), Nonce(0), NOW), last);
+        assert_eq!(pool.add(transaction(3, 0, 0), Nonce(0), NOW), last);
         assert!(pool.bytes() <= bytes_max);
     }
 }
@@ -200,22 +207,22 @@ fn ids(pool: &Mempool) -> Vec<(u8, u64)> {
 fn so_many_wait_for_one_that_is_missing_and_then_it_must_come_first() {
     let mut pool = small();
     for (from, nonce) in [(1, 1), (1, 2), (2, 3)] {
-        pool.insert(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
     }
     assert_eq!((pool.gapped(), pool.len()), (3, 3));
     let refused = Refused::Gapped { missing: Nonce(0), found: Nonce(1) };
-    assert_eq!(pool.insert(transaction(3, 1, 0), Nonce(0), NOW), Err(refused));
+    assert_eq!(pool.add(transaction(3, 1, 0), Nonce(0), NOW), Err(refused));
     assert!(pool.batch(Height(1), 9, 1 << 20, |_| Some(Nonce(0)), |_| true).is_empty());
     assert!(ids(&pool).is_empty());
-    pool.insert(transaction(1, 0, 0), Nonce(0), NOW).unwrap();
+    pool.add(transaction(1, 0, 0), Nonce(0), NOW).unwrap();
     assert_eq!(pool.gapped(), 1, "those behind it have what they waited for");
-    pool.insert(transaction(3, 1, 0), Nonce(0), NOW).unwrap();
-    pool.insert(transaction(1, 3, 0), Nonce(0), NOW).unwrap();
+    pool.add(transaction(3, 1, 0), Nonce(0), NOW).unwrap();
+    pool.add(transaction(1, 3, 0), Nonce(0), NOW).unwrap();
     let refused = Refused::Gapped { missing: Nonce(0), found: Nonce(2) };
-    pool.insert(transaction(4, 3, 0), Nonce(0), NOW).unwrap();
-    assert_eq!(pool.insert(transaction(4, 2, 0), Nonce(0), NOW), Err(refused));
+    pool.add(transaction(4, 3, 0), Nonce(0), NOW).unwrap();
+    assert_eq!(pool.add(transaction(4, 2, 0), Nonce(0), NOW), Err(refused));
     // A nonce that a committed block has used does not count as missing.
-    pool.committed(Height(1), &[transaction(4, 2, 0)]);
+    pool.committed(Height(1), &[transaction(4, 2, 0)], |_| None);
     assert_eq!(pool.gapped(), 2);
     assert_eq!(ids(&pool), [(1, 1), (1, 2), (1, 0), (1, 3), (4, 3)], "as they came");
 }
@@ -225,7 +232,7 @@ fn what_was_passed_on_is_passed_on_again_in_turn_until_it_has_left() {
     let mut pool = small();
     let all: Vec<_> = (1..5).map(|from| transaction(from, 0, 0)).collect();
     for one in &all {
-        pool.insert(one.clone(), Nonce(0), NOW).unwrap();
+        pool.add(one.clone(), Nonce(0), NOW).unwrap();
         pool.sent(one.id(), NOW);
     }
     let at = |later| TimestampMs(NOW.0 + later);
@@ -234,7 +241,7 @@ fn what_was_passed_on_is_passed_on_again_in_turn_until_it_has_left() {
     let both = all[3].bytes().len() + all[0].bytes().len() + 8;
     assert_eq!(pool.send_again(at(25), 10, 9, both - 1), all[3..], "no room for another");
     assert_eq!(pool.send_again(at(25), 10, 9, both), all[..2]);
-    pool.committed(Height(1), &all[2..3]);
+    pool.committed(Height(1), &all[2..3], |_| None);
     assert!(pool.send_again(at(25), 10, 9, 1 << 20).is_empty());
     assert_eq!(pool.send_again(at(35), 10, 9, 1 << 20), [all[3].clone(), all[0].clone(), all[1].clone()]);
     // Transactions that have left the mempool are forgotten, however many are relayed.
@@ -248,14 +255,14 @@ fn what_was_passed_on_is_passed_on_again_in_turn_until_it_has_left() {
 fn what_waits_too_long_is_given_up() {
     let mut pool = small();
     for (from, at) in [(1, 0), (2, 0), (3, 60)] {
-        pool.insert(transaction(from, 0, 0), Nonce(0), TimestampMs(NOW.0 + at)).unwrap();
+        pool.add(transaction(from, 0, 0), Nonce(0), TimestampMs(NOW.0 + at)).unwrap();
     }
-    pool.insert(transaction(1, 1, 0), Nonce(0), TimestampMs(NOW.0 + 70)).unwrap();
-    pool.committed(Height(1), &[transaction(2, 0, 0)]);
+    pool.add(transaction(1, 1, 0), Nonce(0), TimestampMs(NOW.0 + 70)).unwrap();
+    pool.committed(Height(1), &[transaction(2, 0, 0)], |_| None);
     assert!(pool.expire(TimestampMs(NOW.0 + 99)).is_empty());
     assert_eq!(pool.expire(TimestampMs(NOW.0 + 100)), [transaction(1, 0, 0)]);
     assert_eq!((pool.len(), pool.gapped()), (2, 1), "what is behind it waits for another in its place");
-    pool.insert(transaction(1, 0, 5), Nonce(0), NOW).unwrap();
+    pool.add(transaction(1, 0, 5), Nonce(0), NOW).unwrap();
     assert_eq!(ids(&pool), [(3, 0), (1, 1), (1, 0)]);
     assert_eq!(pool.expire(TimestampMs(u64::MAX)).len(), 3);
     assert_eq!((pool.len(), pool.bytes(), pool.gapped(), pool.accounts.len()), (0, 0, 0, 0));
@@ -266,16 +273,16 @@ fn what_has_left_takes_no_memory() {
     let mut pool = small();
     for height in 1..=3 * LEFT_MAX as u64 {
         let next = transaction(1, height - 1, 0);
-        pool.insert(next.clone(), Nonce(height - 1), NOW).unwrap();
+        pool.add(next.clone(), Nonce(height - 1), NOW).unwrap();
         pool.sent(next.id(), NOW);
-        pool.committed(Height(height), &[next]);
+        pool.committed(Height(height), &[next], |_| None);
         assert!(pool.sent.len() <= LEFT_MAX + 3);
     }
     assert!(pool.is_empty() && pool.accounts.is_empty());
     // This holds even if a block could have included the transaction long ago.
     let next = transaction(1, 0, u64::MAX);
-    pool.insert(next.clone(), Nonce(0), NOW).unwrap();
-    pool.committed(Height(1), &[next]);
+    pool.add(next.clone(), Nonce(0), NOW).unwrap();
+    pool.committed(Height(1), &[next], |_| None);
     assert!(pool.expiries.is_empty() && pool.arrivals.first().is_none());
 }
 
@@ -296,9 +303,9 @@ mod model {
                 let (at, one) = (usize::from(from), transaction(from, nonce, 0));
                 if what == 0 && nonce == next[at] {
                     next[at] += 1;
-                    pool.committed(Height(1), &[one]);
+                    pool.committed(Height(1), &[one], |_| None);
                 } else {
-                    let _ = pool.insert(one, Nonce(next[at]), NOW);
+                    let _ = pool.add(one, Nonce(next[at]), NOW);
                 }
                 let all: Vec<_> = pool.ids.values().collect();
                 let mut gapped = 0;
@@ -327,7 +334,7 @@ mod model {
 fn what_is_not_admitted_keeps_nobody_out() {
     let mut pool = small();
     for from in 1..=4 {
-        pool.insert(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
     }
     let good = transaction(4, 0, 0);
     let (id, bytes) = (good.id(), good.bytes().len());
@@ -362,16 +369,16 @@ fn what_waits_behind_a_gap_fills_no_block() {
         (all.transactions, all.bytes)
     };
     for nonce in [1, 3, 2] {
-        pool.insert(transaction(1, nonce, 0), Nonce(0), NOW).unwrap();
+        pool.add(transaction(1, nonce, 0), Nonce(0), NOW).unwrap();
         assert!(!pool.fills(1, 1) && gapped(&pool) == (pool.len(), sum(&pool)));
     }
-    pool.insert(transaction(1, 0, 0), Nonce(0), NOW).unwrap();
+    pool.add(transaction(1, 0, 0), Nonce(0), NOW).unwrap();
     assert!(pool.fills(4, usize::MAX) && pool.fills(9, 4 * bytes) && !pool.fills(5, 4 * bytes + 1));
     assert!(pool.remove(transaction(1, 1, 0).id()).is_some());
     assert_eq!(gapped(&pool), (2, sum(&pool)));
-    pool.committed(Height(1), &[transaction(1, 2, 0)]);
+    pool.committed(Height(1), &[transaction(1, 2, 0)], |_| None);
     assert_eq!((pool.len(), gapped(&pool)), (1, (0, 0)));
-    pool.insert(transaction(2, 2, 5), Nonce(0), NOW).unwrap();
-    pool.committed(Height(5), &[]);
+    pool.add(transaction(2, 2, 5), Nonce(0), NOW).unwrap();
+    pool.committed(Height(5), &[], |_| None);
     assert_eq!((gapped(&pool).1, pool.bytes()), (0, bytes), "expired behind its gap");
 }

@@ -5,7 +5,7 @@ use quorate_chain::crypto::SecretKey;
 use quorate_chain::instruction::Instruction;
 use quorate_chain::instruction::fixture::change_seat;
 use quorate_chain::ledger::fixture::{block_by, commit, next_block};
-use quorate_chain::ledger::{GenesisState, Ledger, Reader};
+use quorate_chain::ledger::{GenesisState, Ledger, LedgerOptions, Reader};
 use quorate_chain::parameters::Parameters;
 use quorate_chain::proof::*;
 use quorate_chain::state::{Account, AssetRules, BALANCES_MAX, StateKey, StateReader, StateValue, balances};
@@ -33,7 +33,7 @@ fn ledger() -> (Ledger, Reader, TempDir) {
     let entries = BTreeMap::from([(StateKey::Account(alice()), StateValue::Account(rich))]);
     let genesis = GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
     let folder = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(folder.path(), &genesis).unwrap();
+    let mut opened = LedgerOptions::default().open(folder.path(), &genesis).unwrap();
     let make = |nonce, symbol: &str| {
         let create = Instruction::CreateAsset {
             symbol: Text::new(symbol).unwrap(),

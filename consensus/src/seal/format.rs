@@ -6,7 +6,6 @@ use crate::message::{EpochContext, SealedBlock, Signed, ViewChange, ViewChangeCl
 use crate::vote_log::DurableState;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, decode, encode};
-use quorate_types::crypto::{Domain, SecretKey};
 use quorate_types::mistakes::Mistake;
 use quorate_types::{ChainId, CommitCertificate, PublicKey, Signature, ValidatorIndex, View};
 
@@ -43,29 +42,13 @@ impl LastWord {
     /// recovery. The key must never sign anything afterwards.
     ///
     /// `context` is the epoch of the ledger's next block, `tip` is the commit certificate of the ledger's highest
-    /// block, and `record` is the state of the key's vote log.
+    /// block, and `record` is the state of the key's vote log. `sign` must sign the claims with the private
+    /// half of `key`, in the domain [`Domain::ViewChange`](quorate_types::crypto::Domain::ViewChange).
     ///
     /// # Errors
     /// Returns [`SealError::Lost`] if the vote log has been marked as incomplete, and [`SealError::Ahead`] if
     /// it is from a later epoch than the ledger.
     pub fn sign(
-        context: &EpochContext,
-        tip: Option<&CommitCertificate>,
-        record: &DurableState,
-        key: &SecretKey,
-    ) -> Result<Self, SealError> {
-        let sign = |claims: &ViewChangeClaims| key.sign(Domain::ViewChange, context.chain, claims);
-        Self::sign_by(context, tip, record, key.public(), sign)
-    }
-
-    /// Signs a key's last message for disaster recovery like [`Self::sign`], but obtains the signature from
-    /// the function `sign`.
-    ///
-    /// The function must sign the claims with the private half of `key`, in the domain [`Domain::ViewChange`].
-    ///
-    /// # Errors
-    /// Returns the same errors as [`Self::sign`].
-    pub fn sign_by(
         context: &EpochContext,
         tip: Option<&CommitCertificate>,
         record: &DurableState,

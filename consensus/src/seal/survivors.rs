@@ -5,7 +5,7 @@ use super::error::SealError;
 use super::format::{LastWord, NO_SEAT, SEAL_VIEW, Seal};
 use crate::message::{Anchor, EpochContext, Highest, Message, SealedBlock, ViewChangeClaims, verify_by};
 use crate::replica::CommittedTip;
-use quorate_types::crypto::{Domain, SignatureCheck, signed_bytes, strict};
+use quorate_types::crypto::{Domain, SignatureCheck, signed_bytes};
 use quorate_types::mistakes::Mistake;
 use quorate_types::{BlockHash, Epoch, Height, PublicKey, ResultHash, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
@@ -83,23 +83,15 @@ impl Survivors {
         }
     }
 
-    /// Verifies a validator's final statement for disaster recovery and adds it to the collection.
+    /// Verifies a validator's final statement for disaster recovery and adds it to the collection. `holds` checks
+    /// each signature.
     ///
     /// A statement from an earlier epoch still counts for its keys, because they have signed nothing since.
     ///
     /// # Errors
     /// Returns the check that failed, and leaves the collection unchanged. After [`SealError::Ahead`], try again
     /// with a longer ledger.
-    pub fn add(&mut self, seal: &Seal) -> Result<(), SealError> {
-        self.add_by(seal, strict)
-    }
-
-    /// Adds a validator's disaster recovery statement like [`Self::add`], but checks signatures with the
-    /// function `holds`.
-    ///
-    /// # Errors
-    /// Returns the same errors as [`Self::add`].
-    pub fn add_by(&mut self, seal: &Seal, holds: SignatureCheck) -> Result<(), SealError> {
+    pub fn add(&mut self, seal: &Seal, holds: SignatureCheck) -> Result<(), SealError> {
         if seal.chain != self.context.chain {
             return Err(SealError::Chain(seal.chain));
         }

@@ -4,7 +4,7 @@ use crate::error::ConfigError;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
-use quorate_rpc::{Collections, Rights, Token, Tokens};
+use quorate_rpc::{Collections, Rights, Tokens};
 use serde::{Deserialize, Serialize};
 use std::fs::{File, OpenOptions};
 use std::io::Write;
@@ -167,19 +167,6 @@ pub fn remove(home: &Path, name: &str) -> Result<(), ConfigError> {
     write(home, &file)
 }
 
-/// Returns all tokens, without their secrets. A token with a limit or an expiry has no permissions here, because a
-/// [`Token`] cannot express those. [`entries`] has its rights.
-///
-/// # Errors
-/// As [`load`].
-pub fn list(home: &Path) -> Result<Vec<Token>, ConfigError> {
-    let unrestricted = |entry: TokenEntry| {
-        let is_restricted = entry.expires.is_some() || entry.rights().limit.is_some();
-        if is_restricted { Token { read: false, submit: false, ..entry.token } } else { entry.token }
-    };
-    Ok(entries(home)?.into_iter().map(unrestricted).collect())
-}
-
 /// Returns all tokens with their rights, without their secrets.
 ///
 /// # Errors
@@ -222,6 +209,7 @@ pub(crate) fn admin(home: &Path) -> Result<String, ConfigError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_rpc::Token;
     use std::os::unix::fs::PermissionsExt;
 
     #[test]
@@ -229,7 +217,7 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let secret = add(home.path(), "wallet", Rights::new(true, false)).unwrap();
         assert!(add(home.path(), "wallet", Rights::new(true, true)).is_err(), "twice");
-        let all = list(home.path()).unwrap();
+        let all: Vec<_> = entries(home.path()).unwrap().into_iter().map(|entry| entry.token).collect();
         assert_eq!(all, [Token::new("wallet", &secret, true, false)]);
         assert!(!std::fs::read_to_string(path(home.path())).unwrap().contains(&secret));
         let nobody = format!("{:?}", Tokens::only(&[]));
@@ -240,7 +228,7 @@ mod tests {
             nobody,
             "the last one is gone, and the door stays shut"
         );
-        assert!(remove(home.path(), "wallet").is_err() && list(home.path()).unwrap().is_empty());
+        assert!(remove(home.path(), "wallet").is_err() && entries(home.path()).unwrap().is_empty());
     }
 
     #[test]
@@ -256,7 +244,7 @@ mod tests {
                 });
             }
         });
-        assert!(list(home).unwrap().is_empty());
+        assert!(entries(home).unwrap().is_empty());
     }
 
     #[test]
@@ -281,10 +269,9 @@ mod tests {
         metrics.metrics = true;
         for rights in [narrow, expiring, metrics] {
             let home = tempfile::tempdir().unwrap();
-            let secret = add(home.path(), "app", rights.clone()).unwrap();
+            add(home.path(), "app", rights.clone()).unwrap();
             assert!(!is_open(home.path()).unwrap());
             assert_eq!(entries(home.path()).unwrap()[0].rights(), rights);
-            assert_eq!(list(home.path()).unwrap(), [Token::new("app", &secret, false, false)]);
         }
     }
 

@@ -55,8 +55,6 @@ pub struct NodeConfig {
     pub trust: Option<Pin>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
-    /// The file with the revocation lists of client certificates, which applies to every port that has TLS.
-    pub client_crl: Option<PathBuf>,
     /// The configuration of the Ethereum API, if it is enabled. It shares the tokens of the client API.
     pub ethereum: Option<ServerConfig>,
     /// The gas of `eth_call`, or `None` if it has that of a transaction.
@@ -89,8 +87,6 @@ pub struct NodeConfig {
     pub configured: Vec<PeerConfig>,
     /// Reloads the configured peers while the node runs. It is `None` if they do not come from `config.toml`.
     pub peer_watcher: Option<PeerWatcher>,
-    /// Single sign-on for all ports, if it is configured.
-    pub sso: Option<quorate_rpc::Sso>,
     /// Reloads the API tokens while the node runs.
     pub token_watcher: TokenWatcher,
     /// The webhook targets at the time when the configuration was loaded.
@@ -142,7 +138,8 @@ impl NodeConfig {
         let Some(listen) = self.admin_listen else { return Ok(None) };
         let secret = api_tokens::admin(&self.home)?;
         let tokens = Tokens::new(&[Token::new("operator", &secret, true, true)]);
-        Ok(Some(ServerConfig { tokens, tls: self.rpc.tls.clone(), ..ServerConfig::new(listen) }))
+        let (tls, sso) = (self.rpc.tls.clone(), self.rpc.sso.clone());
+        Ok(Some(ServerConfig { tokens, tls, sso, ..ServerConfig::new(listen) }))
     }
 
     /// Loads the genesis document and keys in `home`, and validates `settings` against them. `clean` is the directory of a
@@ -184,9 +181,7 @@ impl NodeConfig {
             mempool_wait: Duration::from_millis(settings.mempool_wait_ms.unwrap_or(MEMPOOL_WAIT_MS).into()),
             configured: configured(settings)?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),
-            sso: settings.load_sso(home, clean)?,
             token_watcher,
-            client_crl: settings.client_crl(home, clean)?,
             webhook_watcher: WebhookWatcher::new(clean.unwrap_or(home)),
             webhooks: webhooks::load(clean.unwrap_or(home))?,
             vault: settings.vault_config(home)?,

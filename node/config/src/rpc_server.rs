@@ -6,7 +6,7 @@ use crate::named_files::{clean_copy, find_named};
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles};
 use std::net::{IpAddr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use url::Url;
 
 /// The default limit on requests per second from one IP address, if the port is reachable from other
@@ -43,7 +43,7 @@ impl ConfigFile {
     /// in `clean` replaces its original.
     ///
     /// # Errors
-    /// Fails if a certificate lacks its key, or if a key cannot be read.
+    /// Fails if a certificate lacks its key, if a revocation list lacks its authority, or if a key cannot be read.
     pub(crate) fn rpc(&self, home: &Path, clean: Option<&Path>) -> Result<ServerConfig, ConfigError> {
         let find = |named: &Path| find_named(home, clean, named);
         let listen = self.rpc_listen();
@@ -52,6 +52,7 @@ impl ConfigFile {
                 certificate: find(certificate),
                 key: find(key),
                 client_ca: self.tls_client_ca.as_deref().map(find),
+                client_crl: self.tls_client_crl.as_deref().map(find),
             }),
             (None, None) if self.tls_client_ca.is_none() => None,
             _ => {
@@ -60,6 +61,12 @@ impl ConfigFile {
                 ));
             }
         };
+        if self.tls_client_crl.is_some() && self.tls_client_ca.is_none() {
+            return Err(ConfigError::Invalid(
+                "tls_client_crl has no effect unless clients need a certificate. Also set tls_client_ca"
+                    .to_owned(),
+            ));
+        }
         let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(path, home, clean));
         self.check_hosts_and_origins()?;
         Ok(ServerConfig {
@@ -67,28 +74,10 @@ impl ConfigFile {
             origins: self.rpc_origins.clone().unwrap_or_default(),
             requests_per_second: self.requests_per_second(listen),
             tls,
+            sso: self.load_sso(home, clean)?,
             demo_accounts: demo_accounts.collect::<Result<_, _>>()?,
             ..ServerConfig::new(listen)
         })
-    }
-
-    /// Returns the file with the revocation lists of client certificates, which is found as in [`Self::rpc`].
-    ///
-    /// # Errors
-    /// Fails if clients need no certificate.
-    pub(crate) fn client_crl(
-        &self,
-        home: &Path,
-        clean: Option<&Path>,
-    ) -> Result<Option<PathBuf>, ConfigError> {
-        let Some(named) = &self.tls_client_crl else { return Ok(None) };
-        if self.tls_client_ca.is_none() {
-            return Err(ConfigError::Invalid(
-                "tls_client_crl has no effect unless clients need a certificate. Also set tls_client_ca"
-                    .to_owned(),
-            ));
-        }
-        Ok(Some(find_named(home, clean, named)))
     }
 
     /// Validates the settings `rpc_hosts` and `rpc_origins`.
@@ -156,11 +145,11 @@ mod tests {
 
     #[test]
     fn a_revocation_list_needs_a_client_authority() {
-        let find =
-            |text: &str| toml::from_str::<ConfigFile>(text).unwrap().client_crl(Path::new("/home"), None);
+        let find = |text: &str| toml::from_str::<ConfigFile>(text).unwrap().rpc(Path::new("/home"), None);
         assert!(find("tls_client_crl = 'crl.pem'").unwrap_err().to_string().contains("set tls_client_ca"));
-        let found = find("tls_client_crl = 'crl.pem'\ntls_client_ca = 'ca.pem'").unwrap();
-        assert_eq!(found, Some("/home/crl.pem".into()));
+        let text =
+            "tls_certificate = 'a'\ntls_key = 'b'\ntls_client_crl = 'crl.pem'\ntls_client_ca = 'ca.pem'";
+        assert_eq!(find(text).unwrap().tls.unwrap().client_crl, Some("/home/crl.pem".into()));
     }
 
     #[test]

@@ -179,7 +179,7 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
 fn is_wiped(home: &Path) -> bool {
     let found = HotKeys::found(home);
     found.is_ok_and(|keys| {
-        keys.iter().any(HotKeys::is_lost) || keys.is_empty() && OwnKeys::load(home).is_err()
+        keys.iter().any(|keys| keys.files().is_lost()) || keys.is_empty() && OwnKeys::load(home).is_err()
     })
 }
 

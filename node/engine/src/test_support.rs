@@ -6,7 +6,7 @@ use crate::network::transaction_broadcast::{Readers, TransactionSender};
 use crate::network::wire_format::{Request, Said};
 use quorate_consensus::{EpochContext, Message, SealedBlock, Unsigned};
 use quorate_ledger::fixture::{block_by, commit, next_block};
-use quorate_ledger::{GenesisState, Ledger, Reader};
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
 use quorate_p2p::{Event, Network, NetworkKey, PeerAddress, start};
 use quorate_types::block::transactions_root;
 use quorate_types::codec::{Bytes, List, Text, decode, encode};
@@ -105,7 +105,7 @@ pub(crate) struct Chain {
 impl Chain {
     pub(crate) fn open() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(folder.path(), &genesis()).unwrap();
+        let opened = LedgerOptions::default().open(folder.path(), &genesis()).unwrap();
         Self { ledger: opened.ledger, reader: opened.reader, _folder: folder }
     }
 

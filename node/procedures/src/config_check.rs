@@ -62,7 +62,7 @@ pub fn check(home: &Path, settings: &ConfigFile) -> Result<Vec<Finding>, Error> 
     check_chain(&config)?;
     let mut findings = Findings::default();
     if let Some(tls) = &config.rpc.tls
-        && let Some(warning) = tls.check(config.client_crl.as_deref()).map_err(Error::other)?
+        && let Some(warning) = tls.check().map_err(Error::other)?
     {
         findings.add(true, "certificate_expires", warning);
     }

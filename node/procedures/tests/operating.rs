@@ -27,7 +27,11 @@ fn a_program_sets_up_and_restores_a_node_and_keeps_its_signals() {
     assert!(genesis::warnings(&checked)[0].starts_with("no account is an admin"));
 
     // Opening the ledger creates it.
-    drop(quorate_ledger::Ledger::open(&home.join("data"), &checked.load_state(&document).unwrap()).unwrap());
+    drop(
+        quorate_ledger::LedgerOptions::default()
+            .open(&home.join("data"), &checked.load_state(&document).unwrap())
+            .unwrap(),
+    );
     backup::create(&home, &saved, &()).unwrap();
     fs::create_dir(&copy).unwrap();
     fs::copy(&document, copy.join("genesis.json")).unwrap();

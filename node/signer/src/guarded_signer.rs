@@ -79,7 +79,7 @@ impl Signer for GuardedSigner<'_> {
         let Some((files, key)) = files.zip(self.keys.open.get(&public).cloned()) else {
             return Err(SignerError::key_not_found(public, &self.keys.home));
         };
-        let guard = VoteGuard::new(VoteJournal::of_files(&files, self.chain, new)?, self.chain);
+        let guard = VoteGuard::new(VoteJournal::of(&files, self.chain, new)?, self.chain);
         let record = guard.state();
         self.selected = Some(Selected { public, key, guard });
         Ok(Voter { key: public, secret: None, record })

@@ -137,7 +137,7 @@ mod tests {
         assert_eq!(next_key_place(home).unwrap(), KeyPlace::File);
 
         let [current, _abandoned] = ["current", "abandoned"].map(|token| in_missing_token(home, token));
-        VoteJournal::of_files(&current, ChainId([7; 32]), true).unwrap();
+        VoteJournal::of(&current, ChainId([7; 32]), true).unwrap();
         let place = next_key_place(home).unwrap();
         assert!(matches!(&place, KeyPlace::Token { token, .. } if token == "current"), "{place:?}");
         assert!(make_hot_keys(home, &place, &pin).is_err());
@@ -157,7 +157,7 @@ mod tests {
         let location = TokenKey::new("missing.so".to_owned(), "new".to_owned(), "votes".to_owned());
         let current = StoredKey::external(KeyKind::Consensus, public, KeyReference::Pkcs11(location));
         HotKeyFiles::create(home, current).unwrap();
-        VoteJournal::of_files(&in_missing_token(home, "old"), ChainId([7; 32]), true).unwrap();
+        VoteJournal::of(&in_missing_token(home, "old"), ChainId([7; 32]), true).unwrap();
         let place = next_key_place(home).unwrap();
         assert!(matches!(&place, KeyPlace::Token { token, .. } if token == "new"), "{place:?}");
     }

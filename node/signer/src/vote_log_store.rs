@@ -2,7 +2,7 @@
 
 use crate::error::SignerError;
 use quorate_consensus::{DurableState, Record};
-use quorate_genesis::{HotKeyFiles, HotKeys};
+use quorate_genesis::HotKeyFiles;
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
@@ -38,15 +38,7 @@ impl VoteJournal {
     /// # Errors
     /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain, and fails if the log cannot be
     /// opened.
-    pub fn of(keys: &HotKeys, chain: ChainId, new: bool) -> Result<Self, SignerError> {
-        Self::of_files(keys.files(), chain, new)
-    }
-
-    /// Opens a vote log like [`Self::of`], for a key that may be in a token or behind a command.
-    ///
-    /// # Errors
-    /// Fails like [`Self::of`].
-    pub fn of_files(keys: &HotKeyFiles, chain: ChainId, new: bool) -> Result<Self, SignerError> {
+    pub fn of(keys: &HotKeyFiles, chain: ChainId, new: bool) -> Result<Self, SignerError> {
         let folder = keys.record();
         let votes = Self::open(&folder, keys.owner())?;
         votes.belong_to(&folder, chain, new)?;
@@ -219,6 +211,7 @@ fn is_damage(error: &LedgerError) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_genesis::HotKeys;
     use quorate_types::certificate::PrepareVote;
     use quorate_types::{BlockHash, Epoch, View};
 
@@ -250,20 +243,20 @@ mod tests {
     #[test]
     fn a_corrupt_vote_log_counts_as_damaged_and_its_error_names_the_next_step() {
         let home = tempfile::tempdir().unwrap();
-        let keys = HotKeys::make(home.path()).unwrap();
+        let keys = HotKeys::make(home.path()).unwrap().files().clone();
         let open = || VoteJournal::open(&keys.record(), keys.owner());
         let mut votes = open().unwrap();
         (1..=2).for_each(|start| votes.write([Record::Start(start)]).unwrap());
-        assert!(!VoteJournal::is_damaged(keys.files()), "it is in use");
+        assert!(!VoteJournal::is_damaged(&keys), "it is in use");
         drop(votes);
-        assert!(!VoteJournal::is_damaged(keys.files()));
+        assert!(!VoteJournal::is_damaged(&keys));
 
         let segment = keys.record().join("0000000001.journal");
         let mut bytes = std::fs::read(&segment).unwrap();
         // The first record follows the segment's header of 512 bytes.
         bytes[520] ^= 1;
         std::fs::write(&segment, bytes).unwrap();
-        assert!(VoteJournal::is_damaged(keys.files()));
+        assert!(VoteJournal::is_damaged(&keys));
         let error = open().err().unwrap().to_string();
         assert!(error.contains("the vote log") && error.contains("quorate validator renew"), "{error}");
     }

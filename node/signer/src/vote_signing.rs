@@ -54,7 +54,7 @@ impl Signer for LocalSigner {
     fn take_up(&mut self, key: PublicKey, new: bool) -> Result<Voter, SignerError> {
         self.voting = None;
         let keys = self.find(key)?.ok_or_else(|| SignerError::key_not_found(key, &self.home))?;
-        let journal = VoteJournal::of(&keys, self.chain, new)?;
+        let journal = VoteJournal::of(keys.files(), self.chain, new)?;
         Ok(self.vote_by(keys.consensus().secret(), journal))
     }
 

@@ -10,7 +10,7 @@ use quorate_platform::interruption;
 use quorate_platform::output::{Output, table};
 use quorate_procedures::node::{create_observer, create_validator};
 use quorate_signer::{KeyPlace, MemberKey};
-use quorate_supervisor::sign_renewal_with;
+use quorate_supervisor::sign_renewal;
 use quorate_types::OrganisationId;
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
@@ -130,7 +130,7 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError>
         KeysCommand::Show { home } => show(home, output),
         KeysCommand::Sign { identity, pin_file } => {
             let key = MemberKey::load(identity, KeyKind::Identity, &source(pin_file.as_ref()))?;
-            let signature = hex::encode(sign_renewal_with(&key, std::io::stdin(), now())?.0);
+            let signature = hex::encode(sign_renewal(&key, std::io::stdin(), now())?.0);
             Ok(output.answer(&signature, &json!({ "signature": signature }))?)
         }
         KeysCommand::AccountKey(command) => account_keys::run(command, output),

@@ -117,7 +117,7 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
         }
         TokenCommand::Remove { name, home } => {
             api_tokens::remove(home, name)?;
-            if api_tokens::list(home)?.is_empty() && !api_tokens::is_open(home)? {
+            if api_tokens::entries(home)?.is_empty() && !api_tokens::is_open(home)? {
                 output.progress(
                     "that was the last token, so the node now rejects every client without single sign-on. To serve all \
                      clients, remove tokens.toml and restart the node",

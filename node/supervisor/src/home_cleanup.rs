@@ -113,8 +113,8 @@ fn erase(path: &Path) -> Result<(), SupervisorError> {
 /// Erases a consensus key and its vote log. The network key stays until the key rotation is complete, because it
 /// may be the only one that peers admit, even if an interrupted rotation has left others.
 pub(crate) fn erase_consensus_key(keys: &HotKeys) -> Result<(), SupervisorError> {
-    erase(&keys.path(KeyKind::Consensus))?;
-    remove(&keys.record())
+    erase(&keys.files().path(KeyKind::Consensus))?;
+    remove(&keys.files().record())
 }
 
 /// Removes named pipes and other special files that would block a reader, and restores the owner's
@@ -167,8 +167,8 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     listed(&home.join("keys")).into_iter().filter(is_retired).try_for_each(|path| erase(&path))?;
     for keys in HotKeys::found(home)? {
         // Opening a record that is missing would make it.
-        let is_there = keys.check_record().is_ok() && keys.network().is_ok();
-        match is_there.then(|| VoteJournal::open(&keys.record(), keys.owner())) {
+        let is_there = keys.files().check_record().is_ok() && keys.network().is_ok();
+        match is_there.then(|| VoteJournal::open(&keys.files().record(), keys.files().owner())) {
             Some(Ok(_)) => continue,
             Some(Err(error)) if is_of_machine(&error) => return Err(error.into()),
             _ => found = true,
@@ -282,7 +282,7 @@ mod tests {
     #[test]
     fn the_admin_token_is_discarded_and_read_only_keys_are_no_finding() {
         let home = tempfile::tempdir().unwrap();
-        let key = HotKeys::make(home.path()).unwrap().path(KeyKind::Consensus);
+        let key = HotKeys::make(home.path()).unwrap().files().path(KeyKind::Consensus);
         fs::set_permissions(key, Permissions::from_mode(0o400)).unwrap();
         let token = home.path().join("admin.token");
         fs::write(&token, "chosen by an intruder").unwrap();
@@ -295,13 +295,17 @@ mod tests {
         type Harm = fn(&HotKeys);
         let harms: [(Harm, usize); 5] = [
             (|_| (), 1),
-            (|keys| fs::write(keys.path(KeyKind::Consensus), "{").unwrap(), 0),
-            (|keys| fs::remove_dir_all(keys.record()).unwrap(), 0),
-            (|keys| fs::remove_file(keys.path(KeyKind::Network)).unwrap(), 0),
+            (|keys| fs::write(keys.files().path(KeyKind::Consensus), "{").unwrap(), 0),
+            (|keys| fs::remove_dir_all(keys.files().record()).unwrap(), 0),
+            (|keys| fs::remove_file(keys.files().path(KeyKind::Network)).unwrap(), 0),
             (
                 |keys| {
-                    mkfifoat(CWD, keys.path(KeyKind::Network).with_file_name("network.json"), Mode::RUSR)
-                        .unwrap()
+                    mkfifoat(
+                        CWD,
+                        keys.files().path(KeyKind::Network).with_file_name("network.json"),
+                        Mode::RUSR,
+                    )
+                    .unwrap()
                 },
                 1,
             ),
@@ -318,9 +322,9 @@ mod tests {
     fn the_admitted_network_key_stays_until_a_pending_rotation_is_complete() {
         let home = tempfile::tempdir().unwrap();
         let [seated, pending] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
-        fs::remove_dir_all(seated.record()).unwrap();
+        fs::remove_dir_all(seated.files().record()).unwrap();
         tidy(home.path(), home.path()).unwrap();
-        assert!(!seated.path(KeyKind::Consensus).exists() && seated.network().is_ok());
+        assert!(!seated.files().path(KeyKind::Consensus).exists() && seated.network().is_ok());
         remove_lone_network_keys(home.path()).unwrap();
         assert!(seated.network().is_err() && pending.network().is_ok());
     }

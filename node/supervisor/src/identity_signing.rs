@@ -7,7 +7,7 @@ use crate::error::SupervisorError;
 use quorate_platform::ErrorContext;
 use quorate_signer::MemberKey;
 use quorate_types::codec::{Text, decode};
-use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::crypto::Domain;
 use quorate_types::decision::APPROVAL_AHEAD_MS;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, Validator};
 use quorate_types::{ChainId, PublicKey, Signature, TimestampMs};
@@ -38,18 +38,6 @@ pub(crate) fn signature_in(answer: &[u8]) -> Option<Signature> {
 /// that is not dated too far ahead, and rejects everything else. A caller therefore gains no vote on other
 /// validators or parameters, and no approval that stays valid after the next rotation (R53).
 pub fn sign_renewal(
-    key: &SecretKey,
-    input: impl Read,
-    now: TimestampMs,
-) -> Result<Signature, SupervisorError> {
-    Ok(match checked(key.public(), input, now)? {
-        Renewal::Card(chain, card) => key.sign(Domain::Card, chain, &*card),
-        Renewal::Seat(chain, change) => key.sign(Domain::Seat, chain, &*change),
-    })
-}
-
-/// Signs as [`sign_renewal`] does, with an identity key that may be in a PKCS#11 token or behind a command.
-pub fn sign_renewal_with(
     key: &MemberKey,
     input: impl Read,
     now: TimestampMs,
@@ -98,37 +86,42 @@ fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<Renewal
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_genesis::{KeyFile, KeyKind};
     use quorate_types::ValidatorIndex;
     use quorate_types::crypto::signed_bytes;
     use quorate_types::decision::Decision;
     use quorate_types::validator::SeatChange;
-    use quorate_types::validator::fixture::{card, identity_key};
+    use quorate_types::validator::fixture::{card, consensus_key, network_key};
 
     #[test]
     fn only_new_keys_for_the_own_seat_are_signed_and_not_ahead_of_time() {
-        let (key, chain, now) = (identity_key(0), ChainId([1; 32]), TimestampMs(1_000));
-        let sign = |message: Vec<u8>| sign_renewal(&key, &message[..], now).ok();
-        let [own, other] = [0, 1].map(|member| card(member, 9));
+        let (chain, now) = (ChainId([1; 32]), TimestampMs(1_000));
+        let file = KeyFile::generate(KeyKind::Identity);
+        let (key, member) = (file.secret(), MemberKey::from(file.clone()));
+        let sign = |message: Vec<u8>| sign_renewal(&member, &message[..], now).ok();
+        let other = card(1, 9);
+        let validator = Validator { identity: key.public(), ..other.validator.clone() };
+        let own = Card::sign(validator, other.address.clone(), key, &consensus_key(9), &network_key(9));
         let of =
             |card: &Card| signed_bytes(Domain::Card, ChainId::default(), &(&card.validator, &card.address));
         assert_eq!((sign(of(&own)), sign(of(&other))), (Some(own.identity_signature), None));
 
-        let seat = |leaves, card: Option<&Card>, time| {
-            signed_bytes(Domain::Seat, chain, &(Some(identity_key(leaves).public()), card, time))
+        let seat = |leaves: &Card, card: Option<&Card>, time| {
+            signed_bytes(Domain::Seat, chain, &(Some(leaves.validator.identity), card, time))
         };
         let renewal = Decision::Seat(SeatChange { leaves: Some(key.public()), card: Some(&own) });
-        let wanted = renewal.approve(chain, ValidatorIndex(0), now, &key).signature;
-        assert_eq!(sign(seat(0, Some(&own), now)), Some(wanted));
+        let wanted = renewal.approve(chain, ValidatorIndex(0), now, key).signature;
+        assert_eq!(sign(seat(&own, Some(&own), now)), Some(wanted));
         for refused in [
-            seat(1, Some(&own), now),
-            seat(0, Some(&other), now),
-            seat(0, None, now),
-            seat(0, Some(&own), TimestampMs(now.0 + APPROVAL_AHEAD_MS + 1)),
+            seat(&other, Some(&own), now),
+            seat(&own, Some(&other), now),
+            seat(&own, None, now),
+            seat(&own, Some(&own), TimestampMs(now.0 + APPROVAL_AHEAD_MS + 1)),
             signed_bytes(Domain::Admin, chain, &(key.public(), now)),
         ] {
             assert_eq!(sign(refused), None);
         }
-        assert!(sign_renewal(&key, std::io::repeat(0), now).is_err());
+        assert!(sign_renewal(&member, std::io::repeat(0), now).is_err());
         let in_hex = hex::encode(wanted.0) + "\r\n";
         assert_eq!([&wanted.0, in_hex.as_bytes(), b""].map(signature_in), [Some(wanted), Some(wanted), None]);
     }

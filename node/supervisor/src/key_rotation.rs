@@ -210,7 +210,7 @@ impl Supervisor {
                 .map_err(|error| format!("attach the disk that holds the identity key: {error}"))
         })?;
         if let Some(file) = key.key_file() {
-            return Ok(sign_renewal(file.secret(), message, now()).map_err(words));
+            return Ok(sign_renewal(&file.clone().into(), message, now()).map_err(words));
         }
         if self.orders.cell.exposes(&path) {
             return Ok(Err(format!(

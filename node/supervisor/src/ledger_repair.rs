@@ -11,8 +11,8 @@ use quorate_genesis::{Genesis, HotKeys};
 use quorate_governance::GovernanceError;
 use quorate_governance::check_trust;
 use quorate_journal::{Disk, FsDisk};
-use quorate_ledger::tools::{ToolError, VerifyOptions, verify_with};
-use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore};
+use quorate_ledger::tools::{ToolError, VerifyOptions};
+use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore, NativeExecutor};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::sync_name;
@@ -76,8 +76,8 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
 fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
     let set = genesis.validator_set();
     let seat = set.index_of(keys.consensus().public()).and_then(|index| set.get(index));
-    let record =
-        VoteJournal::was_taken_up(keys.files()).then(|| VoteJournal::of(keys, genesis.chain_id(), false));
+    let record = VoteJournal::was_taken_up(keys.files())
+        .then(|| VoteJournal::of(keys.files(), genesis.chain_id(), false));
     seat.zip(keys.network().ok()).is_some_and(|(seat, network)| seat.network != network.public())
         || matches!(record, Some(Err(SignerError::VotedElsewhere { .. })))
 }
@@ -106,7 +106,8 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
         return Ok(());
     }
     let mut go_on = |_, _, _| ControlFlow::Continue(());
-    match verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &VerifyOptions::default(), &mut go_on) {
+    let options = VerifyOptions::default().with_executor(Arc::new(NativeExecutor));
+    match options.verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &mut go_on) {
         Ok(verified) => match verified.findings.first_height() {
             Some(height) => Err(SupervisorError::LedgerDamaged(format!(
                 "the block journal is damaged, starting at height {height}"

@@ -1,7 +1,7 @@
 //! Tests of outdated peer entries and failed listeners after a rotation of the network key.
 
 use super::{CHAIN, Node, at, config, key, node, secret, seeds, until};
-use crate::{Error, Event, OTHER_KEY, start_on_each};
+use crate::{Error, Event, OTHER_KEY, start_on};
 use bytes::Bytes;
 use libp2p::core::transport::{DialOpts, ListenerId, TransportEvent};
 use libp2p::tcp::tokio::Transport as Tcp;
@@ -79,7 +79,7 @@ async fn a_node_that_cannot_listen_with_its_new_key_still_dials() {
     let mut is_taken = false;
     let transport =
         move || Contested { tcp: Tcp::default(), is_taken: std::mem::replace(&mut is_taken, true) };
-    let (network, events) = start_on_each(config(old, CHAIN, vec![peer.address()]), transport).await.unwrap();
+    let (network, events) = start_on(config(old, CHAIN, vec![peer.address()]), transport).await.unwrap();
     assert!(matches!(network.change_key(secret(new)).await, Err(Error::Listen { .. })));
     Node { seed: new, network, events }.connected(peer.key()).await;
 }

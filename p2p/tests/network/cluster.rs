@@ -65,7 +65,8 @@ impl Node {
         peers: Vec<PeerAddress>,
     ) -> Self {
         let config = Config { listen, ..config(seed, peers) };
-        let (network, events) = start_on(config, memory.transport(listen)).await.unwrap();
+        let memory = memory.clone();
+        let (network, events) = start_on(config, move || memory.transport(listen)).await.unwrap();
         Self { network, events, seed }
     }
 

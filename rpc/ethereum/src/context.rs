@@ -42,6 +42,7 @@ impl Context {
         node: NodeView,
         chain: Chain,
         mempool: Box<dyn MempoolAccess>,
+        call_gas: Option<u64>,
         metrics: Metrics,
     ) -> std::io::Result<Self> {
         let threads = thread_count();
@@ -49,7 +50,7 @@ impl Context {
             node,
             chain,
             evm: EvmExecutor::default(),
-            call_gas: None,
+            call_gas,
             calls: Workers::start("eth-call", threads, CALL_TIME, metrics.pool("calls"))?,
             log_queries: Workers::start("eth-logs", threads, LOG_QUERY_TIME, metrics.pool("logs"))?,
             submissions: RecentSubmissions::default(),

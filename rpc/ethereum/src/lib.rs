@@ -77,6 +77,9 @@ impl EthereumApi {
     /// Starts the threads for calls and log queries, which end when this value is dropped. If `history` indexes past
     /// states, they are served too, and log queries use its index.
     ///
+    /// `call_gas` is the default and maximum gas of `eth_call` and `debug_traceCall`, or `None` for that of a transaction. It
+    /// is the only bound on a call's memory, and on the time of a call that does not read the state.
+    ///
     /// # Errors
     /// Fails if a thread cannot be started.
     pub fn start(
@@ -84,24 +87,13 @@ impl EthereumApi {
         mempool: impl MempoolAccess + 'static,
         history: Option<History>,
         genesis_time: TimestampMs,
+        call_gas: Option<u64>,
         tracer: Tracer,
         metrics: Metrics,
     ) -> std::io::Result<Self> {
         let chain = chain::Chain::new(node.reader.clone(), history, genesis_time);
-        let context = Context::start(node, chain, Box::new(mempool), metrics)?;
+        let context = Context::start(node, chain, Box::new(mempool), call_gas, metrics)?;
         Ok(Self { context: Arc::new(context), filters: Filters::default(), tracer })
-    }
-
-    /// Sets the default and maximum gas of `eth_call` and `debug_traceCall`. With `None`, they have the gas of a transaction.
-    /// It has no effect while a request or a subscription is running.
-    ///
-    /// The gas is the only bound on a call's memory, and on the time of a call that does not read the state.
-    #[must_use]
-    pub fn with_call_gas(mut self, gas: Option<u64>) -> Self {
-        if let Some(context) = Arc::get_mut(&mut self.context) {
-            context.call_gas = gas;
-        }
-        self
     }
 
     /// Returns the names of all methods, for the test that tries each of them with narrow rights.

@@ -154,7 +154,7 @@ pub(crate) async fn transaction(context: &Arc<Context>, hash: Word, form: Form) 
 mod tests {
     use super::*;
     use quorate_ledger::fixture::{block_by, bytes_read_by, commit, next_block};
-    use quorate_ledger::{GenesisState, Ledger, Opened};
+    use quorate_ledger::{GenesisState, LedgerOptions, Opened};
     use quorate_types::codec::{Bytes, Text};
     use quorate_types::crypto::SecretKey;
     use quorate_types::parameters::Parameters;
@@ -174,7 +174,7 @@ mod tests {
         let entries = [(StateKey::Account(issuer), StateValue::Account(account))].into();
         let genesis =
             GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
-        let mut opened = Ledger::open(directory, &genesis).unwrap();
+        let mut opened = LedgerOptions::default().open(directory, &genesis).unwrap();
         let create = Instruction::CreateAsset {
             symbol: Text::new("EUR").unwrap(),
             decimals: 2,

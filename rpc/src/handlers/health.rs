@@ -25,13 +25,9 @@ const STALLED_MS: u64 = 2_000;
 
 impl NodeView {
     /// Reports whether blocks can be committed, and what is missing if they cannot, with the causes and warnings in `diagnosis`.
+    /// `is_index_damaged` is the condition of the index of lists and history.
     #[must_use]
-    pub fn health(&self, diagnosis: &Diagnosis) -> Health {
-        self.health_with_index(diagnosis, false)
-    }
-
-    /// Reports the node's health like [`Self::health`], given the condition of the index of lists and history.
-    pub(crate) fn health_with_index(&self, diagnosis: &Diagnosis, is_index_damaged: bool) -> Health {
+    pub fn health(&self, diagnosis: &Diagnosis, is_index_damaged: bool) -> Health {
         let (mut node, tip) = self.seated();
         node.halted = node.halted.or_else(|| self.ledger_failure());
         let bases = self.reader.shelf().status();

@@ -51,7 +51,7 @@ impl Api {
     }
 
     pub(super) fn has_history(&self) -> bool {
-        self.history.get().is_some_and(History::has_history)
+        self.sources.history.as_ref().is_some_and(History::has_history)
     }
 
     pub(super) async fn indexed_at<T: Send + 'static>(
@@ -60,7 +60,7 @@ impl Api {
         wait: bool,
         query: impl FnOnce(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
     ) -> Result<T, ApiError> {
-        let history = self.history.get().cloned();
+        let history = self.sources.history.clone();
         if let Some(history) = history.as_ref().filter(|_| wait)
             && let Ok(_waiting) = self.waiting.try_acquire()
         {

@@ -17,7 +17,7 @@ impl Api {
         &self,
         request: impl FnOnce(&dyn MempoolAccess) -> MempoolAnswer<T>,
     ) -> Result<Option<T>, ApiError> {
-        let Some(mempool) = self.mempool.get() else { return Ok(None) };
+        let Some(mempool) = &self.sources.mempool else { return Ok(None) };
         match timeout(self.check_timeout, request(mempool.as_ref())).await {
             Ok(answer) => answer.map(Some).ok_or(ApiError::Stopping),
             Err(_) => Err(Rejection::Busy.into()),

@@ -37,14 +37,12 @@ pub(crate) use transaction_search::{PAGE_BYTES_MAX, PAGE_TIME_MAX, find_match, p
 use crate::api_monitor::PortMonitor;
 use crate::audit::Actor;
 use crate::config::ServerConfig;
-use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
 use crate::live_tokens::Grant;
-use crate::mempool_access::MempoolAccess;
 use crate::narrow::{Viewer, refusal};
 use crate::permission::{Allowed, Scope};
 use crate::rights::AccountLimit;
-use crate::view::{NodeStatus, NodeView, Recoveries};
+use crate::view::{NodeStatus, NodeView, Sources};
 use quorate_ledger::Reader;
 use quorate_types::{Height, TimestampMs};
 use reads::Reads;
@@ -53,8 +51,8 @@ use recent_submissions::HandedOver;
 use serde_json::value::RawValue;
 use std::net::{IpAddr, Ipv4Addr};
 use std::ops::Deref;
+use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
@@ -116,17 +114,7 @@ pub(crate) struct Shared {
     simulations: simulation::Queue,
     /// The queue of the service's queries, which can take a tenth of a second each.
     service_queries: simulation::Queue,
-    recoveries: watch::Receiver<Recoveries>,
-    /// The source of the node's diagnosis of faults for health reports, if the node has set one.
-    pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
-    /// The access to the mempool, if the node has set one.
-    pub(crate) mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
-    /// The index for lists and history, if the node has set one.
-    pub(crate) history: Arc<OnceLock<quorate_history::History>>,
-    /// The service that traces transactions, if the node has set one.
-    pub(crate) traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
-    /// The vault (the organisation's store of private records), if the node has one.
-    pub(crate) vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
+    pub(crate) sources: Sources,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
 }
@@ -144,7 +132,7 @@ impl Api {
     pub(crate) fn new(
         config: &ServerConfig,
         view: NodeView,
-        recoveries: watch::Receiver<Recoveries>,
+        sources: Sources,
         stopping: watch::Receiver<bool>,
     ) -> Result<Self, serde_json::Error> {
         let began: Option<Began> = serde_json::from_str(&view.genesis_json).ok();
@@ -167,12 +155,7 @@ impl Api {
             proving: Arc::new(Semaphore::new(1)),
             simulations: simulation::Queue::default(),
             service_queries: simulation::Queue::default(),
-            recoveries,
-            diagnosis: Arc::default(),
-            mempool: Arc::default(),
-            history: Arc::default(),
-            traces: Arc::default(),
-            vault: Arc::default(),
+            sources,
             search_clock: std::time::Instant::now,
             view,
         });

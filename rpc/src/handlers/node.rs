@@ -50,16 +50,17 @@ impl Settled {
 
 impl Api {
     pub(crate) fn health(&self) -> Health {
-        let is_index_damaged = self.history.get().is_some_and(quorate_history::History::is_damaged);
-        let health = self.view.health_with_index(&self.diagnosis(), is_index_damaged);
-        if let Some(vault) = self.vault.get() {
+        let is_index_damaged =
+            self.sources.history.as_ref().is_some_and(quorate_history::History::is_damaged);
+        let health = self.view.health(&self.diagnosis(), is_index_damaged);
+        if let Some(vault) = &self.sources.vault {
             return Health { notes: [health.notes, vault.notes()].concat(), ..health };
         }
         health
     }
 
     pub(crate) fn diagnosis(&self) -> crate::Diagnosis {
-        self.diagnosis.get().map(|diagnosis| diagnosis.borrow().clone()).unwrap_or_default()
+        self.sources.diagnosis.as_ref().map(|diagnosis| diagnosis.borrow().clone()).unwrap_or_default()
     }
 
     /// Returns the reason why the node is not ready to serve clients, or `None` if it is ready.
@@ -82,7 +83,9 @@ impl Api {
             ))
         } else if wanted.quorum && heard < quorum {
             Some(format!("only {heard} validators are voting, but a quorum needs {quorum}"))
-        } else if wanted.quorum && self.diagnosis.get().is_some_and(|diagnosis| diagnosis.borrow().is_split) {
+        } else if wanted.quorum
+            && self.sources.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.borrow().is_split)
+        {
             Some(format!(
                 "{heard} validators are voting, but no {quorum} of them are all connected to each other"
             ))

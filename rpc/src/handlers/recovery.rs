@@ -15,7 +15,9 @@ impl Api {
     }
 
     fn read_recovery(&self, reader: &Reader) -> Result<RecoveryView, ApiError> {
-        let ((node, tip), mut heard, time_ms) = (self.view.seated(), self.recoveries.borrow().clone(), now());
+        let ((node, tip), time_ms) = (self.view.seated(), now());
+        let mut heard =
+            self.sources.recoveries.as_ref().map(|heard| heard.borrow().clone()).unwrap_or_default();
         let mut seats = Vec::new();
         for (validator, seat) in tip.validators.seats() {
             let entry = match reader.get(&StateKey::Seat(seat.identity))? {

@@ -8,7 +8,7 @@ use quorate_ledger::{LedgerError, ParentState, Reader, StateAt};
 use quorate_rpc_types::submit::{CheckTx, CheckedView, SimulateTx, SimulatedView};
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::codec::{List, decode};
-use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form, check_policy_in};
+use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form, check_policy};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::StateReader;
 use quorate_types::{Header, PublicKey, Signature, TimestampMs, Transaction, TransactionBody};
@@ -122,7 +122,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
     if !transaction.verify_signatures(reader.chain()) {
         return Err(refuse(InvalidTransaction::Signature));
     }
-    check_policy_in(&state, transaction, &parameters).map_err(refuse)?;
+    check_policy(&state, transaction, &parameters).map_err(refuse)?;
     Ok(CheckedView {
         id: transaction.id(),
         next_nonce: expected,

@@ -13,7 +13,7 @@ impl Api {
             self.reach(height).await?;
         }
         let absent = || ApiError::NotIndexed("this server does not run contracts. Use a node".to_owned());
-        self.traces.get().ok_or_else(absent)?.read(self.client, call).await
+        self.sources.traces.as_ref().ok_or_else(absent)?.read(self.client, call).await
     }
 
     pub(crate) async fn trace_tx(self, call: TraceTx) -> Result<TraceView, ApiError> {
@@ -24,6 +24,6 @@ impl Api {
         let record = self.reads.run(find).await?;
         let absent =
             || ApiError::NotIndexed("this server does not trace transactions. Use a node".to_owned());
-        self.traces.get().ok_or_else(absent)?.trace(self.client, record.height, record.index).await
+        self.sources.traces.as_ref().ok_or_else(absent)?.trace(self.client, record.height, record.index).await
     }
 }

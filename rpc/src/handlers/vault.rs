@@ -42,7 +42,7 @@ impl Api {
     }
 
     fn own_vault(&self) -> Result<&dyn VaultAccess, ApiError> {
-        self.vault.get().map(Box::as_ref).ok_or_else(|| {
+        self.sources.vault.as_deref().ok_or_else(|| {
             let message = "this node has no vault. Use your organisation's node that has one, or add a [vault] table \
                            to this node's config.toml and restart it";
             ApiError::private(ErrorKind::NoVault, message, json!({}))

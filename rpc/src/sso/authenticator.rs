@@ -16,7 +16,6 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use quorate_input::FileKind;
 use std::fmt;
 use std::fs::File;
-use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -33,14 +32,9 @@ pub(super) const LOGOUT: &str = "/explorer/logout";
 
 /// Single sign-on with one OpenID Connect provider. A clone is another handle to the same keys and sessions.
 ///
-/// Give it to each server with [`Server::with_sso`](crate::Server::with_sso), and spawn [`Sso::run`] once.
+/// Give it to each server in [`ServerConfig::sso`](crate::ServerConfig::sso), and spawn [`Sso::run`] once.
 #[derive(Clone)]
 pub struct Sso(pub(super) Arc<Shared>);
-
-// The HTTP client's trait objects lack these markers, which the configuration that holds this value has always had. A panic
-// leaves no state half changed.
-impl UnwindSafe for Sso {}
-impl RefUnwindSafe for Sso {}
 
 impl fmt::Debug for Sso {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -28,7 +28,7 @@ extern "C" fn verify() -> u32 {
     let [saved, genesis, pin, known, layout, path] = INPUTS.take();
     let (pin, known) = (String::from_utf8_lossy(&pin), String::from_utf8_lossy(&known));
     let (layout, path) = (String::from_utf8_lossy(&layout), String::from_utf8_lossy(&path));
-    let answer = crate::verify_variable(&saved, &genesis, &pin, &known, &layout, &path);
+    let answer = crate::verify(&saved, &genesis, &pin, &known, &layout, &path);
     let length = answer.len() as u32;
     ANSWER.set(answer);
     length

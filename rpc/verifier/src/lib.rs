@@ -34,16 +34,9 @@ use serde_json::{Map, Value, json};
 ///
 /// Otherwise the result is `{"valid": false, "chain_id", "reason"}`, where `chain_id` is `null` if the
 /// genesis document is invalid.
-#[must_use]
-pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
-    let mut answer = answer(saved, genesis, "", "", Wanted::default());
-    // A caller that stores no validator sets does not need these fields.
-    answer.retain(|name, _| name != "known" && name != "trusted");
-    Value::Object(answer).to_string()
-}
-
-/// Verifies a proof like [`verify`], but also trusts the checkpoint `pin` (`EPOCH:HASH`) and the validator
-/// sets `known` from an earlier result. Either may be empty.
+///
+/// The checkpoint `pin` (`EPOCH:HASH`) and the validator sets `known` from an earlier result are trusted too.
+/// Either may be empty.
 ///
 /// | Additional field | Present if | Value |
 /// | --- | --- | --- |
@@ -52,47 +45,31 @@ pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
 /// | `ended` | a valid proof's epoch is known to have ended | that epoch |
 /// | `forked` | the file is fork evidence or contradicts `known` | the finding, with `valid` set to false |
 /// | `evidence` | the file contradicts `known` | the text of a fork evidence file |
-#[must_use]
-pub fn verify_trusting(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> String {
-    Value::Object(answer(saved, genesis, pin, known, Wanted::default())).to_string()
-}
-
-/// Verifies a proof like [`verify_trusting`], and decodes the Solidity variable at `path` in a proof of contract storage.
 ///
+/// In a proof of contract storage, the Solidity variable at `path` is decoded.
 /// `layout` is the text of solc's storage layout, which a ledger asset's built-in ERC-20 contract does not
 /// need. An empty `path` stands for the one that the file names. The answer then has `variable`, or
 /// `variable_problem` if the proven slots do not show its value.
 #[must_use]
-pub fn verify_variable(
-    saved: &[u8],
-    genesis: &[u8],
-    pin: &str,
-    known: &str,
-    layout: &str,
-    path: &str,
-) -> String {
-    Value::Object(answer(saved, genesis, pin, known, Wanted { layout, path })).to_string()
-}
-
-/// The storage layout and the variable that the user has supplied. Either can be empty.
-#[derive(Clone, Copy, Default)]
-struct Wanted<'a> {
-    layout: &'a str,
-    path: &'a str,
-}
-
-fn answer(saved: &[u8], genesis: &[u8], pin: &str, known: &str, wanted: Wanted<'_>) -> Map<String, Value> {
+pub fn verify(saved: &[u8], genesis: &[u8], pin: &str, known: &str, layout: &str, path: &str) -> String {
     let mut answer = Answer(Map::new());
     answer.set("chain_id", Value::Null);
     let judged = trust(genesis, pin, known, &mut answer).and_then(|trusted| {
         answer.trusts(&trusted);
-        judge(saved, trusted, wanted, &mut answer)
+        judge(saved, trusted, Wanted { layout, path }, &mut answer)
     });
     answer.set("valid", judged.is_ok().into());
     if let Err(reason) = judged {
         answer.set("reason", reason.into());
     }
-    answer.0
+    Value::Object(answer.0).to_string()
+}
+
+/// The storage layout and the variable that the user has supplied. Either can be empty.
+#[derive(Clone, Copy)]
+struct Wanted<'a> {
+    layout: &'a str,
+    path: &'a str,
 }
 
 /// The JSON result that is being built.

@@ -128,11 +128,11 @@ async fn serve(reader: Reader, history: History) -> SocketAddr {
     };
     let metrics = Metrics::default();
     let tracer = Tracer::start(reader, Some(history.clone()), GENESIS_TIME, &metrics).unwrap();
-    let api =
-        EthereumApi::start(view.clone(), NoMempool, Some(history), GENESIS_TIME, tracer, metrics).unwrap();
+    let api = EthereumApi::start(view.clone(), NoMempool, Some(history), GENESIS_TIME, None, tracer, metrics)
+        .unwrap();
     let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
     config.requests_per_second = 0;
-    let tokens = Server::bind_probes(config.listen, view.clone()).await.unwrap().tokens();
+    let tokens = Server::bind_probes(ServerConfig::new(config.listen), view.clone()).await.unwrap().tokens();
     let server = Server::bind_service(config, view, Arc::new(api), tokens).await.unwrap();
     let address = server.local_addr();
     tokio::spawn(server.run(std::future::pending()));

@@ -121,7 +121,8 @@ fn record_vote(dir: &Path, tip: &CommitCertificate) -> Outcome<()> {
     let state = DurableState { commits: [(tip.height, tip.vote())].into(), ..DurableState::default() };
     for index in 0..4 {
         let keys = HotKeys::all(&dir.join(format!("validator-{index}")))?.remove(0);
-        let (mut votes, _) = Journal::open(Arc::new(FsDisk), &keys.record(), keys.owner(), Options::votes())?;
+        let (mut votes, _) =
+            Journal::open(Arc::new(FsDisk), &keys.files().record(), keys.files().owner(), Options::votes())?;
         votes.append(1, &encode(&Record::Snapshot(Box::new(state.clone()))))?;
         votes.sync()?;
     }

@@ -6,10 +6,10 @@ use super::lies::Source;
 use super::sources::go_on;
 use crate::damage::FragileStore;
 use quorate_journal::{Disk, MemDisk, Options, PowerLoss};
-use quorate_ledger::tools::{VerifyOptions, verify_with};
+use quorate_ledger::tools::VerifyOptions;
 use quorate_ledger::{
-    IndexLevel, Lack, LedgerError, LedgerOptions, Opened, Pace, Reader, Shelf, Store, Table, Upkeep,
-    UpkeepOptions,
+    IndexLevel, Lack, LedgerError, LedgerOptions, NativeExecutor, Opened, Pace, Reader, Shelf, Store, Table,
+    Upkeep, UpkeepOptions,
 };
 use quorate_types::state::StateKey;
 use quorate_types::{AccountId, Epoch, Height};
@@ -251,10 +251,9 @@ impl<'a> Machine<'a> {
         self.stop(PowerLoss::Keep);
         let (disk, store) = (Arc::new(self.disk.clone()), Box::new(self.store.clone()));
         let options = VerifyOptions { from: Some(Height(tip.saturating_sub(2))), ..VerifyOptions::default() };
-        let verified =
-            verify_with(disk, Path::new(JOURNAL), store, &self.chain.genesis, &options, &mut |_, _, _| {
-                go_on()
-            })
+        let options = options.with_executor(Arc::new(NativeExecutor));
+        let verified = options
+            .verify_with(disk, Path::new(JOURNAL), store, &self.chain.genesis, &mut |_, _, _| go_on())
             .unwrap();
         assert_eq!((verified.findings.listed(), verified.tip.0), (&[][..], tip));
     }

@@ -7,7 +7,7 @@ use super::story::{Failure, Plan, Step, Story};
 use super::truth::Truth;
 use crate::sim::Random;
 use quorate_journal::MemDisk;
-use quorate_ledger::fixture::commit_vote;
+use quorate_ledger::fixture::{commit_vote, without_threads};
 use quorate_ledger::{Ledger, MemoryStore};
 use quorate_types::block::{PROTOCOL_VERSION, transactions_root};
 use quorate_types::certificate::fixture::commit_certificate;
@@ -40,7 +40,7 @@ impl Story {
     pub fn write(plan: Plan) -> Result<Self, Failure> {
         let genesis = genesis()?;
         let (disk, store) = (Arc::new(MemDisk::new(plan.seed)), Box::new(MemoryStore::default()));
-        let opened = Ledger::open_with(disk, Path::new("/reference"), store, &genesis)?;
+        let opened = without_threads().open_with(disk, Path::new("/reference"), store, &genesis)?;
         let story = Self { genesis, steps: Vec::new(), truth: Truth::new(&opened)? };
         let mut writer = Writer {
             ledger: opened.ledger,

@@ -5,8 +5,9 @@ use super::genuine::CHAIN;
 use super::journal::GENESIS;
 use super::script::Script;
 use quorate_journal::MemDisk;
+use quorate_ledger::fixture::without_threads;
 use quorate_ledger::tools::{ArchiveReader, ArchiveWriter, ArchivedBlock, Range, Stage, export, import};
-use quorate_ledger::{Ledger, MemoryStore, Opened};
+use quorate_ledger::{MemoryStore, Opened};
 use quorate_types::block::{PROTOCOL_VERSION, transactions_root};
 use quorate_types::certificate::{CommitVote, fixture::commit_certificate};
 use quorate_types::codec::{List, decode, encode};
@@ -24,7 +25,8 @@ fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
 
 fn empty() -> Opened {
     let store = Box::new(MemoryStore::default());
-    Ledger::open_with(Arc::new(MemDisk::new(1)), Path::new("/journal"), store, &GENESIS)
+    without_threads()
+        .open_with(Arc::new(MemDisk::new(1)), Path::new("/journal"), store, &GENESIS)
         .expect("an empty disk")
 }
 

@@ -7,7 +7,8 @@ use quorate_journal::{
     Disk, Entry, Journal, MemDisk, Options, Owner, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES,
     VERSION,
 };
-use quorate_ledger::{GenesisState, Ledger, MemoryStore};
+use quorate_ledger::fixture::without_threads;
+use quorate_ledger::{GenesisState, MemoryStore};
 use quorate_types::TimestampMs;
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::fixture::validator_set;
@@ -198,7 +199,9 @@ pub fn ledger(data: &[u8]) {
     journal.sync().expect("a disk without limits");
     drop(journal);
     let store = Box::new(MemoryStore::default());
-    let Ok(opened) = Ledger::open_with(Arc::new(disk), Path::new(FOLDER), store, &GENESIS) else { return };
+    let Ok(opened) = without_threads().open_with(Arc::new(disk), Path::new(FOLDER), store, &GENESIS) else {
+        return;
+    };
     let tip = opened.ledger.tip();
     assert_eq!(opened.ledger.root(), tip.result.state_root);
     for block in &opened.uncommitted {

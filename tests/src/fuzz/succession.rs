@@ -6,10 +6,11 @@ use quorate_consensus::seal::{LastWord, Seal, Survivors};
 use quorate_consensus::{CommittedTip, DurableState, EpochContext, SealedBlock};
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_journal::MemDisk;
-use quorate_ledger::fixture::{block_by, commit};
+use quorate_ledger::MemoryStore;
+use quorate_ledger::fixture::{block_by, commit, without_threads};
 use quorate_ledger::tools::{History, LastBlock, PastBlock, end, write_history};
-use quorate_ledger::{Ledger, MemoryStore};
 use quorate_types::codec::{List, Text};
+use quorate_types::crypto::{Domain, strict};
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::{Amount, Height, Instruction, TimestampMs};
@@ -35,7 +36,7 @@ static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
     let state = Genesis::merge(vec![card(0, 0)], accounts, Parameters::default(), "old", TimestampMs(1))
         .unwrap()
         .to_state();
-    let opened = Ledger::open_with(
+    let opened = without_threads().open_with(
         Arc::new(MemDisk::new(1)),
         Path::new("chain"),
         Box::new(MemoryStore::default()),
@@ -71,8 +72,9 @@ static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
         seals_needed: 1,
         liars: 0,
     };
-    let word =
-        LastWord::sign(&context, Some(&committed.certificate), &DurableState::default(), &consensus_key(0));
+    let (key, record) = (consensus_key(0), DurableState::default());
+    let sign = |claims: &_| key.sign(Domain::ViewChange, chain, claims);
+    let word = LastWord::sign(&context, Some(&committed.certificate), &record, key.public(), sign);
     let seal = Seal {
         chain,
         words: List::new(vec![word.unwrap()]).unwrap(),
@@ -103,7 +105,7 @@ pub fn succession(data: &[u8]) {
         0 => {
             let mut survivors = at_genesis.clone();
             let seal = Seal::from_bytes(bytes).inspect(|seal| assert_eq!(seal.to_bytes(), bytes));
-            match seal.and_then(|seal| survivors.add(&seal)).and_then(|()| survivors.ending()) {
+            match seal.and_then(|seal| survivors.add(&seal, strict)).and_then(|()| survivors.ending()) {
                 Ok(ending) => {
                     assert_eq!(ending.blocks.last().map(SealedBlock::hash), Some(predecessor.block))
                 }

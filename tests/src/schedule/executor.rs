@@ -5,6 +5,7 @@ use super::disk::Committed;
 use super::setup::Setup;
 use quorate_consensus::SealedBlock;
 use quorate_journal::MemDisk;
+use quorate_ledger::fixture::without_threads;
 use quorate_ledger::{GenesisState, Ledger, MemoryStore, Reader};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::crypto::SecretKey;
@@ -79,7 +80,7 @@ impl Executor {
         if setup.with_ledger {
             let disk = Arc::new(MemDisk::new(1));
             let store = Box::new(MemoryStore::default());
-            let opened = Ledger::open_with(disk, Path::new("/journal"), store, &genesis(setup));
+            let opened = without_threads().open_with(disk, Path::new("/journal"), store, &genesis(setup));
             return Self::Ledger(Box::new(opened.expect("an empty ledger opens").ledger));
         }
         let start = (setup.context.start_block, setup.context.start_result);

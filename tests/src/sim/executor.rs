@@ -142,7 +142,7 @@ impl Executor {
         self.ledger.execute(block.block())?;
         let committed = self.ledger.settle(block.hash(), path, certificate)?;
         self.nonces = clients::nonces(&self.reader);
-        self.pool.committed(block.height(), &committed.block.transactions);
+        self.pool.committed(block.height(), &committed.block.transactions, |_| None);
         self.uncommitted.retain(|body| body.height() > block.height());
         self.changes.committed(&self.ledger);
         Ok(committed)
@@ -186,7 +186,7 @@ impl Executor {
         let height = self.ledger.tip().height.next();
         let Some(next) = self.nonces.get(&transaction.body().account) else { return false };
         let sound = check_form(transaction, clients::CHAIN, height).is_ok();
-        sound && self.pool.insert(transaction.clone(), *next, TimestampMs(now_ms)).is_ok()
+        sound && self.pool.insert(transaction.clone(), None, *next, TimestampMs(now_ms)).is_ok()
     }
 
     /// Returns the pending transactions that the next block could include. Validator set changes count only

@@ -3,7 +3,8 @@
 use super::random::Random;
 use super::votes::VoteJournal;
 use quorate_journal::{Disk, Journal, MemDisk, Options, Owner, PowerLoss};
-use quorate_ledger::{GenesisState, Ledger, LedgerError, MemoryStore, Opened};
+use quorate_ledger::fixture::without_threads;
+use quorate_ledger::{GenesisState, LedgerError, MemoryStore, Opened};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -56,7 +57,7 @@ impl Storage {
             // Segments that are there keep their size.
             drop(Journal::open(Arc::clone(&disk), chain, Owner::Chain(genesis.chain), self.chain)?);
         }
-        Ledger::open_with(disk, chain, Box::new(self.store.clone()), genesis)
+        without_threads().open_with(disk, chain, Box::new(self.store.clone()), genesis)
     }
 
     /// Opens the vote log of a key.

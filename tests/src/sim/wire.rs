@@ -211,7 +211,7 @@ impl World {
         let context = &self.contexts[self.epoch(to).0 as usize];
         let claimed = found.iter().map(|one| (one.block.clone(), one.path.clone(), one.certificate.clone()));
         let holds = check(self.settings.verify);
-        let blocks = match fetched::certified_by(claimed, asked.next(), context, holds) {
+        let blocks = match fetched::certified(claimed, asked.next(), context, holds) {
             Ok(blocks) => blocks,
             Err(unproven) => {
                 self.answer_refused(from, to, &unproven.to_string());

@@ -3,11 +3,12 @@
 
 use crate::simulated_host::{Loss, kill_at, lose_power, simulated, start, sync_disk};
 use quorate_ledger::tools::{self, VerifyOptions};
-use quorate_ledger::{SledStore, Store, Table, move_runs_to_table};
+use quorate_ledger::{NativeExecutor, SledStore, Store, Table, move_runs_to_table};
 use quorate_tests::damage::{Folder, Story, small_ledger};
 use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::sync::Arc;
 
 /// Returns a data directory whose sorted index segments (runs) are rows in the sled database instead of
 /// files, as release 0.4.0 wrote them.
@@ -99,7 +100,8 @@ fn the_tools_read_an_old_store_without_migrating_it() {
     let data = tempfile::tempdir().unwrap();
     old.write(data.path()).unwrap();
     let mut go_on = |_, _, _| ControlFlow::Continue(());
-    let verified = tools::verify(data.path(), &story.genesis, &VerifyOptions::default(), &mut go_on).unwrap();
+    let options = VerifyOptions::default().with_executor(Arc::new(NativeExecutor));
+    let verified = options.verify(data.path(), &story.genesis, &mut go_on).unwrap();
     assert_eq!(verified.findings.listed(), []);
     let before = tools::stats(data.path(), &story.genesis, &mut go_on).unwrap();
     assert!(has_rows_of_runs(data.path()));

@@ -109,7 +109,7 @@ impl Bank {
 
     /// Copies the consensus key into `consensus.pem`, and replaces the secret in its key file with a reference.
     fn move_consensus_key(&self, field: &str, reference: Value) {
-        let path = HotKeys::found(&self.path("bank")).unwrap()[0].path(KeyKind::Consensus);
+        let path = HotKeys::found(&self.path("bank")).unwrap()[0].files().path(KeyKind::Consensus);
         let mut form: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
         let seed = form.as_object_mut().unwrap().remove("secret").unwrap();
         let der = hex::decode(format!("{PKCS8_PREFIX}{}", seed.as_str().unwrap())).unwrap();

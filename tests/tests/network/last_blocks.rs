@@ -12,7 +12,7 @@ use quorate_consensus::seal::{LastWord, Seal};
 use quorate_consensus::{DurableState, EpochContext, SealedBlock};
 use quorate_genesis::{Genesis, Inheritance, Predecessor};
 use quorate_ledger::fixture::{block_by, commit, next_block};
-use quorate_ledger::{GenesisState, Ledger};
+use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_types::certificate::{PrepareVote, ValidatorSignature};
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::Domain;
@@ -69,7 +69,8 @@ fn old_chain(home: &Path, accounts: impl Iterator<Item = AccountId>) -> GenesisS
 /// and then the replacement of validator 1 by 4. The signed statements that validators 0, 1 and 4 make for
 /// the recovery report both blocks as prepared at most.
 fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
-    let (chain, mut ledger) = (state.chain, Ledger::open(&folder.join("ahead/data"), state).unwrap().ledger);
+    let (chain, mut ledger) =
+        (state.chain, LedgerOptions::default().open(&folder.join("ahead/data"), state).unwrap().ledger);
     let tip = ledger.tip().clone();
     let context = EpochContext {
         chain,
@@ -94,7 +95,8 @@ fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
     for (key, highest_prepared, blocks) in [(0, Some(prepared), &blocks[..]), (1, None, &[]), (4, None, &[])]
     {
         let record = DurableState { highest_prepared, ..DurableState::default() };
-        let word = LastWord::sign(&context, None, &record, &consensus_key(key)).unwrap();
+        let sign = |claims: &_| consensus_key(key).sign(Domain::ViewChange, chain, claims);
+        let word = LastWord::sign(&context, None, &record, consensus_key(key).public(), sign).unwrap();
         let seal = Seal {
             chain,
             words: List::new(vec![word]).unwrap(),

@@ -89,7 +89,8 @@ fn the_largest_contract_is_deployed_and_no_larger_one() {
         let mut input = deploying(&vec![STOP; code]);
         input.resize(init, 0);
         let transaction = world.ethereum(1, None, 0, 6_000_000, &input);
-        (check_policy(&transaction, &Parameters::default()), outcome(&world.commit(vec![transaction])[0]))
+        let checked = check_policy(&world, &transaction, &Parameters::default());
+        (checked, outcome(&world.commit(vec![transaction])[0]))
     };
     assert_eq!(deploy(CODE_BYTES_MAX, INIT_CODE_BYTES_MAX), (Ok(()), Ok(())));
     assert_eq!(deploy(CODE_BYTES_MAX + 1, INIT_CODE_BYTES_MAX), (Ok(()), Err(Halted)));
@@ -161,7 +162,7 @@ fn the_mempool_requires_exactly_the_gas_with_which_the_evm_starts() {
         let needed = intrinsic_gas(&input, to.is_none(), &[]);
         for gas in [needed - 1, needed] {
             let transaction = world.ethereum(1, to, 0, gas, &input);
-            assert_eq!(check_policy(&transaction, &Parameters::default()).is_ok(), gas == needed);
+            assert_eq!(check_policy(&world, &transaction, &Parameters::default()).is_ok(), gas == needed);
             assert_eq!(outcome(&world.commit(vec![transaction])[0]).is_ok(), gas == needed);
         }
     }

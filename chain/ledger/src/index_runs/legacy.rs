@@ -112,7 +112,6 @@ pub(crate) fn migrate(store: &dyn Store) -> Result<(), StoreError> {
 /// # Errors
 /// Fails if the store is damaged or cannot be written.
 #[cfg(any(test, debug_assertions))]
-#[cfg_attr(not(debug_assertions), allow(unreachable_pub, reason = "only a build with assertions exports it"))]
 pub fn move_runs_to_table(store: &dyn Store) -> Result<(), StoreError> {
     let (directory, manifest) = (RunDirectory::of(store)?, store.manifest());
     for run in manifest.stored() {

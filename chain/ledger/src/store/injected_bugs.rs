@@ -3,7 +3,6 @@
 
 /// A storage rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(not(debug_assertions), allow(unreachable_pub, reason = "only a build with assertions exports it"))]
 pub enum StoreBug {
     /// A store checkpoint lists an index file that is not synced, which breaks R64.
     RunNotSynced,
@@ -29,10 +28,6 @@ thread_local! {
 impl StoreBug {
     /// Enables this bug on the current thread, or disables injection for `None`.
     #[cfg(any(test, debug_assertions))]
-    #[cfg_attr(
-        not(debug_assertions),
-        allow(unreachable_pub, reason = "only a build with assertions exports it")
-    )]
     pub fn inject(bug: Option<Self>) {
         INJECTED.set(bug);
     }

@@ -17,10 +17,7 @@ mod tree_file;
 
 pub(super) use beside_journal::with_run_directory;
 pub(super) use entries::{Entries, PAGE, behind};
-#[cfg(debug_assertions)]
 pub use injected_bugs::StoreBug;
-#[cfg(not(debug_assertions))]
-pub(super) use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
 #[cfg(test)]
 pub(crate) use memory::BEFORE_RANGE;

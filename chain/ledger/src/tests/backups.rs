@@ -1,7 +1,7 @@
 //! Tests of backups beside a running ledger.
 
 use super::*;
-use crate::tools::{create_backup, restore_backup};
+use crate::tools::create_backup;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 
@@ -56,9 +56,6 @@ fn a_slow_backup_survives_the_pruning_of_its_snapshot_and_blocks() {
         let backup = create_backup(data.path(), &genesis(), &mut sink, go_on).unwrap();
         assert_eq!((backup.tip, backup.base.is_some()), (tip, has_snapshot));
         let restored = tempfile::tempdir().unwrap();
-        assert_eq!(
-            restore_backup(restored.path(), &genesis(), &sink.bytes[..], None, go_on).unwrap(),
-            backup
-        );
+        assert_eq!(restore(restored.path(), &sink.bytes[..]).unwrap(), backup);
     }
 }

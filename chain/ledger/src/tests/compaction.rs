@@ -195,11 +195,8 @@ fn the_thread_compresses_old_and_new_segments_and_the_tools_read_them() {
     assert_eq!(stats.transaction_bytes, signed as u64);
     // The last block of the old segment has its commit, which repeats its value, in the next segment.
     assert!(size.compressed_bytes - 16_000 < stats.compressed_transaction_bytes * 107 / 100, "{stats:?}");
-    let verified = tools::verify(data, &genesis(), &tools::VerifyOptions::default(), progress).unwrap();
+    let verified = native(&tools::VerifyOptions::default()).verify(data, &genesis(), progress).unwrap();
     assert_eq!((verified.findings.listed(), verified.tip), (&[][..], tip));
     assert_eq!(tools::repair_index(data, &genesis(), progress).unwrap().tip, tip);
-    assert_eq!(
-        tools::restore_backup(restored.path(), &genesis(), &backup[..], None, progress).unwrap().tip,
-        tip
-    );
+    assert_eq!(restore(restored.path(), &backup[..]).unwrap().tip, tip);
 }

@@ -1,7 +1,7 @@
 //! Tests of the registry of block stream consumers: positions, limits, crashes and damage.
 
 use super::*;
-use crate::tools::{VerifyOptions, create_backup, repair_index, restore_backup, stats, verify};
+use crate::tools::{VerifyOptions, create_backup, repair_index, stats};
 use std::ops::ControlFlow;
 
 const FILES: [&str; 2] = ["/journal/consumers/0.positions", "/journal/consumers/1.positions"];
@@ -141,7 +141,7 @@ fn the_directory_appears_with_the_first_consumer_and_survives_tools_and_a_replac
     opened.reader.consumers().register("indexer", Height(3)).unwrap();
     drop(opened);
     assert!(data.join("consumers").is_dir());
-    let verified = verify(&data, &genesis, &VerifyOptions::default(), go_on).unwrap();
+    let verified = native(&VerifyOptions::default()).verify(&data, &genesis, go_on).unwrap();
     assert_eq!((verified.proven, verified.findings.first_height()), (3, None));
     stats(&data, &genesis, go_on).unwrap();
     repair_index(&data, &genesis, go_on).unwrap();
@@ -150,7 +150,7 @@ fn the_directory_appears_with_the_first_consumer_and_survives_tools_and_a_replac
 
     std::fs::remove_dir_all(data.join("journal")).unwrap();
     std::fs::remove_dir_all(data.join("state")).unwrap();
-    restore_backup(&data, &genesis, backup.as_slice(), None, go_on).unwrap();
+    restore(&data, backup.as_slice()).unwrap();
     assert_eq!(listed(&manual().open(&data, &genesis).unwrap()), "indexer=3");
 
     std::fs::remove_dir_all(data.join("consumers")).unwrap();

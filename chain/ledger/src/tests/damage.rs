@@ -3,6 +3,7 @@
 
 use super::storage::committed_to;
 use super::*;
+use crate::fixture::without_threads;
 
 #[test]
 fn opening_takes_the_kept_tree_and_reads_the_state_when_it_does_not_fit() {
@@ -84,7 +85,7 @@ fn damage_found_while_running_stops_the_ledger_and_the_next_opening_mends_it() {
 fn an_older_format_is_refused_with_what_to_do() {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("chain"), format!("{CHAIN} format 3\n")).unwrap();
-    let error = Ledger::open(directory.path(), &genesis()).unwrap_err();
+    let error = open_in(directory.path(), &genesis()).unwrap_err();
     assert!(matches!(&error, LedgerError::OtherFormat { found, .. } if found == "3"));
     assert!(error.to_string().contains("export"), "{error}");
 }
@@ -94,7 +95,7 @@ fn a_known_format_that_is_written_otherwise_is_refused() {
     for format in ["05", "+6"] {
         let directory = tempfile::tempdir().unwrap();
         std::fs::write(directory.path().join("chain"), format!("{CHAIN} format {format}\n")).unwrap();
-        assert!(Ledger::open(directory.path(), &genesis()).is_err(), "{format}");
+        assert!(open_in(directory.path(), &genesis()).is_err(), "{format}");
     }
 }
 
@@ -233,14 +234,14 @@ fn rot_in_the_files_of_sled_is_found_by_opening_or_scrub_and_mended() {
         genesis.entries.insert(balance, StateValue::Balance(Holding { amount: Amount(1), frozen: false }));
     }
     let directory = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(directory.path(), &genesis).unwrap();
+    let mut opened = open_in(directory.path(), &genesis).unwrap();
     for _ in 0..4 {
         commit_next(&mut opened.ledger).unwrap();
     }
     opened.ledger.checkpoint().unwrap();
     let whole = summary(&opened);
     drop(opened);
-    drop(Ledger::open(directory.path(), &genesis).unwrap());
+    drop(open_in(directory.path(), &genesis).unwrap());
     let mut mended = 0;
     for place in 0..PLACES {
         let copy = tempfile::tempdir().unwrap();
@@ -320,7 +321,7 @@ fn an_account_holds_what_it_says() {
     let holding = Holding { amount: Amount(5), frozen: false };
     genesis.entries.insert(StateKey::Balance(id(1), asset), StateValue::Balance(holding));
     let store = MemoryStore::default();
-    let opened = Ledger::open_with(
+    let opened = without_threads().open_with(
         Arc::new(MemDisk::new(65)),
         Path::new("/journal"),
         Box::new(store.clone()),

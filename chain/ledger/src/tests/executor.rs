@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::tools::{
-    Range, Stage, ToolError, VerifyOptions, create_backup, export, import, repair_index, restore_backup,
-    restore_backup_with_executor, verify,
+    Range, Stage, ToolError, VerifyOptions, create_backup, export, import, repair_index,
+    restore_backup_with_executor,
 };
 use quorate_types::execution::{BlockError, Executed, Parent};
 use quorate_types::ids::TransactionId;
@@ -118,14 +118,14 @@ fn verification_and_restoring_execute_with_the_given_executor() {
     assert_eq!(repair_index(&data, &genesis, &mut go_on).unwrap().tip, Height(3));
 
     let options = VerifyOptions { execute_in: Some(data.clone()), ..VerifyOptions::default() };
-    assert_eq!(verify(&data, &genesis, &options, &mut go_on).unwrap().executed, Some(Height(0)));
+    assert_eq!(native(&options).verify(&data, &genesis, &mut go_on).unwrap().executed, Some(Height(0)));
     let verified = options.with_executor(Arc::new(Rewarding)).verify(&data, &genesis, &mut go_on).unwrap();
     assert_eq!((verified.executed, verified.findings.first_height()), (Some(Height(3)), None));
 
     let mut backup = Vec::new();
     create_backup(&data, &genesis, &mut backup, &mut go_on).unwrap();
     let (native, custom) = (home.path().join("native"), home.path().join("custom"));
-    assert!(restore_backup(&native, &genesis, backup.as_slice(), None, &mut go_on).is_err());
+    assert!(restore(&native, backup.as_slice()).is_err());
     let executor = Arc::new(Rewarding);
     let restored =
         restore_backup_with_executor(&custom, &genesis, backup.as_slice(), None, executor, &mut go_on);

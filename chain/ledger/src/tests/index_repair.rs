@@ -156,12 +156,12 @@ fn a_rebuild_needs_no_pruned_block() {
 #[test]
 fn an_idle_ledger_rebuilds_its_lost_index_files_in_the_background() {
     let data = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(data.path(), &genesis()).unwrap();
+    let mut opened = open_in(data.path(), &genesis()).unwrap();
     committed_to(&mut opened.ledger, 8);
     opened.ledger.checkpoint().unwrap();
     drop(opened);
     std::fs::remove_dir_all(data.path().join("state/runs")).unwrap();
-    let opened = Ledger::open(data.path(), &genesis()).unwrap();
+    let opened = open_in(data.path(), &genesis()).unwrap();
     wait_until(&opened, "the index files are rebuilt", || damaged_files(&opened) == 0);
     assert_eq!((refusals(&opened.reader, 1), &opened.report.rebuilt), (0, &None));
     assert!(!data.path().join("state.damaged-1").exists());

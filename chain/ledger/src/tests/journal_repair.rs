@@ -132,7 +132,7 @@ impl Node {
     fn assert_whole(self, peer: &Self) -> Self {
         let node = self.restart(|data| {
             let options = tools::VerifyOptions::default();
-            let verified = tools::verify(data, &genesis(), &options, &mut |_, _, _| go_on()).unwrap();
+            let verified = native(&options).verify(data, &genesis(), &mut |_, _, _| go_on()).unwrap();
             assert_eq!(verified.findings.count(), 0, "{:?}", verified.findings);
         });
         for height in (node.opened.reader.first_block().0..=TIP).map(Height) {

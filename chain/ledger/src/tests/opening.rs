@@ -11,7 +11,7 @@ type Summary = (Tip, Vec<CommittedBlock>, Vec<Option<AccountRecord>>);
 /// Returns a cleanly closed data directory with `blocks` blocks, and a summary of its content.
 fn closed(blocks: usize) -> (tempfile::TempDir, Summary) {
     let directory = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(directory.path(), &genesis()).unwrap();
+    let mut opened = open_in(directory.path(), &genesis()).unwrap();
     for _ in 0..blocks {
         commit_next(&mut opened.ledger).unwrap();
     }
@@ -23,7 +23,7 @@ fn closed(blocks: usize) -> (tempfile::TempDir, Summary) {
 #[test]
 fn an_interrupted_rebuild_from_a_snapshot_is_not_damage() {
     let (directory, whole) = closed(20);
-    let open = || Ledger::open(directory.path(), &genesis()).unwrap();
+    let open = || open_in(directory.path(), &genesis()).unwrap();
     let opened = open();
     let options = UpkeepOptions { distance_bytes: 8 * 1024, ..UpkeepOptions::default() };
     let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
@@ -59,7 +59,7 @@ fn a_lost_note_of_the_checkpoint_is_said() {
             Some(bytes) => damaged(&bytes),
             None => fs::remove_file(&applied).unwrap(),
         }
-        let again = Ledger::open(directory.path(), &genesis()).unwrap();
+        let again = open_in(directory.path(), &genesis()).unwrap();
         assert!(
             again.report.rebuilt.as_ref().is_some_and(|why| why.contains("`applied`")),
             "{:?}",
@@ -67,7 +67,7 @@ fn a_lost_note_of_the_checkpoint_is_said() {
         );
         assert_eq!(summary(&again), whole);
         drop(again);
-        assert_eq!(Ledger::open(directory.path(), &genesis()).unwrap().report.rebuilt, None);
+        assert_eq!(open_in(directory.path(), &genesis()).unwrap().report.rebuilt, None);
     }
 }
 
@@ -78,9 +78,9 @@ fn r69_an_older_format_is_raised_before_the_ledger_opens() {
     for format in 5..9 {
         fs::write(&path, format!("{CHAIN} format {format}\n")).unwrap();
         fs::create_dir(&new).unwrap();
-        assert!(Ledger::open(directory.path(), &genesis()).is_err(), "the format cannot be raised");
+        assert!(open_in(directory.path(), &genesis()).is_err(), "the format cannot be raised");
         fs::remove_dir(&new).unwrap();
-        assert_eq!(summary(&Ledger::open(directory.path(), &genesis()).unwrap()), whole);
+        assert_eq!(summary(&open_in(directory.path(), &genesis()).unwrap()), whole);
         assert_eq!(fs::read_to_string(&path).unwrap(), format!("{CHAIN} format 9\n"));
     }
 }
@@ -98,7 +98,7 @@ fn a_damaged_chain_file_is_named_and_may_be_removed() {
     }));
     for harm in harms {
         fs::write(&path, harm).unwrap();
-        let refused = Ledger::open(directory.path(), &genesis()).unwrap_err();
+        let refused = open_in(directory.path(), &genesis()).unwrap_err();
         assert!(matches!(&refused, LedgerError::ChainFile(named) if *named == path), "{refused}");
         let tool = repair_index(directory.path(), &genesis(), &mut |_, _, _| ControlFlow::Continue(()));
         assert!(matches!(tool, Err(ToolError::Ledger(LedgerError::ChainFile(_)))), "{tool:?}");
@@ -106,9 +106,9 @@ fn a_damaged_chain_file_is_named_and_may_be_removed() {
     fs::remove_file(&path).unwrap();
     // The journal's segment headers also name the chain.
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
-    let refused = Ledger::open(directory.path(), &other).unwrap_err();
+    let refused = open_in(directory.path(), &other).unwrap_err();
     assert!(refused.to_string().contains("belongs to the chain"), "{refused}");
-    assert_eq!(summary(&Ledger::open(directory.path(), &genesis()).unwrap()), whole);
+    assert_eq!(summary(&open_in(directory.path(), &genesis()).unwrap()), whole);
     assert_eq!(fs::read(&path).unwrap(), text);
 }
 
@@ -154,6 +154,6 @@ fn a_repair_tells_each_block_and_can_be_stopped() {
     let stopped = repair_index(directory.path(), &genesis(), &mut progress);
     assert!(matches!(stopped, Err(ToolError::Interrupted)), "{stopped:?}");
     assert_eq!(heights, [0, 1, 2, 3, 4]);
-    let again = Ledger::open(directory.path(), &genesis()).unwrap();
+    let again = open_in(directory.path(), &genesis()).unwrap();
     assert_eq!((summary(&again), again.report.rebuilt), (whole, None));
 }

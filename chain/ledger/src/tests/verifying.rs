@@ -6,7 +6,6 @@ use super::journal_records::{self, CommitRecord};
 use super::*;
 use crate::tools::{
     Findings, Part, Remedy, Stage, StateVerdict, ToolError, Verified, VerifyOptions, repair_index, stats,
-    verify, verify_with,
 };
 use std::ops::ControlFlow;
 
@@ -19,7 +18,7 @@ fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
 fn looked_at(disk: &MemDisk, store: &MemoryStore, options: &VerifyOptions) -> Verified {
     let store = Box::new(store.clone());
     let disk: Arc<dyn Disk> = Arc::new(disk.clone());
-    verify_with(disk, Path::new("/journal"), store, &genesis(), options, &mut go_on).unwrap()
+    native(options).verify_with(disk, Path::new("/journal"), store, &genesis(), &mut go_on).unwrap()
 }
 
 fn all(disk: &MemDisk, store: &MemoryStore) -> Verified {
@@ -191,7 +190,8 @@ fn every_changed_bit_of_the_journal_is_found() {
         let store: Box<dyn Store> = Box::new(store.clone());
         let disk_again: Arc<dyn Disk> = Arc::new(disk.clone());
         let options = VerifyOptions::default();
-        let found = verify_with(disk_again, Path::new("/journal"), store, &genesis(), &options, &mut go_on);
+        let found =
+            native(&options).verify_with(disk_again, Path::new("/journal"), store, &genesis(), &mut go_on);
         if let Ok(verified) = found {
             let findings = &verified.findings;
             assert!(findings.in_journal() > 0, "byte {at}");
@@ -352,10 +352,10 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path();
     let options = VerifyOptions { execute_in: Some(data.to_path_buf()), ..VerifyOptions::default() };
-    let nothing = verify(data, &genesis(), &options, &mut go_on);
+    let nothing = native(&options).verify(data, &genesis(), &mut go_on);
     assert!(matches!(nothing, Err(ToolError::NoLedger(_))));
     assert!(std::fs::read_dir(data).unwrap().next().is_none(), "nothing was made");
-    let mut opened = Ledger::open(data, &genesis()).unwrap();
+    let mut opened = open_in(data, &genesis()).unwrap();
     for _ in 0..6 {
         commit_next(&mut opened.ledger).unwrap();
     }
@@ -363,7 +363,7 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
     opened.ledger.append_body(&block(7, tip.block, &tip.result)).unwrap();
     opened.ledger.checkpoint().unwrap();
     for refused in [
-        verify(data, &genesis(), &options, &mut go_on).map(drop),
+        native(&options).verify(data, &genesis(), &mut go_on).map(drop),
         stats(data, &genesis(), &mut go_on).map(drop),
         repair_index(data, &genesis(), &mut go_on).map(drop),
     ] {
@@ -372,10 +372,10 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
     let whole = summary(&opened);
     drop(opened);
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
-    let refused = verify(data, &other, &options, &mut go_on);
+    let refused = native(&options).verify(data, &other, &mut go_on);
     assert!(matches!(refused, Err(ToolError::Ledger(LedgerError::OtherChain { .. }))));
 
-    let verified = verify(data, &genesis(), &options, &mut go_on).unwrap();
+    let verified = native(&options).verify(data, &genesis(), &mut go_on).unwrap();
     assert_eq!(verified.findings.count(), 0, "{}", said(&verified.findings));
     assert_eq!((verified.proven, verified.executed, verified.uncommitted), (6, Some(Height(6)), 1));
     assert!(!data.join("verify-scratch").exists());
@@ -391,14 +391,14 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
     // sled's files are destroyed. The store is rebuilt from the journal, and the old files are kept.
     std::fs::write(data.join("state/sled/db"), b"garbage").unwrap();
     std::fs::write(data.join("state/sled/conf"), b"garbage").unwrap();
-    let verified = verify(data, &genesis(), &VerifyOptions::default(), &mut go_on).unwrap();
+    let verified = native(&VerifyOptions::default()).verify(data, &genesis(), &mut go_on).unwrap();
     assert_eq!(verified.findings.remedy(), Remedy::RepairIndex);
     let repaired = repair_index(data, &genesis(), &mut go_on).unwrap();
     assert_eq!((repaired.tip, repaired.report.replayed), (Height(6), 6));
     assert_eq!(std::fs::read(repaired.aside.unwrap().join("sled/db")).unwrap(), b"garbage");
-    let verified = verify(data, &genesis(), &VerifyOptions::default(), &mut go_on).unwrap();
+    let verified = native(&VerifyOptions::default()).verify(data, &genesis(), &mut go_on).unwrap();
     assert_eq!((verified.findings.count(), verified.uncommitted), (0, 1));
-    let again = Ledger::open(data, &genesis()).unwrap();
+    let again = open_in(data, &genesis()).unwrap();
     assert_eq!((summary(&again), again.uncommitted.len()), (whole, 1));
 }
 
@@ -406,7 +406,7 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
 fn a_store_is_not_given_up_for_a_damaged_journal() {
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path();
-    let mut opened = Ledger::open(data, &genesis()).unwrap();
+    let mut opened = open_in(data, &genesis()).unwrap();
     for _ in 0..3 {
         commit_next(&mut opened.ledger).unwrap();
     }
@@ -421,7 +421,7 @@ fn a_store_is_not_given_up_for_a_damaged_journal() {
     assert!(data.join("state/sled").is_dir() && !data.join("state.damaged-1").exists());
     bytes[700] ^= 1;
     std::fs::write(&path, &bytes).unwrap();
-    assert!(Ledger::open(data, &genesis()).is_ok());
+    assert!(open_in(data, &genesis()).is_ok());
 }
 
 #[test]
@@ -429,7 +429,7 @@ fn a_store_is_not_given_up_for_a_journal_without_its_first_or_last_segment() {
     for (segment, first_lost) in [(1, Height(1)), (2, Height(3))] {
         let directory = tempfile::tempdir().unwrap();
         let data = directory.path();
-        let mut opened = Ledger::open(data, &genesis()).unwrap();
+        let mut opened = open_in(data, &genesis()).unwrap();
         for height in 1..=4 {
             if height == 3 {
                 opened.ledger.journal.start_segment().unwrap();
@@ -440,7 +440,8 @@ fn a_store_is_not_given_up_for_a_journal_without_its_first_or_last_segment() {
         drop(opened);
         std::fs::remove_file(data.join(format!("journal/chain/{segment:010}.journal"))).unwrap();
 
-        let findings = verify(data, &genesis(), &VerifyOptions::default(), &mut go_on).unwrap().findings;
+        let findings =
+            native(&VerifyOptions::default()).verify(data, &genesis(), &mut go_on).unwrap().findings;
         assert_eq!(findings.remedy(), Remedy::Import, "{}", said(&findings));
         assert_eq!(findings.first_height(), Some(first_lost));
         let refused = repair_index(data, &genesis(), &mut go_on);

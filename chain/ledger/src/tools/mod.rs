@@ -32,7 +32,7 @@ pub use archive::{
     ARCHIVE_MAGIC, ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader,
     ArchiveWriter, ArchivedBlock,
 };
-pub use backup::{Backup, BackupError, create_backup, restore_backup, restore_backup_with_executor};
+pub use backup::{Backup, BackupError, create_backup, restore_backup_with_executor};
 pub use chain_checks::LinkError;
 pub use error::ToolError;
 pub use export::{Exported, Range, export, resume_export};
@@ -41,10 +41,7 @@ pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
 pub use import::{Imported, import};
 pub use repair::{Repaired, repair_index};
 pub use stats::{KindStats, Stats, stats};
-pub use verify::{
-    DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions, verify,
-    verify_with,
-};
+pub use verify::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions};
 
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;

@@ -58,47 +58,22 @@ pub struct Opened {
     pub report: OpenReport,
 }
 
-impl Ledger {
-    /// Opens or creates the ledger in a node's data directory, with the default [`LedgerOptions`]. A state
-    /// store that is damaged, or does not match the journal, is moved aside and rebuilt. A resource shortage,
-    /// such as a full disk, causes an error instead.
+impl LedgerOptions {
+    /// Opens or creates the ledger in a node's data directory, with [`NativeExecutor`]. A state store that is
+    /// damaged, or does not match the journal, is moved aside and rebuilt. A resource shortage, such as a full
+    /// disk, causes an error instead.
     ///
     /// # Errors
     /// Returns [`LedgerError::Locked`], [`LedgerError::OtherChain`] or [`LedgerError::OtherFormat`], or
     /// reports damage that a rebuild cannot repair.
-    pub fn open(data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
-        LedgerOptions::default().open(data, genesis)
-    }
-
-    /// Opens a ledger on any disk and store, for example in memory. It uses the default options, but no
-    /// background threads.
-    ///
-    /// # Errors
-    /// Fails like [`Self::open`].
-    pub fn open_with(
-        disk: Arc<dyn Disk>,
-        directory: &Path,
-        store: Box<dyn Store>,
-        genesis: &GenesisState,
-    ) -> Result<Opened, LedgerError> {
-        let options = LedgerOptions { background: false, ..LedgerOptions::default() };
-        options.open_with(disk, directory, store, genesis)
-    }
-}
-
-impl LedgerOptions {
-    /// Opens or creates the ledger in a node's data directory like [`Ledger::open`], but with these options.
-    ///
-    /// # Errors
-    /// Returns the same errors as `Ledger::open`.
     pub fn open(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         self.clone().with_native_executor().open(data, genesis)
     }
 
-    /// Opens a ledger on any disk and store like [`Ledger::open_with`], but with these options.
+    /// Opens a ledger with [`NativeExecutor`] on any disk and store, for example in memory.
     ///
     /// # Errors
-    /// Returns the same errors as `Ledger::open_with`.
+    /// Returns the same errors as [`Self::open`].
     pub fn open_with(
         &self,
         disk: Arc<dyn Disk>,
@@ -127,7 +102,7 @@ impl WithExecutor<LedgerOptions> {
     /// Opens or creates the ledger in a node's data directory.
     ///
     /// # Errors
-    /// Returns the same errors as [`Ledger::open`].
+    /// Returns the same errors as [`LedgerOptions::open`].
     pub fn open(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         open_watched(data, genesis, self, &mut |_| ControlFlow::Continue(()))
     }
@@ -135,7 +110,7 @@ impl WithExecutor<LedgerOptions> {
     /// Opens a ledger on any disk and store, for example in memory.
     ///
     /// # Errors
-    /// Returns the same errors as [`Ledger::open`].
+    /// Returns the same errors as [`LedgerOptions::open`].
     pub fn open_with(
         &self,
         disk: Arc<dyn Disk>,
@@ -143,7 +118,21 @@ impl WithExecutor<LedgerOptions> {
         store: Box<dyn Store>,
         genesis: &GenesisState,
     ) -> Result<Opened, LedgerError> {
-        open_with(disk, directory, store, genesis, self)
+        let (journal, recovered) =
+            Journal::open(Arc::clone(&disk), directory, owner(genesis), self.options.segments)?;
+        let consumers =
+            Registry::open(Arc::clone(&disk), directory.join(consumers::DIRECTORY), genesis.chain)?;
+        let store = with_run_directory(store, &disk, directory);
+        let shelf = Shelf::open_with(disk, directory, genesis)?;
+        shelf.settle()?;
+        let remake = |store: Box<dyn Store>| {
+            store.clear()?;
+            Ok(store)
+        };
+        let from = (genesis, shelf, consumers);
+        let mut opened = start(journal, store, remake, from, None, self, &mut |_| ControlFlow::Continue(()))?;
+        opened.report.torn_tail = recovered.torn_tail;
+        Ok(opened)
     }
 }
 
@@ -253,29 +242,6 @@ fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
         }
         _ => Ok(()),
     }
-}
-
-fn open_with(
-    disk: Arc<dyn Disk>,
-    directory: &Path,
-    store: Box<dyn Store>,
-    genesis: &GenesisState,
-    setup: &WithExecutor<LedgerOptions>,
-) -> Result<Opened, LedgerError> {
-    let (journal, recovered) =
-        Journal::open(Arc::clone(&disk), directory, owner(genesis), setup.options.segments)?;
-    let consumers = Registry::open(Arc::clone(&disk), directory.join(consumers::DIRECTORY), genesis.chain)?;
-    let store = with_run_directory(store, &disk, directory);
-    let shelf = Shelf::open_with(disk, directory, genesis)?;
-    shelf.settle()?;
-    let remake = |store: Box<dyn Store>| {
-        store.clear()?;
-        Ok(store)
-    };
-    let from = (genesis, shelf, consumers);
-    let mut opened = start(journal, store, remake, from, None, setup, &mut |_| ControlFlow::Continue(()))?;
-    opened.report.torn_tail = recovered.torn_tail;
-    Ok(opened)
 }
 
 fn start(

@@ -25,7 +25,7 @@ impl WithExecutor<LedgerOptions> {
     /// The journal's last segment is closed if it has more room than a new one, as after a restore with other options.
     ///
     /// # Errors
-    /// Returns the same errors as [`Ledger::open`].
+    /// Returns the same errors as [`LedgerOptions::open`].
     pub fn open_for_repair(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         let store = data.join("state");
         let stored = SledStore::noted_in(&store);

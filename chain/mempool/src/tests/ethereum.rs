@@ -25,20 +25,20 @@ fn hash(transaction: &Transaction) -> Word {
 #[test]
 fn c32_only_a_higher_fee_replaces_an_ethereum_transaction() {
     let (mut pool, first, higher) = (small(), offer(1, 5, 0), offer(1, 6, 0));
-    pool.insert(first.clone(), Nonce(0), NOW).unwrap();
+    pool.add(first.clone(), Nonce(0), NOW).unwrap();
     let body = TransactionBody { account: SENDER.account(), ..transaction(1, 1, 0).body().clone() };
     let native = Transaction::sign(body, ChainId([1; 32]), &[&SecretKey::from_seed(&[1; 32])]).unwrap();
     for other in [offer(1, 4, 0), offer(1, 5, 2), native.clone()] {
-        assert_eq!(pool.insert(other, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+        assert_eq!(pool.add(other, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
     }
-    assert_eq!(pool.check(&higher, Nonce(0)), Ok(()));
-    assert_eq!(pool.take_in(higher.clone(), Nonce(0), NOW), Ok(Vec::new()));
+    assert_eq!(pool.check(&higher, None, Nonce(0)), Ok(()));
+    assert_eq!(pool.insert(higher.clone(), None, Nonce(0), NOW), Ok(Vec::new()));
     assert_eq!((pool.dropped(first.id()), pool.ethereum_transaction(hash(&first))), (Some(&first), None));
-    assert_eq!(pool.insert(first, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+    assert_eq!(pool.add(first, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
 
     pool.remove(higher.id());
-    pool.insert(native, Nonce(0), NOW).unwrap();
-    assert_eq!(pool.insert(higher, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+    pool.add(native, Nonce(0), NOW).unwrap();
+    assert_eq!(pool.add(higher, Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
 }
 
 #[test]
@@ -47,30 +47,30 @@ fn c32_a_native_cancellation_replaces_an_ethereum_transaction_and_yields_to_no_f
     let marker = quorate_types::transaction::replacement_marker(NOW).instruction;
     let body = TransactionBody::new(chain, SENDER.account(), Nonce(1), vec![marker]).unwrap();
     let cancellation = Transaction::sign(body, chain, &[&SecretKey::from_seed(&[1; 32])]).unwrap();
-    pool.insert(offer(1, 5, 0), Nonce(0), NOW).unwrap();
-    pool.insert(cancellation, Nonce(0), NOW).unwrap();
+    pool.add(offer(1, 5, 0), Nonce(0), NOW).unwrap();
+    pool.add(cancellation, Nonce(0), NOW).unwrap();
     assert_eq!((pool.len(), pool.ethereum_ids.len()), (1, 0));
-    assert_eq!(pool.insert(offer(1, 6, 0), Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
+    assert_eq!(pool.add(offer(1, 6, 0), Nonce(0), NOW), Err(Refused::NonceTaken(Nonce(1))));
 }
 
 #[test]
 fn a_replacement_in_a_full_mempool_must_fit_into_its_rival_s_place() {
     let bytes_max = 3 * offer(1, 0, 0).bytes().len() + 10;
     let mut pool = Mempool::new(Limits { transactions_max: 3, bytes_max, ..Limits::default() });
-    (1..4).for_each(|nonce| pool.insert(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
-    assert!(pool.insert(offer(1, 1, 11), Nonce(0), NOW).is_err());
+    (1..4).for_each(|nonce| pool.add(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
+    assert!(pool.add(offer(1, 1, 11), Nonce(0), NOW).is_err());
     assert_eq!(pool.with_nonce(SENDER.account(), Nonce(1)), Some(&offer(1, 0, 0)));
-    assert_eq!(pool.take_in(offer(1, 1, 10), Nonce(0), NOW), Ok(Vec::new()));
+    assert_eq!(pool.insert(offer(1, 1, 10), None, Nonce(0), NOW), Ok(Vec::new()));
 }
 
 #[test]
 fn a_deferred_account_stays_so_after_a_replacement_but_is_checked_first() {
     let (mut pool, next) = (Mempool::new(Limits::default()), |_| Some(Nonce(0)));
-    (0..=u8::MAX).for_each(|from| pool.insert(transaction(from, 0, 0), Nonce(0), NOW).unwrap());
-    (0..3).for_each(|nonce| pool.insert(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
+    (0..=u8::MAX).for_each(|from| pool.add(transaction(from, 0, 0), Nonce(0), NOW).unwrap());
+    (0..3).for_each(|nonce| pool.add(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
     assert!(!pool.upcoming(Height(1), next, |_| Chance::None).any);
     let replacement = offer(0, 1, 0);
-    pool.insert(replacement.clone(), Nonce(0), NOW).unwrap();
+    pool.add(replacement.clone(), Nonce(0), NOW).unwrap();
     assert!(!pool.fills(1, usize::MAX));
     let chance = |one: &Transaction| if *one == replacement { Chance::Due } else { Chance::None };
     assert!(pool.upcoming(Height(1), next, chance).any);
@@ -81,9 +81,9 @@ fn a_replacement_of_the_next_transaction_evicts_deferred_ones() {
     let (other, first) = (transaction(1, 0, 0), offer(0, 0, 0));
     let mut pool =
         Mempool::new(Limits { bytes_max: other.bytes().len() + first.bytes().len(), ..Limits::default() });
-    [other, first].into_iter().for_each(|one| pool.insert(one, Nonce(0), NOW).unwrap());
+    [other, first].into_iter().for_each(|one| pool.add(one, Nonce(0), NOW).unwrap());
     assert!(!pool.upcoming(Height(1), |_| Some(Nonce(0)), |_| Chance::None).any);
-    pool.insert(offer(0, 1, 10), Nonce(0), NOW).unwrap();
+    pool.add(offer(0, 1, 10), Nonce(0), NOW).unwrap();
     assert_eq!(pool.of_account(SENDER.account()).collect::<Vec<_>>(), [&offer(0, 1, 10)]);
 }
 
@@ -92,9 +92,9 @@ fn the_committed_transaction_is_charged_and_not_its_replacement() {
     let (mut pool, parameters) = (small(), Parameters::default());
     let (payer, costly, cheap) = (Account::new(None, Roles::MEMBER), offer(0, 0, 0), offer(0, 1, 0));
     let whole_block = Claim::new(&costly, &payer, parameters.block_work_max, &parameters);
-    pool.take_in_with(costly.clone(), whole_block, Nonce(0), NOW).unwrap();
-    pool.take_in_with(cheap.clone(), Claim::new(&cheap, &payer, 1, &parameters), Nonce(0), NOW).unwrap();
-    pool.committed_with(Height(1), &[costly], |_| Some(whole_block));
+    pool.insert(costly.clone(), Some(whole_block), Nonce(0), NOW).unwrap();
+    pool.insert(cheap.clone(), Some(Claim::new(&cheap, &payer, 1, &parameters)), Nonce(0), NOW).unwrap();
+    pool.committed(Height(1), &[costly], |_| Some(whole_block));
     assert!(pool.is_empty() && !pool.fair.had_room);
 }
 
@@ -108,7 +108,7 @@ proptest! {
         let (mut pool, mut best) = (Mempool::new(Limits::default()), BTreeMap::new());
         for (nonce, fee, input) in offers {
             let (new, is_best) = (offer(nonce, fee, input), best.get(&nonce).is_none_or(|(old, _)| fee > *old));
-            prop_assert_eq!(pool.insert(new.clone(), Nonce(0), NOW).is_ok(), is_best);
+            prop_assert_eq!(pool.add(new.clone(), Nonce(0), NOW).is_ok(), is_best);
             if is_best {
                 best.insert(nonce, (fee, new));
             }

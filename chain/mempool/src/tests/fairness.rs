@@ -56,7 +56,7 @@ fn chance(may: bool) -> Chance {
 }
 
 fn put(pool: &mut Mempool, from: u32, nonce: u64, bytes: usize) -> Result<Vec<Transaction>, Refused> {
-    pool.take_in(sized(from, nonce, bytes), Nonce(0), NOW)
+    pool.insert(sized(from, nonce, bytes), None, Nonce(0), NOW)
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn who_can_t_be_in_a_block_now_stands_aside_and_is_looked_at_again() {
     assert!(matches!(pool.accounts[&account(count - 1)].place, Some(Place::Line(_))));
     put(&mut pool, 1_000, 0, 0).unwrap();
     assert_eq!(look(&mut pool, Some(1_000)), (Some(account(1_000)), AGAIN_MAX + 2));
-    pool.committed(ANY, &[sized(1_000, 0, 0)]);
+    pool.committed(ANY, &[sized(1_000, 0, 0)], |_| None);
     assert!(matches!(pool.accounts[&account(0)].place, Some(Place::Aside(_))));
 }
 
@@ -278,7 +278,7 @@ struct Model {
 impl Model {
     fn insert(&mut self, from: u32, ahead: u64, bytes: usize) -> Result<Vec<Transaction>, Refused> {
         let next = self.next[from as usize];
-        self.pool.take_in(sized(from, next + ahead, bytes), Nonce(next), self.now)
+        self.pool.insert(sized(from, next + ahead, bytes), None, Nonce(next), self.now)
     }
 
     /// Submits a payment from an honest account, and asserts that it is accepted if it has the account's next
@@ -302,7 +302,7 @@ impl Model {
         let batch = self.pool.batch(ANY, 6, BLOCK_BYTES, nonce, may);
         assert_eq!(found.any, !batch.is_empty());
         assert!(found.oldest.is_none_or(|oldest| batch.contains(&oldest)), "who has waited longest is in it");
-        self.pool.committed(ANY, &batch);
+        self.pool.committed(ANY, &batch, |_| None);
         for (waiting, blocks) in &mut self.honest {
             *blocks = if *waiting > 0 { *blocks + 1 } else { 0 };
         }

@@ -94,8 +94,8 @@ impl Primary {
         let organisation = (kind.organisation > 0).then_some(OrganisationId([kind.organisation; 32]));
         let payer = Account::new(organisation, Roles::ADMIN);
         let claim = Claim::new(&transaction, &payer, kind.work, &Parameters::default());
-        let foreseen = self.pool.check_with(&transaction, claim, next);
-        let verdict = self.pool.take_in_with(transaction, claim, next, NOW);
+        let foreseen = self.pool.check(&transaction, Some(claim), next);
+        let verdict = self.pool.insert(transaction, Some(claim), next, NOW);
         assert_eq!(foreseen.err(), verdict.as_ref().err().copied());
         verdict
     }
@@ -136,7 +136,7 @@ impl Primary {
         if self.in_flight.len() == self.window {
             let oldest = self.in_flight.pop_front().unwrap();
             self.committed.extend(oldest.iter().map(|one| (one.body().account, one.body().nonce.next())));
-            self.pool.committed(Height(1), &oldest);
+            self.pool.committed(Height(1), &oldest, |_| None);
         }
         block
     }

@@ -3,10 +3,8 @@
 use crate::writes::chain::{GIVEN, genesis, give_all, owner};
 use quorate_chain::ledger::fixture::{commit, next_block};
 use quorate_chain::ledger::journal::{MemDisk, Options, PowerLoss};
-use quorate_chain::ledger::tools::{
-    Range, Stage, VerifyOptions, export, import, repair_index, stats, verify,
-};
-use quorate_chain::ledger::{LedgerError, LedgerOptions, MemoryStore, Opened, StateAt};
+use quorate_chain::ledger::tools::{Range, Stage, VerifyOptions, export, import, repair_index, stats};
+use quorate_chain::ledger::{LedgerError, LedgerOptions, MemoryStore, NativeExecutor, Opened, StateAt};
 use quorate_chain::{Height, StateRoot};
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -132,7 +130,8 @@ fn every_tool_reads_them() {
     drop(opened);
 
     // The second commit is not in the store: its changes come from the journal.
-    let verified = verify(data, &genesis, &VerifyOptions::default(), &mut go_on).unwrap();
+    let verifier = VerifyOptions::default().with_executor(Arc::new(NativeExecutor));
+    let verified = verifier.verify(data, &genesis, &mut go_on).unwrap();
     assert_eq!((verified.proven, verified.findings.count()), (2, 0), "{:?}", verified.findings);
     let counted = stats(data, &genesis, &mut go_on).unwrap();
     assert_eq!((counted.height, counted.transactions, counted.damaged), (Height(2), 2, 0));
@@ -158,7 +157,8 @@ fn changes_that_are_damaged_are_found() {
     let mut bytes = std::fs::read(&path).unwrap();
     bytes[400_000] ^= 1;
     std::fs::write(&path, &bytes).unwrap();
-    let verified = verify(data, &genesis, &VerifyOptions::default(), &mut go_on).unwrap();
+    let verifier = VerifyOptions::default().with_executor(Arc::new(NativeExecutor));
+    let verified = verifier.verify(data, &genesis, &mut go_on).unwrap();
     let listed = verified.findings.listed();
     assert!(
         listed.iter().any(|damage| damage.what.contains("some of its state changes are missing")),

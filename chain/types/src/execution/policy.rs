@@ -7,17 +7,8 @@ use super::invalid_transaction::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::TimestampMs;
 use crate::parameters::Parameters;
-use crate::state::{StateError, StateKey, StateReader, StateValue};
+use crate::state::StateReader;
 use crate::transaction::Transaction;
-
-/// A state without entries, in which every setting has its default.
-struct WithoutSettings;
-
-impl StateReader for WithoutSettings {
-    fn get(&self, _: &StateKey) -> Result<Option<StateValue>, StateError> {
-        Ok(None)
-    }
-}
 
 /// Rejects a transaction that proposes chain parameters so extreme that the chain might be unable to change
 /// them back. `current` are the chain's present parameters. Also rejects a contract call that the EVM would
@@ -25,20 +16,12 @@ impl StateReader for WithoutSettings {
 ///
 /// Mempools and honest primaries apply this check. A block that violates it can still be valid.
 ///
-/// It assumes Ethereum's limit on init code. [`check_policy_in`] follows the chain's setting `code_bytes_max`.
+/// The limit on init code follows the setting `code_bytes_max` in `state`. A transaction within that limit is also within it
+/// in every later state.
 ///
 /// # Errors
-/// Names the unsafe parameter. See [`Parameters::check_change`].
-pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(), InvalidTransaction> {
-    check_policy_in(&WithoutSettings, transaction, current)
-}
-
-/// Applies [`check_policy`] with the settings of `state`. A transaction that passes its limit on init code also does so in every
-/// later state.
-///
-/// # Errors
-/// Fails as [`check_policy`] does, or if the state cannot be read.
-pub fn check_policy_in<R: StateReader>(
+/// Names the unsafe parameter. See [`Parameters::check_change`]. Also fails if the state cannot be read.
+pub fn check_policy<R: StateReader>(
     state: &R,
     transaction: &Transaction,
     current: &Parameters,

@@ -10,7 +10,7 @@ use crate::ids::TimestampMs;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::parameters::Parameters;
 use crate::state::{Account, Organisation, Quota};
-use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, Transaction, WITNESSES_MAX};
+use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, WITNESSES_MAX};
 
 /// The base cost of a transaction in protocol version 1, in work units (the measure for quotas). It excludes
 /// signatures, size and instructions.
@@ -24,16 +24,6 @@ const KEY_WORK: u64 = 15;
 pub(super) const APPROVAL_WORK: u64 = 60;
 
 const THOUSANDTHS: u64 = 1_000;
-
-/// Returns a transaction's cost in work units under protocol version 1. For any version, use
-/// [`super::Rules::work`].
-#[must_use]
-pub fn work(transaction: &Transaction) -> u64 {
-    let steps: u64 =
-        transaction.body().instructions.iter().map(|step| instruction_work(&step.instruction)).sum();
-    let kib = transaction.bytes().len() as u64 / 1024;
-    TRANSACTION_WORK + WITNESS_WORK * transaction.signers().count() as u64 + kib + steps
-}
 
 /// Returns an instruction's cost in work units under protocol version 1.
 #[must_use]

@@ -251,15 +251,9 @@ impl Version {
         }
     }
 
-    /// Returns this state version as the one that the store holds, with the Merkle tree leaves that it
-    /// changed released from memory. The store must already hold its changes.
-    #[must_use]
-    pub fn evicted(&self) -> Self {
-        Self::stored(self.without_leaves_of(self))
-    }
-
-    /// Converts this version as [`Self::evicted`] does, but keeps its list of changes. Tree nodes are copied
-    /// only if another version shares them.
+    /// Converts this state version into the one that the store holds, with the Merkle tree leaves that it
+    /// changed released from memory. The store must already hold its changes. The list of changes is
+    /// kept, and tree nodes are copied only if another version shares them.
     #[must_use]
     pub fn into_evicted(self) -> Self {
         let Inner { changed, mut tree, .. } = Arc::unwrap_or_clone(self.0);

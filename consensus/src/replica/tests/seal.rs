@@ -6,9 +6,20 @@ use crate::message::{EpochContext, Message};
 use crate::seal::{LastWord, NO_SEAT, SEAL_BLOCKS_MAX, SEAL_KEYS_MAX, Seal, SealError, Survivors};
 use crate::{CommittedTip, DurableState, SealedBlock};
 use quorate_types::codec::{List, encode};
+use quorate_types::crypto::{Domain, strict};
 use quorate_types::validator::SeatChange;
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::{ChainId, CommitCertificate, Epoch, Height, PreparedCertificate};
+
+fn last_word(
+    context: &EpochContext,
+    tip: Option<&CommitCertificate>,
+    record: &DurableState,
+    key: u16,
+) -> Result<LastWord, SealError> {
+    let key = consensus_key(key);
+    LastWord::sign(context, tip, record, key.public(), |claims| key.sign(Domain::ViewChange, CHAIN, claims))
+}
 
 fn seal_in(
     context: &EpochContext,
@@ -18,7 +29,7 @@ fn seal_in(
     blocks: &[SealedBlock],
 ) -> Seal {
     let record = DurableState { highest_prepared, ..DurableState::default() };
-    let word = LastWord::sign(context, tip.as_ref(), &record, &consensus_key(key)).unwrap();
+    let word = last_word(context, tip.as_ref(), &record, key).unwrap();
     Seal { chain: CHAIN, words: List::new(vec![word]).unwrap(), blocks: List::new(blocks.to_vec()).unwrap() }
 }
 
@@ -42,7 +53,7 @@ fn tip(view: u64, block: &SealedBlock) -> CommittedTip {
 
 fn of(tip: &CommittedTip, seals: &[Seal]) -> Survivors {
     let mut survivors = Survivors::new(context(4), tip);
-    seals.iter().for_each(|seal| survivors.add(seal).unwrap());
+    seals.iter().for_each(|seal| survivors.add(seal, strict).unwrap());
     survivors
 }
 
@@ -74,7 +85,7 @@ fn r49_seals_must_meet_every_quorum_and_a_key_counts_once() {
         for key in 0..needed {
             assert!(!survivors.counts(None, 0)[0].is_enough(), "{key} of {n}");
             for key in [key, key, 99] {
-                survivors.add(&seal_in(&context(n), key, None, None, &[])).unwrap();
+                survivors.add(&seal_in(&context(n), key, None, None, &[]), strict).unwrap();
             }
         }
         assert!(survivors.counts(None, 0)[0].is_enough() && !survivors.counts(None, 1)[0].is_enough());
@@ -89,7 +100,7 @@ fn r49_the_next_set_is_counted_by_its_keys() {
     let mut survivors = of(&genesis_tip(), &[seal(0, None, None, &[]), seal(1, None, None, &[])]);
     let enough = |of: &Survivors| of.counts(Some(&next), 0).iter().map(|c| c.is_enough()).collect::<Vec<_>>();
     assert_eq!(enough(&survivors), [true, false]);
-    survivors.add(&seal(9, None, None, &[])).unwrap();
+    survivors.add(&seal(9, None, None, &[]), strict).unwrap();
     assert_eq!(enough(&survivors), [true, true]);
 }
 
@@ -98,10 +109,10 @@ fn r49_a_seal_of_an_earlier_epoch_counts_and_claims_nothing() {
     let chain = blocks(2);
     let later = seal_in(&next_context(&chain[0]), 1, Some(c(0, &chain[0])), Some(p(0, &chain[0])), &[]);
     let ahead = SealError::Ahead { found: Epoch(1), ledger: EPOCH };
-    assert_eq!(of(&genesis_tip(), &[]).add(&later), Err(ahead));
+    assert_eq!(of(&genesis_tip(), &[]).add(&later, strict), Err(ahead));
     let mut survivors = Survivors::new(next_context(&chain[0]), &tip(0, &chain[0]));
-    survivors.add(&later).unwrap();
-    survivors.add(&seal(0, None, Some(p(5, &chain[1])), &chain)).unwrap();
+    survivors.add(&later, strict).unwrap();
+    survivors.add(&seal(0, None, Some(p(5, &chain[1])), &chain), strict).unwrap();
     assert!(survivors.ending().unwrap().blocks.is_empty() && survivors.counts(None, 0)[0].is_enough());
 }
 
@@ -121,7 +132,7 @@ fn r49_too_few_seals_save_what_they_voted_for() {
 
 #[test]
 fn r47_r49_a_record_that_could_hide_a_vote_seals_nothing() {
-    let sign = |record| LastWord::sign(&context(4), None, &record, &consensus_key(0));
+    let sign = |record| last_word(&context(4), None, &record, 0);
     assert_eq!(sign(DurableState { lost: true, ..DurableState::default() }), Err(SealError::Lost));
     let ahead = SealError::Ahead { found: Epoch(1), ledger: EPOCH };
     assert_eq!(sign(DurableState::default().next_epoch(Epoch(1))), Err(ahead));
@@ -131,7 +142,7 @@ fn r47_r49_a_record_that_could_hide_a_vote_seals_nothing() {
 fn r49_a_seal_that_was_changed_is_refused() {
     let block = first(0, 1);
     let good = seal(0, Some(c(0, &block)), Some(p(0, &block)), &[]);
-    let add = |seal: &Seal| of(&genesis_tip(), &[]).add(seal);
+    let add = |seal: &Seal| of(&genesis_tip(), &[]).add(seal, strict);
     let with = |change: &dyn Fn(&mut LastWord)| {
         let mut word = good.words[0].clone();
         change(&mut word);

@@ -12,7 +12,7 @@ use quorate_history::{Follower, History, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
 use quorate_rpc::audit::{AuditThread, Event};
-use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer};
+use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer, ServerConfig, Sources};
 use quorate_vault::RunningVault;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -76,7 +76,7 @@ fn add_ethereum_metrics(view: &mut NodeView) -> EthereumMetrics {
 
 /// Starts following the keys of the single sign-on provider, if there is one, and makes `/metrics` report on that.
 fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut stopped: watch::Receiver<()>) {
-    let Some(sso) = config.sso.clone() else { return };
+    let Some(sso) = config.rpc.sso.clone() else { return };
     let (shown, others) = (sso.clone(), view.metrics.clone());
     view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.metrics()));
     clients.spawn(async move {
@@ -85,17 +85,6 @@ fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut sto
             _ = stopped.changed() => {}
         }
     });
-}
-
-/// Adds single sign-on and the revocation lists of client certificates to a server, if they are configured.
-fn secured(mut server: RpcServer, config: &NodeConfig) -> Result<RpcServer, EngineError> {
-    if let Some(sso) = &config.sso {
-        server = server.with_sso(sso.clone());
-    }
-    if let Some(path) = &config.client_crl {
-        server = server.with_client_crl(path)?;
-    }
-    Ok(server)
 }
 
 /// Starts the servers on the runtime `clients`.
@@ -121,45 +110,51 @@ pub(crate) async fn start(
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
             .imported(old.is_import())
     });
-    let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
-    let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool.clone());
     let index = start_index(config, view.reader.clone())?;
     let genesis_time = config.genesis.timestamp_ms();
     let tracer = Tracer::start(view.reader.clone(), Some(index.history()), genesis_time, &metrics);
     let tracer = tracer.map_err(EngineError::system("cannot start the threads for traces"))?;
-    let mut server = server.with_history(index.history()).with_traces(tracer.clone());
-    if let Some(vault) = vault_access {
-        server = server.with_vault(vault);
-    }
+    let body_bytes = usize::try_from(config.memory.request_bodies_bytes).unwrap_or(usize::MAX);
+    let limited = |server| ServerConfig { body_memory_bytes: Some(body_bytes), ..server };
+    let sources = Sources {
+        before: before.map(Arc::new),
+        recoveries: Some(recoveries),
+        diagnosis: Some(diagnosis),
+        mempool: Some(Box::new(mempool.clone())),
+        history: Some(index.history()),
+        traces: Some(Box::new(tracer.clone())),
+        vault: vault_access.map(|vault| Box::new(vault) as _),
+    };
+    let server = clients.spawn(RpcServer::bind(limited(config.rpc.clone()), view.clone(), sources));
+    let server = server.await.map_err(ended)??;
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
     let tokens = server.tokens();
     clients.spawn(token_reload::start(config, tokens.clone(), stopped.clone()));
     let uses = clients.spawn(token_reload::record_uses(config.home.clone(), tokens.clone(), stopped.clone()));
-    let mut servers = vec![secured(server, config)?];
+    let mut servers = vec![server];
     if let Some(settings) = config.ethereum.clone() {
-        let api =
-            EthereumApi::start(view.clone(), mempool, Some(index.history()), genesis_time, tracer, metrics);
+        let (history, gas) = (Some(index.history()), config.ethereum_call_gas);
+        let api = EthereumApi::start(view.clone(), mempool, history, genesis_time, gas, tracer, metrics);
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
-        let api = Arc::new(api.with_call_gas(config.ethereum_call_gas));
-        let server = RpcServer::bind_service(settings, view.clone(), api, tokens);
+        let server = RpcServer::bind_service(limited(settings), view.clone(), Arc::new(api), tokens);
         let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");
-        servers.push(secured(server, config)?);
+        servers.push(server);
     }
     if let Some(listen) = config.probe_listen {
-        let server = clients.spawn(RpcServer::bind_probes(listen, view.clone())).await.map_err(ended)??;
+        let server = RpcServer::bind_probes(limited(ServerConfig::new(listen)), view.clone());
+        let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(probes = %server.local_addr(), "listening for health probes");
         servers.push(server);
     }
     if let Some(admin) = config.admin()? {
-        let server = clients.spawn(RpcServer::bind_admin(admin, view)).await.map_err(ended)??;
+        let server = clients.spawn(RpcServer::bind_admin(limited(admin), view)).await.map_err(ended)??;
         tracing::info!(admin = %server.local_addr(), "listening for admin API requests");
-        servers.push(secured(server, config)?);
+        servers.push(server);
     }
-    let body_bytes = usize::try_from(config.memory.request_bodies_bytes).unwrap_or(usize::MAX);
     let run = |server: RpcServer| {
-        let server = server.with_body_memory(body_bytes).with_monitor(&monitor);
+        let server = server.with_monitor(&monitor);
         let mut stopped = stopped.clone();
         let stop = async move { while stopped.changed().await.is_ok() {} };
         clients.spawn(fatal.task("rpc", server.run(stop)))

@@ -33,7 +33,7 @@ impl Wires {
         let (network_secret, chain, listen) = (*key.seed(), chain.to_string(), address(seat));
         let config = quorate_p2p::Config { network_secret, chain, listen, peers };
         let memory = self.0.clone();
-        quorate_p2p::start_on_each(config, move || memory.transport(listen)).await.unwrap()
+        quorate_p2p::start_on(config, move || memory.transport(listen)).await.unwrap()
     }
 
     /// Sets the behaviour of the links between one validator and the `others`.

@@ -109,7 +109,7 @@ impl Machine {
     pub(super) fn health(&self) -> Option<Health> {
         let started = &self.running.as_ref()?.started;
         let diagnosis = started.node.diagnosis.borrow().clone();
-        Some(started.view.health(&diagnosis))
+        Some(started.view.health(&diagnosis, false))
     }
 
     /// Stops the node gracefully, as an operator does, and waits until all its threads have ended.
@@ -186,7 +186,7 @@ impl Disks {
         let ledger = config.ledger.clone().with_executor(Arc::new(quorate_evm::EvmExecutor::default()));
         let opened = ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
         let keys = HotKeys::all(&config.home).unwrap().remove(0);
-        let mut votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
+        let mut votes = VoteJournal::open_on(journals, Path::new("votes"), keys.files().owner())?;
         if makes(Mistake::VotesNotDurable) {
             #[cfg(not(debug_assertions))]
             panic!("this bug needs debug assertions, so use --profile optimised");

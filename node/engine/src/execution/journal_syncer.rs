@@ -82,8 +82,8 @@ mod tests {
     use super::*;
     use crate::test_support::{genesis, transaction};
     use quorate_journal::{MemDisk, PowerLoss};
-    use quorate_ledger::fixture::next_block;
-    use quorate_ledger::{Ledger, MemoryStore};
+    use quorate_ledger::MemoryStore;
+    use quorate_ledger::fixture::{next_block, without_threads};
     use std::path::Path;
     use std::sync::Arc;
 
@@ -92,13 +92,9 @@ mod tests {
         for is_failing in [false, true] {
             let (disk, store) = (MemDisk::new(1), MemoryStore::default());
             let open = || {
-                Ledger::open_with(
-                    Arc::new(disk.clone()),
-                    Path::new("/j"),
-                    Box::new(store.clone()),
-                    &genesis(),
-                )
-                .unwrap()
+                without_threads()
+                    .open_with(Arc::new(disk.clone()), Path::new("/j"), Box::new(store.clone()), &genesis())
+                    .unwrap()
             };
             let ((core, mut told), mut ledger) = (mpsc::unbounded_channel(), open().ledger);
             let (requests, queue) = sync_channel(SYNCS_WAITING_MAX);

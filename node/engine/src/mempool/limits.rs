@@ -6,7 +6,7 @@ use quorate_config::MemoryBudget;
 use quorate_ledger::BlockState;
 use quorate_mempool::Limits;
 use quorate_types::contracts::ContractRejection;
-use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_operations, check_policy_in};
+use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_operations, check_policy};
 use quorate_types::state::StateReader;
 use quorate_types::{Nonce, TimestampMs, Transaction};
 
@@ -57,7 +57,7 @@ pub(crate) fn check_contents(
     tip: &BlockState,
     rules: &Rules,
 ) -> Result<(), InvalidTransaction> {
-    check_policy_in(tip, transaction, tip.chain_parameters())?;
+    check_policy(tip, transaction, tip.chain_parameters())?;
     // From protocol version 3, even a transaction without a contract call can be too large for any block (C31).
     let (work, max) = (rules.work(transaction), tip.chain_parameters().block_work_max);
     if work > max {

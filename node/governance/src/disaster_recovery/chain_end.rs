@@ -10,6 +10,7 @@ use quorate_ledger::tools::{self, End, LastBlock, PastBlock, Progress};
 use quorate_ledger::{LedgerError, Tip};
 use quorate_platform::ErrorContext;
 use quorate_types::codec::{DecodeError, List, Text};
+use quorate_types::crypto::strict;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::StateReader;
 use quorate_types::{Height, TimestampMs, ValidatorSet};
@@ -64,7 +65,9 @@ impl ChainEnd {
         let (tip, liars) = (old.opened.ledger.tip().clone(), usize::from(terms.liars));
         let mut survivors = Survivors::new(old.context()?, &epoch::committed(&tip));
         for (path, seal) in &remains.seals {
-            survivors.add(seal).map_err(|error| GovernanceError::in_file(path, explain(&error, &tip)))?;
+            survivors
+                .add(seal, strict)
+                .map_err(|error| GovernanceError::in_file(path, explain(&error, &tip)))?;
         }
         let own = survivors.counts(None, liars).remove(0);
         terms.admit(&own, &tip.validators, "")?;

@@ -63,12 +63,12 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
             continue;
         }
         hot.check_record()?;
-        let journal = VoteJournal::of_files(&hot, context.chain, false).map_err(in_use)?;
+        let journal = VoteJournal::of(&hot, context.chain, false).map_err(in_use)?;
         let state = journal.state();
         let bodies = bodies(old, state.highest_prepared.as_ref().map(|prepared| prepared.vote.block))?;
         let key = MemberKey::open(hot.consensus(), &SecretSource::default())?;
         let mut failure = None;
-        let word = LastWord::sign_by(&context, tip, &state, key.public(), |claims| {
+        let word = LastWord::sign(&context, tip, &state, key.public(), |claims| {
             key.sign(Domain::ViewChange, context.chain, claims).unwrap_or_else(|error| {
                 failure = Some(error);
                 Signature([0; 64])

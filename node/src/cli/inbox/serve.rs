@@ -83,7 +83,8 @@ impl ServeArgs {
         config.connections_max = CONNECTIONS_MAX;
         config.head_timeout = HEAD_TIMEOUT;
         let files = self.tls_cert.clone().zip(self.tls_key.clone());
-        config.tls = files.map(|(certificate, key)| TlsFiles { certificate, key, client_ca: None });
+        config.tls =
+            files.map(|(certificate, key)| TlsFiles { certificate, key, client_ca: None, client_crl: None });
         if config.tls.is_none() && !self.listen.ip().is_loopback() && !self.allow_plain_http {
             return reject(
                 "without TLS, the network could read the token and change the page that approvers sign with. Pass --tls-cert \

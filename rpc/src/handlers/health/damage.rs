@@ -70,15 +70,15 @@ mod tests {
         let validators = vec![Presence { present: true, ..Presence::default() }; 4];
         let status = watch::channel(NodeStatus { validators, ..NodeStatus::default() }).1;
         let view = NodeView { status, ..chain.api.view.clone() };
-        assert_eq!(view.health(&Diagnosis::default()).status, HealthStatus::Ok);
-        let health = view.health_with_index(&Diagnosis::default(), true);
+        assert_eq!(view.health(&Diagnosis::default(), false).status, HealthStatus::Ok);
+        let health = view.health(&Diagnosis::default(), true);
         assert_eq!(health.status, HealthStatus::Degraded);
         assert!(health.reason.unwrap().contains("index of lists and history is damaged"));
 
         let segment = chain.directory.path().join("journal/chain/0000000001.journal");
         std::fs::File::options().write(true).open(segment).unwrap().write_all_at(b"damage", 600).unwrap();
         let unread = (0..1_000).find_map(|_| chain.ledger.scrub().err()).unwrap();
-        let health = view.health(&Diagnosis::default());
+        let health = view.health(&Diagnosis::default(), false);
         assert_eq!(health.status, HealthStatus::Degraded);
         assert!(health.reason.unwrap().contains("journal is damaged in 1 file"));
         assert!(

@@ -2,9 +2,9 @@
 
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
-use quorate_ledger::{GenesisState, Ledger, Reader};
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
 use quorate_rpc::{
-    MoreMetrics, NodeStatus, NodeView, Presence, Question, Server, ServerConfig, Sso, Submission,
+    MoreMetrics, NodeStatus, NodeView, Presence, Question, Server, ServerConfig, Sources, Sso, Submission,
 };
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
@@ -195,27 +195,14 @@ impl Node {
     /// Starts a node whose public API, or else whose admin API, has single sign-on.
     pub(crate) fn with_sso(is_admin: bool, sso: &Sso, change: impl FnOnce(&mut ServerConfig)) -> Self {
         let kind = if is_admin { Kind::Operator } else { Kind::Clients };
-        Self::serving_with(kind, change, |server| server.with_sso(sso.clone()), |_| {})
-    }
-
-    /// Starts a node whose server `equip` changes before it runs.
-    pub(crate) fn with_server(
-        change: impl FnOnce(&mut ServerConfig),
-        equip: impl FnOnce(Server) -> Server,
-    ) -> Self {
-        Self::serving_with(Kind::Clients, change, equip, |_| {})
+        let change = |config: &mut ServerConfig| {
+            config.sso = Some(sso.clone());
+            change(config);
+        };
+        Self::serving(kind, change, |_| {})
     }
 
     fn serving(kind: Kind, change: impl FnOnce(&mut ServerConfig), past: impl FnOnce(&mut Worker)) -> Self {
-        Self::serving_with(kind, change, |server| server, past)
-    }
-
-    fn serving_with(
-        kind: Kind,
-        change: impl FnOnce(&mut ServerConfig),
-        equip: impl FnOnce(Server) -> Server,
-        past: impl FnOnce(&mut Worker),
-    ) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let mut genesis = genesis();
         if matches!(kind, Kind::Indexed { .. }) {
@@ -228,7 +215,7 @@ impl Node {
                 genesis.entries,
             );
         }
-        let opened = Ledger::open(folder.path(), &genesis).unwrap();
+        let opened = LedgerOptions::default().open(folder.path(), &genesis).unwrap();
         let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
         change(&mut config);
         let (submit, submissions) = mpsc::channel(QUEUE_MAX);
@@ -249,21 +236,22 @@ impl Node {
             metrics: MoreMetrics::default(),
             build: "abcdef0",
         };
+        let (mut sources, mut index) = (Sources::default(), None);
+        if let Kind::Indexed { history } = kind {
+            let mut options = Options::new(folder.path().join("history"), move || Ok(genesis.clone()));
+            options.history = history;
+            let follower = index.insert(Follower::start(opened.reader.clone(), options).unwrap());
+            sources.history = Some(follower.history());
+        }
         let runtime = Runtime::new().unwrap();
         let server = runtime.block_on(async {
             if kind == Kind::Operator {
                 Server::bind_admin(config, view).await
             } else {
-                Server::bind(config, view).await
+                Server::bind(config, view, sources).await
             }
         });
-        let (mut server, mut index) = (equip(server.unwrap()), None);
-        if let Kind::Indexed { history } = kind {
-            let mut options = Options::new(folder.path().join("history"), move || Ok(genesis.clone()));
-            options.history = history;
-            let follower = index.insert(Follower::start(opened.reader.clone(), options).unwrap());
-            server = server.with_history(follower.history());
-        }
+        let server = server.unwrap();
         let address = server.local_addr();
         let (stop, stopped) = oneshot::channel();
         let server = runtime.spawn(server.run(async move {

@@ -69,15 +69,17 @@ impl Files {
     }
 
     fn tls(&self) -> TlsFiles {
-        let client_ca = Some(self.path("clients.pem"));
-        TlsFiles { certificate: self.path("certificate.pem"), key: self.path("key.pem"), client_ca }
+        let (client_ca, client_crl) = (Some(self.path("clients.pem")), Some(self.path("crl.pem")));
+        TlsFiles {
+            certificate: self.path("certificate.pem"),
+            key: self.path("key.pem"),
+            client_ca,
+            client_crl,
+        }
     }
 
     fn serve(&self) -> Node {
-        Node::with_server(
-            |config| config.tls = Some(self.tls()),
-            |server| server.with_client_crl(&self.path("crl.pem")).unwrap(),
-        )
+        Node::with(|config| config.tls = Some(self.tls()))
     }
 
     /// Issues a certificate, and returns a client that presents it and resumes its sessions.
@@ -214,14 +216,14 @@ fn an_authority_without_a_current_list_has_no_clients() {
 #[test]
 fn a_list_that_cannot_be_used_is_reported() {
     let files = Files::new();
-    let (good, path) = (list(&files.bank, &[2], 4000), files.path("crl.pem"));
-    assert_eq!(files.tls().check(Some(&path)).unwrap(), None);
+    let good = list(&files.bank, &[2], 4000);
+    assert_eq!(files.tls().check().unwrap(), None);
     files.replace("crl.pem", &[list(&files.bank, &[], 2001)]);
-    assert!(files.tls().check(Some(&path)).unwrap().unwrap().contains("has expired"));
+    assert!(files.tls().check().unwrap().unwrap().contains("has expired"));
     files.replace("crl.pem", &[list(&files.bank, &[], 4000)]);
-    assert!(files.tls().check(Some(&path)).unwrap().unwrap().contains("no revocation list of CN=partner"));
+    assert!(files.tls().check().unwrap().unwrap().contains("no revocation list of CN=partner"));
     let without_authority = TlsFiles { client_ca: None, ..files.tls() };
-    assert!(without_authority.check(Some(&path)).unwrap_err().to_string().contains("Set tls_client_ca"));
+    assert!(without_authority.check().unwrap_err().to_string().contains("Set tls_client_ca"));
     for (text, expected) in [
         (String::new(), "contains no revocation list"),
         (good[..good.len() / 2].to_owned(), "no matching END line"),
@@ -230,8 +232,8 @@ fn a_list_that_cannot_be_used_is_reported() {
         (good.repeat(2), "two revocation lists of CN=bank"),
     ] {
         files.replace("crl.pem", &[text]);
-        let error = files.tls().check(Some(&path)).unwrap_err().to_string();
+        let error = files.tls().check().unwrap_err().to_string();
         assert!(error.contains("crl.pem") && error.contains(expected), "{error}");
     }
-    assert!(files.tls().check(Some(&files.path("missing.pem"))).is_err());
+    assert!(TlsFiles { client_crl: Some(files.path("missing.pem")), ..files.tls() }.check().is_err());
 }

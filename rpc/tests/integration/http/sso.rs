@@ -273,7 +273,7 @@ fn only_so_many_logins_wait_for_the_provider() {
 #[test]
 fn the_login_does_not_wait_for_a_strangers_body() {
     let bank = Bank::start(true);
-    let node = Node::with_server(|_| {}, |server| server.with_sso(bank.sso.clone()).with_body_memory(0));
+    let node = Node::with_sso(false, &bank.sso, |config| config.body_memory_bytes = Some(0));
     let mut stream = TcpStream::connect(node.address).unwrap();
     stream.set_read_timeout(Some(PATIENCE)).unwrap();
     stream

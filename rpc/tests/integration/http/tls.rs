@@ -46,6 +46,7 @@ fn certificates_of_both_sides_are_checked_and_replaced_while_the_node_runs() {
             certificate: folder.path().join("certificate.pem"),
             key: folder.path().join("key.pem"),
             client_ca: Some(folder.path().join("clients.pem")),
+            client_crl: None,
         });
     });
     let own = || Some(sign(&clients, "teller"));

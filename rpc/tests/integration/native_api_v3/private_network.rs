@@ -8,7 +8,7 @@ use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader, Upkeep, UpkeepOptions, journal};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
 use quorate_rpc_client::Client;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::contracts::ContractSettings;
@@ -164,11 +164,10 @@ impl Network {
             metrics: MoreMetrics::default(),
         };
         let runtime = Runtime::new().unwrap();
-        let server = runtime.block_on(Server::bind(ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into()), view));
-        let mut server = server.unwrap().with_history(index.history());
-        if let Some(vault) = vault {
-            server = server.with_vault(vault);
-        }
+        let vault = vault.map(|vault| Box::new(vault) as _);
+        let sources = Sources { history: Some(index.history()), vault, ..Sources::default() };
+        let config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
+        let server = runtime.block_on(Server::bind(config, view, sources)).unwrap();
         self.url = format!("http://{}", server.local_addr());
         self.client = Client::new(&self.url).unwrap();
         runtime.spawn(server.run(std::future::pending()));

@@ -4,7 +4,7 @@
 
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::fixture::{block_by, commit, next_block};
-use quorate_ledger::{Ledger, Reader};
+use quorate_ledger::{Ledger, LedgerOptions, Reader};
 use quorate_rpc_types::block::{Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
 use quorate_rpc_types::proven::{check_block, check_state};
 use quorate_rpc_types::state::{
@@ -25,7 +25,6 @@ use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Digest, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
 };
-use quorate_verifier::verify;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -115,7 +114,7 @@ impl Chain {
         let (cards, time) = ((0..4).map(card).collect(), TimestampMs(1_700_000_000_000));
         let genesis = Genesis::merge(cards, vec![rich], Parameters::default(), "lies", time).unwrap();
         let folder = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(folder.path(), &genesis.to_state()).unwrap();
+        let opened = LedgerOptions::default().open(folder.path(), &genesis.to_state()).unwrap();
         let (mut ledger, reader, chain) = (opened.ledger, opened.reader, genesis.chain_id());
         let mut told = 0;
         for height in 1..=TIP {
@@ -445,8 +444,7 @@ fn whatever_is_called_proven_is_true() {
         };
         let mut saved = SavedProof::new(&told.method, told.params.clone(), answer);
         saved.add_ends(chain.ends.clone());
-        let said: Value =
-            serde_json::from_str(&verify(json!(saved).to_string().as_bytes(), genesis.as_bytes())).unwrap();
+        let said: Value = crate::judge(json!(saved).to_string().as_bytes(), genesis.as_bytes());
         if said["valid"] == true {
             check(told, "the verifier", Height(said["height"].as_u64().unwrap()), said["value"].clone());
         }

@@ -1,8 +1,9 @@
 //! Tests of the saved proofs of a small chain. They check the proven values, and that any change is detected.
 
+use crate::judge;
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::fixture::{block_by, commit, next_block};
-use quorate_ledger::{Ledger, Reader};
+use quorate_ledger::{Ledger, LedgerOptions, Reader};
 use quorate_rpc_types::block::{BlockAnswer, BlockCall, HeaderAt, Tx};
 use quorate_rpc_types::state::{Account, StateAnswer, StateCall};
 use quorate_rpc_types::{At, RpcError, SavedProof};
@@ -19,7 +20,7 @@ use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
 };
-use quorate_verifier::{verify, verify_trusting};
+use quorate_verifier::verify;
 use serde_json::{Value, json};
 use std::path::Path;
 use tempfile::TempDir;
@@ -80,7 +81,7 @@ impl Chain {
 
     fn of(genesis: Genesis) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(folder.path(), &genesis.to_state()).unwrap();
+        let opened = LedgerOptions::default().open(folder.path(), &genesis.to_state()).unwrap();
         let (mut ledger, reader) = (opened.ledger, opened.reader);
         let pay = Instruction::Transfer {
             to: bob(),
@@ -156,10 +157,6 @@ impl Chain {
 
 fn text(saved: &SavedProof) -> String {
     serde_json::to_string_pretty(saved).unwrap() + "\n"
-}
-
-fn judge(saved: &[u8], genesis: &[u8]) -> Value {
-    serde_json::from_str(&verify(saved, genesis)).unwrap()
 }
 
 #[test]
@@ -288,7 +285,7 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
     let (genesis, new, old) =
         (chain.genesis.to_json().unwrap(), chain.state(Account::new(bob())), chain.tx());
     let judge = |saved: &str, pin: &str, known: &str| -> Value {
-        serde_json::from_str(&verify_trusting(saved.as_bytes(), genesis.as_bytes(), pin, known)).unwrap()
+        serde_json::from_str(&verify(saved.as_bytes(), genesis.as_bytes(), pin, known, "", "")).unwrap()
     };
     let first = judge(&new, "", "");
     let (pin, known) = (first["trusted"].as_str().unwrap(), first["known"].as_str().unwrap());

@@ -13,7 +13,7 @@ mod requests;
 
 use quorate_history::{Follower, History, Options};
 use quorate_ledger::{LedgerOptions, Reader};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -93,7 +93,8 @@ fn measure(arguments: &Arguments, reader: Reader, history: History) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
     config.requests_per_second = u32::MAX;
-    let server = runtime.block_on(Server::bind(config, view)).unwrap().with_history(history);
+    let sources = Sources { history: Some(history), ..Sources::default() };
+    let server = runtime.block_on(Server::bind(config, view, sources)).unwrap();
     let client = requests::Client::new(server.local_addr(), arguments);
     runtime.spawn(server.run(std::future::pending()));
     client.stream_statements();

@@ -33,7 +33,7 @@ impl World {
             let record =
                 one.journal().filter(|journal| journal.key == *key).map(|journal| journal.recall(None));
             let sign = |claims: &_| sign_claims(self.settings.verify, *key, claims);
-            LastWord::sign_by(context, certificate, &record.unwrap_or_default(), public_key(*key), sign).ok()
+            LastWord::sign(context, certificate, &record.unwrap_or_default(), public_key(*key), sign).ok()
         });
         Some(Seal {
             chain: CHAIN,
@@ -58,7 +58,7 @@ impl World {
         let unusable = |error: SealError| Violation(format!("S3: honest seals make no successor: {error}"));
         let mut survivors = Survivors::new(context.clone(), &tip);
         for seal in nodes.iter().filter_map(|node| self.seal(*node)) {
-            survivors.add_by(&seal, check(self.settings.verify)).map_err(unusable)?;
+            survivors.add(&seal, check(self.settings.verify)).map_err(unusable)?;
         }
         let are_enough =
             |next: Option<ValidatorSet>| survivors.counts(next.as_ref(), 0).iter().all(Count::is_enough);

@@ -58,7 +58,7 @@ fn certified_with(world: &World, seats: &[u16]) -> BlockHash {
 fn survivors(world: &World, disks: &[Disk], seats: &[u16], ledger: &CommittedTip) -> Survivors {
     let mut survivors = Survivors::new(world.context.clone(), ledger);
     for seat in seats {
-        survivors.add_by(&world.seal(*seat, &disks[usize::from(*seat)]), |_, _, _| true).unwrap();
+        survivors.add(&world.seal(*seat, &disks[usize::from(*seat)]), |_, _, _| true).unwrap();
     }
     assert_eq!(survivors.counts(None, 0)[0].is_enough(), seats.len() >= 2);
     survivors

@@ -234,7 +234,7 @@ impl World {
     /// left unsigned, because the tests build millions.
     pub(crate) fn seal(&self, seat: u16, disk: &Disk) -> Seal {
         let key = self.context.set.get(ValidatorIndex(seat)).unwrap().consensus;
-        let word = LastWord::sign_by(&self.context, disk.tip.certificate.as_ref(), &disk.record, key, |_| {
+        let word = LastWord::sign(&self.context, disk.tip.certificate.as_ref(), &disk.record, key, |_| {
             Signature([0; 64])
         });
         Seal {

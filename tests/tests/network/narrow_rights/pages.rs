@@ -3,8 +3,8 @@
 use super::probes::{Class, Request, classify};
 use super::world::{Aim, World};
 use crate::version4_shell::block_on;
-use quorate_ledger::{GenesisState, Ledger};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig};
+use quorate_ledger::{GenesisState, LedgerOptions};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
 use quorate_types::codec::encode;
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::fixture::validator_set;
@@ -61,7 +61,7 @@ fn paths(world: &World) -> BTreeSet<String> {
         Parameters::default(),
         BTreeMap::new(),
     );
-    let opened = Ledger::open(directory.path(), &genesis).unwrap();
+    let opened = LedgerOptions::default().open(directory.path(), &genesis).unwrap();
     let view = NodeView {
         reader: opened.reader.clone(),
         committed: watch::channel(Height::ZERO).1,
@@ -75,7 +75,8 @@ fn paths(world: &World) -> BTreeSet<String> {
         metrics: MoreMetrics::default(),
     };
     let config = ServerConfig::new((Ipv4Addr::LOCALHOST, world.shell.0.spare_port(0)).into());
-    let router = block_on(async { format!("{:?}", Server::bind(config, view).await.unwrap()) });
+    let router =
+        block_on(async { format!("{:?}", Server::bind(config, view, Sources::default()).await.unwrap()) });
     // Each path appears as `RouteId(7): "/livez"`.
     let paths = router.split("): \"").skip(1).filter_map(|rest| rest.split('"').next());
     paths.filter(|path| path.starts_with('/') && !path.contains("axum_fallback")).map(str::to_owned).collect()

@@ -3,9 +3,7 @@
 use super::prelude::*;
 use crate::bytecode::*;
 use quorate_evm::EvmExecutor;
-use quorate_types::execution::{
-    check_policy, check_policy_in, code_entries, execute_block_with, system_entries,
-};
+use quorate_types::execution::{check_policy, code_entries, execute_block_with, system_entries};
 use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::validator::fixture::identity_key;
 
@@ -88,8 +86,7 @@ fn ethereums_limit_holds_until_the_block_after_the_vote() {
 fn the_mempool_and_the_evm_agree_on_the_largest_init_code() {
     let create = |world: &mut World, bytes: usize| {
         let transaction = world.creation(&vec![STOP; bytes]);
-        assert!(check_policy(&transaction, &Parameters::default()).is_err());
-        let checked = check_policy_in(&*world, &transaction, &Parameters::default());
+        let checked = check_policy(&*world, &transaction, &Parameters::default());
         (checked, verdicts(&world.commit(vec![transaction])).concat())
     };
     let mut world = World::version_4();

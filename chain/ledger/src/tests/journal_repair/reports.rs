@@ -18,7 +18,7 @@ fn verify_does_not_call_a_missing_first_segment_pruned() {
     drop(opened);
     (1..=last).for_each(|number| fs::remove_file(segment(data.path(), number)).unwrap());
     let options = tools::VerifyOptions::default();
-    let verified = tools::verify(data.path(), &genesis(), &options, &mut |_, _, _| go_on()).unwrap();
+    let verified = native(&options).verify(data.path(), &genesis(), &mut |_, _, _| go_on()).unwrap();
     let findings = format!("{:?}", verified.findings);
     assert!(findings.contains(".journal does not exist") && !findings.contains("pruned"), "{findings}");
 }

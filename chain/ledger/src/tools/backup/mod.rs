@@ -20,7 +20,7 @@ mod restore;
 
 pub use create::create_backup;
 pub(super) use restore::plant;
-pub use restore::{restore_backup, restore_backup_with_executor};
+pub use restore::restore_backup_with_executor;
 
 use super::error::ToolError;
 use crate::error::LedgerError;

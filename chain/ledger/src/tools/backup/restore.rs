@@ -4,7 +4,7 @@
 use super::{Backup, BackupError, MAGIC, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
-use crate::executor::{BlockExecutor, NativeExecutor};
+use crate::executor::BlockExecutor;
 use crate::options::LedgerOptions;
 use crate::snapshot::{BaseId, Shelf};
 use crate::state_sync::{Ask, ChunkWriter, SnapshotVerifier};
@@ -42,25 +42,11 @@ fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
 
 /// Restores a backup into `data`, which must not contain a ledger. If a trusted checkpoint (an epoch and its
 /// validator set hash) is given, the backup's last block must be of that epoch or a later one, and the
-/// epoch's validator set must match (R57).
+/// epoch's validator set must match (R57). `executor` executes the blocks above the snapshot.
 ///
 /// # Errors
 /// Reports the first check that fails. A ledger that was already in `data` is left unchanged. Anything that
 /// the failed restore has written is unusable.
-pub fn restore_backup(
-    data: &Path,
-    genesis: &GenesisState,
-    source: impl Read,
-    trust: Option<Pin>,
-    progress: &mut dyn Progress,
-) -> Result<Backup, BackupError> {
-    restore_backup_with_executor(data, genesis, source, trust, Arc::new(NativeExecutor), progress)
-}
-
-/// Restores a backup as [`restore_backup`] does, and executes its blocks with the given executor.
-///
-/// # Errors
-/// Returns the same errors as [`restore_backup`].
 pub fn restore_backup_with_executor(
     data: &Path,
     genesis: &GenesisState,

@@ -27,7 +27,7 @@ use super::error::ToolError;
 use super::store_opening::open_store;
 use super::{Progress, Stage, missing_end, pages, store_directory, survey, survey_on, tell};
 use crate::error::StoreError;
-use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
+use crate::executor::{BlockExecutor, WithExecutor};
 use crate::snapshot::Shelf;
 use crate::store::{SledStore, Store, with_run_directory};
 use blocks::Blocks;
@@ -79,40 +79,8 @@ pub struct Verified {
     pub findings: Findings,
 }
 
-/// Verifies the ledger in a node's data directory. It repairs nothing. Only the usual crash recovery of
-/// opening the state store, and the temporary ledger of `execute_in`, write to the disk.
-///
-/// # Errors
-/// Fails if the ledger cannot be read. Damage is reported in the result.
-pub fn verify(
-    data: &Path,
-    genesis: &GenesisState,
-    options: &VerifyOptions,
-    progress: &mut dyn Progress,
-) -> Result<Verified, ToolError> {
-    options.clone().with_executor(Arc::new(NativeExecutor)).verify(data, genesis, progress)
-}
-
-/// Verifies a ledger on any disk and store.
-///
-/// # Errors
-/// Fails like [`verify`].
-pub fn verify_with(
-    disk: Arc<dyn Disk>,
-    directory: &Path,
-    store: Box<dyn Store>,
-    genesis: &GenesisState,
-    options: &VerifyOptions,
-    progress: &mut dyn Progress,
-) -> Result<Verified, ToolError> {
-    options
-        .clone()
-        .with_executor(Arc::new(NativeExecutor))
-        .verify_with(disk, directory, store, genesis, progress)
-}
-
 impl VerifyOptions {
-    /// Sets the executor that executes the blocks again if [`Self::execute_in`] is set, in place of [`NativeExecutor`].
+    /// Sets the executor that executes the blocks again if [`Self::execute_in`] is set.
     #[must_use]
     pub fn with_executor(self, executor: Arc<dyn BlockExecutor>) -> WithExecutor<Self> {
         WithExecutor { options: self, executor }
@@ -120,7 +88,8 @@ impl VerifyOptions {
 }
 
 impl WithExecutor<VerifyOptions> {
-    /// Verifies the ledger in a node's data directory, as [`verify`] does.
+    /// Verifies the ledger in a node's data directory. It repairs nothing. Only the usual crash recovery of
+    /// opening the state store, and the temporary ledger of `execute_in`, write to the disk.
     ///
     /// # Errors
     /// Fails if the ledger cannot be read. Damage is reported in the result.
@@ -150,7 +119,7 @@ impl WithExecutor<VerifyOptions> {
         verified
     }
 
-    /// Verifies a ledger on any disk and store, as [`verify_with`] does.
+    /// Verifies a ledger on any disk and store.
     ///
     /// # Errors
     /// Fails if the ledger cannot be read. Damage is reported in the result.

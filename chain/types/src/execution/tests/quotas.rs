@@ -6,6 +6,10 @@ use ExecutionError as E;
 /// The cost of a transaction with one transfer, in work units.
 const TRANSFER: u64 = 25;
 
+fn work(transaction: &Transaction) -> u64 {
+    Rules::of(1).unwrap().work(transaction)
+}
+
 fn tight() -> Parameters {
     Parameters { account_work_max: 2 * TRANSFER, account_work_per_second: 1_000, ..Parameters::default() }
 }

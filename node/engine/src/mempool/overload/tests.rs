@@ -37,7 +37,7 @@ pub(crate) fn backlog(senders: &[(u8, Range<u32>, u64)]) -> Backlog {
             senders.clone().flat_map(|sender| (0..*count).map(move |nonce| (sender, nonce)))
         {
             let (transaction, claim) = payment(*organisation, sender, nonce);
-            pool.take_in_with(transaction, claim, Nonce::ZERO, TimestampMs(0)).unwrap();
+            pool.insert(transaction, Some(claim), Nonce::ZERO, TimestampMs(0)).unwrap();
         }
     }
     pool.backlog()

@@ -178,7 +178,7 @@ mod tests {
         let mut node = primary(1);
         // The wallet has no account, so its calls are as invalid as with an exhausted quota.
         for call in (0..4).map(|nonce| ethereum(nonce, 6_000_000)) {
-            node.mempool.pool.insert(call.clone(), Nonce::ZERO, pool_time()).unwrap();
+            node.mempool.pool.insert(call.clone(), None, Nonce::ZERO, pool_time()).unwrap();
             node.mempool.count_arrival(call.id(), Nonce::ZERO);
         }
         node.mempool.show();

@@ -108,7 +108,7 @@ impl MempoolService {
             next_nonce(state, transaction.body().account) == Some(transaction.body().nonce)
                 && earliest_block_time(transaction) <= at
                 && check_form(transaction, chain, request.height).is_ok()
-                && check_policy(transaction, parameters).is_ok()
+                && check_policy(state, transaction, parameters).is_ok()
                 && self.is_readable(transaction)
                 && Admission::new(state, parameters, at).on(chain).admit(transaction).is_ok()
         };

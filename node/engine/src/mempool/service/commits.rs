@@ -26,8 +26,7 @@ impl MempoolService {
         self.tip = state;
         let (block, height) = (&committed.block, self.height());
         self.committed_transactions += block.transactions.len() as u64;
-        self.pool
-            .committed_with(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
+        self.pool.committed(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
         self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
         self.pace.committed(block, written);
         self.count_commit(block);

@@ -253,7 +253,7 @@ impl MempoolService {
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
             self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
-        let displaced = self.pool.take_in_with(transaction, claim, next, pool_time())?;
+        let displaced = self.pool.insert(transaction, Some(claim), next, pool_time())?;
         if is_replacement {
             self.withdraw_probes_of(account);
             self.links.metrics.pool_replaced.inc();
@@ -282,7 +282,7 @@ impl MempoolService {
         let is_void = |transaction: &&Transaction| {
             let verdict = self.admission().check(transaction);
             matches!(verdict, Err(InvalidTransaction::Undecided(_)))
-                || check_policy(transaction, self.tip.chain_parameters()).is_err()
+                || check_policy(&self.tip, transaction, self.tip.chain_parameters()).is_err()
         };
         let own =
             self.decisions.waiting(&self.pool).filter(|transaction| transaction.body().account == account);

@@ -108,7 +108,7 @@ impl MempoolService {
     fn would_accept(&self, transaction: &Transaction) -> Result<(), Rejection> {
         let next = self.check_at_tip(transaction)?;
         if self.replaced_by(transaction).is_none() {
-            self.pool.check_with(transaction, claim(&self.tip, transaction)?, next)?;
+            self.pool.check(transaction, Some(claim(&self.tip, transaction)?), next)?;
         }
         Ok(())
     }

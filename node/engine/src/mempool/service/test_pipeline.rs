@@ -11,7 +11,7 @@ use crate::telemetry::metrics::Metrics;
 use crate::test_support::{CHAIN, genesis, readers};
 use quorate_consensus::{Input, SealedBlock};
 use quorate_journal::MemDisk;
-use quorate_ledger::fixture::commit_vote;
+use quorate_ledger::fixture::{commit_vote, without_threads};
 use quorate_ledger::{GenesisState, Ledger, MemoryStore};
 use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::{Block, TimestampMs, Transaction, ValidatorIndex};
@@ -33,7 +33,10 @@ impl Pipeline {
 
     pub(super) fn from(genesis: &GenesisState) -> Self {
         let (disk, store) = (Arc::new(MemDisk::new(1)), Box::new(MemoryStore::default()));
-        Self::new(Ledger::open_with(disk, Path::new("/journal"), store, genesis).unwrap().ledger, readers())
+        Self::new(
+            without_threads().open_with(disk, Path::new("/journal"), store, genesis).unwrap().ledger,
+            readers(),
+        )
     }
 
     pub(super) fn new(ledger: Ledger, readers: Readers) -> Self {

@@ -7,7 +7,7 @@ use crate::key_tables;
 use crate::network::wire_format::{Blocks, Body, Request};
 use bytes::Bytes;
 use quorate_consensus::SealedBlock;
-use quorate_consensus::fetched::{self, Certified, certified_by};
+use quorate_consensus::fetched::{self, Certified, certified};
 use quorate_consensus::message::EpochContext;
 use quorate_p2p::{Error, Network, NetworkKey};
 use quorate_types::codec::{decode, encode};
@@ -168,7 +168,7 @@ fn verified(
     }
     let claimed = blocks.into_iter().map(|one| (one.block, one.path, one.certificate));
     let blocks =
-        certified_by(claimed, ask.from, context, key_tables::strict).map_err(|error| error.to_string())?;
+        certified(claimed, ask.from, context, key_tables::strict).map_err(|error| error.to_string())?;
     let later_epoch = blocks.len() < count;
     if verify_all {
         blocks.iter().try_for_each(|(block, _)| audit(block, context))?;

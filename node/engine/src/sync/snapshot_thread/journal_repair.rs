@@ -14,6 +14,7 @@ use quorate_ledger::{JournalRepair, Ledger, LedgerError, Reader, UnverifiedBlock
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::Height;
 use quorate_types::codec::{decode, encode};
+use quorate_types::crypto::strict;
 use std::cell::RefCell;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -106,7 +107,7 @@ impl JournalRepairs {
     /// is no block, a proof is invalid or an epoch has ended meanwhile.
     fn pass_to_core(&self, blocks: Vec<UnverifiedBlock>, from: Height) -> Option<Height> {
         let context = Arc::clone(&self.context.borrow());
-        let blocks = certified(blocks, from, &context).ok()?;
+        let blocks = certified(blocks, from, &context, strict).ok()?;
         let last = blocks.last()?.0.height();
         for (block, certificate) in blocks {
             let _ = self.core.send(Input::Certified { block, certificate });

@@ -2,7 +2,7 @@
 
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::fixture::{commit, next_block};
-use quorate_ledger::{Ledger, Reader};
+use quorate_ledger::{Ledger, LedgerOptions, Reader};
 use quorate_rpc_types::private::{CollectionRecord, CollectionRecords, Disclosure, OpenedRecord};
 use quorate_rpc_types::state::{StateAnswer, StateCall};
 use quorate_rpc_types::{RpcError, SavedProof};
@@ -195,7 +195,7 @@ impl Chain {
         )
         .unwrap();
         let directory = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(directory.path(), &genesis.to_state()).unwrap();
+        let opened = LedgerOptions::default().open(directory.path(), &genesis.to_state()).unwrap();
         let (ledger, reader) = (opened.ledger, opened.reader);
         let mut chain = Self { genesis, reader, records: records(), ledger, nonce: 0, _directory: directory };
         chain.fill();
@@ -356,8 +356,7 @@ impl Chain {
     /// Returns the response of the browser's verifier.
     pub(crate) fn verify(&self, file: &Value) -> Value {
         let genesis = self.genesis.to_json().unwrap();
-        serde_json::from_str(&quorate_verifier::verify(file.to_string().as_bytes(), genesis.as_bytes()))
-            .unwrap()
+        crate::judge(file.to_string().as_bytes(), genesis.as_bytes())
     }
 }
 
