@@ -49,7 +49,8 @@ def split_off_tests(source: str) -> tuple[list[str], list[str]]:
 def compiled_sources(crate: Path) -> Iterator[tuple[Path, bytes]]:
     """Yields each file of a crate that a build without tests may read. Rust files are reduced to their tokens."""
     files = [path for path in crate.glob("src/**/*") if path.is_file() and not re.match(r"\.|.*~$", path.name)]
-    contents, tests = {}, set()
+    contents: dict[Path, bytes] = {}
+    tests: set[Path] = set()
     for path in sorted([*crate.glob("build.rs"), *files]):
         if path.suffix != ".rs":
             contents[path] = path.read_bytes()
