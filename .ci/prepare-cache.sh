@@ -21,16 +21,18 @@ else
 fi
 
 # The cache may be inside the checkout, and the previous run may have been killed.
-echo '*' >"$1/.gitignore"
+[ -e "$1/.gitignore" ] || echo '*' >"$1/.gitignore"
 git init --quiet "$copy"
 find "$copy/.git" -name '*.lock' -delete
 
 git -C "$copy" fetch --quiet --update-shallow "$PWD" HEAD
 git -C "$copy" update-ref --no-deref HEAD FETCH_HEAD
 tree=$(
-    git ls-files -z --cached --others --exclude-standard | {
+    git ls-files -z --cached --others --exclude-standard | while IFS= read -rd '' file; do
+        if [ -f "$file" ] || [ -L "$file" ]; then printf '%s\0' "$file"; fi
+    done | {
         export GIT_DIR=$copy/.git GIT_WORK_TREE=$PWD GIT_INDEX_FILE=$copy/.git/checkout-index
-        git read-tree --empty && git update-index --add --remove -z --stdin && git write-tree
+        git read-tree --empty && git update-index --add -z --stdin && git write-tree
     }
 )
 git -C "$copy" read-tree -u --reset "$tree"
