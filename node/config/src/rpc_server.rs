@@ -149,7 +149,11 @@ mod tests {
         assert!(find("tls_client_crl = 'crl.pem'").unwrap_err().to_string().contains("set tls_client_ca"));
         let text =
             "tls_certificate = 'a'\ntls_key = 'b'\ntls_client_crl = 'crl.pem'\ntls_client_ca = 'ca.pem'";
-        assert_eq!(find(text).unwrap().tls.unwrap().client_crl, Some("/home/crl.pem".into()));
+        let rpc = find(text).unwrap();
+        let file: ConfigFile = toml::from_str("ethereum_listen = '127.0.0.1:8545'").unwrap();
+        for server in [file.ethereum(&rpc).unwrap(), rpc] {
+            assert_eq!(server.tls.unwrap().client_crl, Some("/home/crl.pem".into()));
+        }
     }
 
     #[test]

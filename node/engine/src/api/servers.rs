@@ -137,7 +137,9 @@ pub(crate) async fn start(
         let (history, gas) = (Some(index.history()), config.ethereum_call_gas);
         let api = EthereumApi::start(view.clone(), mempool, history, genesis_time, gas, tracer, metrics);
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
-        let server = RpcServer::bind_service(limited(settings), view.clone(), Arc::new(api), tokens);
+        // This port accepts the same clients as the API, even if a program has replaced its settings.
+        let settings = ServerConfig { sso: config.rpc.sso.clone(), ..limited(settings) };
+        let server = RpcServer::bind_service(settings, view.clone(), Arc::new(api), tokens);
         let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");
         servers.push(server);
