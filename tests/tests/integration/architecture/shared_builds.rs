@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 
 /// Returns each library that a build compiles, with its features.
 fn libraries(selection: &[&str]) -> BTreeSet<String> {
-    let tree = cargo_tree(&[&["--format", "{p} {f}"], selection].concat());
+    // Without a target, Cargo hides a macro's libraries if the program uses a package of the same name and features.
+    let tree = cargo_tree(&[&["--target", "host-tuple", "--format", "{p} {f}"], selection].concat());
     tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
 }
 
