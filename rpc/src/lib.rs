@@ -83,6 +83,7 @@ mod saved_proof;
 mod schemas;
 mod server;
 mod service;
+mod sources;
 mod sso;
 mod statement_download;
 #[cfg(test)]
@@ -114,12 +115,11 @@ pub use rest_transport::typed_parameter;
 pub use rights::{AccountLimit, Rights, RightsError};
 pub use server::Server;
 pub use service::{JsonRpcService, Notifications, ServiceResult};
+pub use sources::Sources;
 pub use sso::{Sso, SsoError, SsoSettings};
 pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
 pub use trace_source::TraceSource;
 pub use vault_access::{VaultAccess, VaultAnswer};
-pub use view::{
-    MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Sources, Submission,
-};
+pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Submission};
 pub use websocket::SUBSCRIPTIONS_PER_CONNECTION_MAX;

@@ -2,7 +2,8 @@
 
 use crate::config::ServerConfig;
 use crate::handlers::Api;
-use crate::view::{MoreMetrics, NodeStatus, NodeView, Sources};
+use crate::sources::Sources;
+use crate::view::{MoreMetrics, NodeStatus, NodeView};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::journal::Options;
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Upkeep, UpkeepOptions};
