@@ -55,7 +55,8 @@ pub struct NodeConfig {
     pub trust: Option<Pin>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
-    /// The configuration of the Ethereum API, if it is enabled. It shares the tokens of the client API.
+    /// The configuration of the Ethereum API, if it is enabled. It shares the tokens and the single sign-on of
+    /// the client API.
     pub ethereum: Option<ServerConfig>,
     /// The gas of `eth_call`, or `None` if it has that of a transaction.
     pub ethereum_call_gas: Option<u64>,

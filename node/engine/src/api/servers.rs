@@ -138,7 +138,8 @@ pub(crate) async fn start(
         let api = EthereumApi::start(view.clone(), mempool, history, genesis_time, gas, tracer, metrics);
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
         // This port accepts the same clients as the API, even if a program has replaced its settings.
-        let settings = ServerConfig { sso: config.rpc.sso.clone(), ..limited(settings) };
+        let sso = config.rpc.sso.clone().or(settings.sso.clone());
+        let settings = ServerConfig { sso, ..limited(settings) };
         let server = RpcServer::bind_service(settings, view.clone(), Arc::new(api), tokens);
         let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");
