@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 TOKEN = re.compile(
-    r"""(?P<comment> //[^\n]* | /\*.*?\*/ )
+    r"""(?P<comment> //[^\n]* | /\*(?:(?!/\*).)*?\*/ )
+      | /\*.*                                   # Comments that nest. Their end is unknown, so the rest counts.
       | [bc]?r(?P<hashes>\#*)".*?"(?P=hashes)   # A raw string.
       | "(?: \\. | [^\\"] )*"                   # A string.
       | '(?: \\.[^']* | [^\\'] )'               # A character, as opposed to a lifetime.

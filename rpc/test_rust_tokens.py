@@ -30,6 +30,7 @@ class Changes(unittest.TestCase):
             "f('\\'', '\"', \"//\", X)",
             "fn f<'a>(a: &'a X) {} // it's",
             "/* // */ X",
+            "/* /* */ // */ X",
             "struct S { #[cfg(test)] a: u8, b: X }",
             "struct S { #[cfg(test)] a: u8 } struct X;",
             "#[cfg(not(test))] struct X;",
