@@ -36,6 +36,12 @@ pub fn build_target(package: &str, selection: &[&str]) -> io::Result<PathBuf> {
     cargo.args(["build", "--quiet", "--package", package, "--target-dir"]).arg(target).args(selection);
     // With the features of all other builds, Cargo reuses their output.
     cargo.args(["--package", "quorate-features"]);
+    // Cargo gives these variables to tests. The build script of `ring` reruns whenever they change.
+    for (name, _) in std::env::vars_os() {
+        if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
+            cargo.env_remove(name);
+        }
+    }
     if profile != "debug" {
         cargo.arg("--profile").arg(profile);
     }
