@@ -44,7 +44,8 @@ class Run:
     def execute(self) -> None:
         """Runs the steps. Rust tests are added when the test build has ended."""
         jobs = [STEPS[name].job(name) for name in self.selection.steps if STEPS[name].command]
-        arguments = {"tools": self.selection.packages, "build": ["--profile", self.selection.profile]}
+        profile = ["--profile", self.selection.profile]
+        arguments = {"tools": self.selection.packages, "build": profile, "shared-builds": profile}
         self._add(replace(job, command=job.command + arguments.get(job.name, [])) for job in jobs)
         self.scheduler.run(self._on_finished, lambda: self.report.show_progress(self.scheduler))
 

@@ -41,6 +41,13 @@ QUICK_STEPS = {
     "speed": Step("quick", "the logic of the speed measurements", f"{UNITTEST} tests/speed", lanes=("tests",)),
     "wasm-inputs": Step("quick", "which changes make a WebAssembly module stale", f"{UNITTEST} rpc", lanes=("tests",)),
     "build-context": Step("quick", "the files that the image is built from", f"{UNITTEST} tests/package", lanes=("tests",)),
+    "shared-builds": Step(
+        "quick",
+        "builds of the node and of single packages reuse the libraries of `build`",
+        "tests/features/check.sh",
+        lanes=("cargo",),
+        needs=("build",),
+    ),
     "test": Step("quick", "the tier's Rust tests, or all of them when it is named", tests=("*",)),
 }
 

@@ -1,7 +1,6 @@
 //! Checks the dependencies between crates against the table in `docs/internals/architecture.md`, and that modules form no import cycle.
 
 mod imports;
-mod shared_builds;
 
 use imports::{Crate, Parents};
 use std::collections::BTreeSet;
@@ -165,4 +164,16 @@ fn the_tests_see_the_network_from_outside_only() {
         cargo_tree(&["--edges", "normal,dev", "--prune", "quorate-features", "--package", "quorate-tests"]);
     assert!(text.contains("quorate-rpc-client"), "{text}");
     assert!(!text.lines().any(|line| line.starts_with("libp2p")), "{text}");
+}
+
+#[test]
+fn every_package_depends_on_the_shared_features() {
+    let names = |options: &[&str]| -> BTreeSet<String> {
+        let tree = cargo_tree(&[&["--workspace", "--format", "{p}"], options].concat());
+        tree.split_whitespace().filter(|word| word.starts_with("quorate")).map(str::to_owned).collect()
+    };
+    let members = names(&["--depth", "0"]);
+    let dependents = names(&["--invert", "quorate-features", "--depth", "1"]);
+    let missing: Vec<_> = members.difference(&dependents).collect();
+    assert!(missing.is_empty(), "add quorate-features to the dev-dependencies of {missing:?}");
 }
