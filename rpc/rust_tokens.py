@@ -34,6 +34,9 @@ def end_of_item(tokens: list[str], start: int) -> int:
 def split_off_tests(source: str) -> tuple[list[str], list[str]]:
     """Returns the tokens outside `#[cfg(test)]` items, and the names of the test modules that have their own files."""
     tokens = [match[0] for match in TOKEN.finditer(source) if not match["comment"]]
+    if tokens and tokens[-1].startswith("/*"):
+        # No item can be delimited after a nested comment.
+        return tokens, []
     kept, test_modules, index = [], [], 0
     while index < len(tokens):
         if tokens[index : index + len(ONLY_FOR_TESTS)] != ONLY_FOR_TESTS:

@@ -31,6 +31,7 @@ class Changes(unittest.TestCase):
             "fn f<'a>(a: &'a X) {} // it's",
             "/* // */ X",
             "/* /* */ // */ X",
+            "#[cfg(test)] fn t() { /* /* */ */ } fn f() { X }",
             "struct S { #[cfg(test)] a: u8, b: X }",
             "struct S { #[cfg(test)] a: u8 } struct X;",
             "#[cfg(not(test))] struct X;",
