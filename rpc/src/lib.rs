@@ -13,7 +13,7 @@
 //! | File | Contents |
 //! | --- | --- |
 //! | `config.rs` | limits and their defaults |
-//! | `view.rs` | the channels and status types through which the server talks to the node |
+//! | `view.rs` `sources.rs` | the channels and status types through which the server talks to the node |
 //! | `mempool_access.rs` | the interface to the node's mempool |
 //! | `trace_source.rs` | the interface to the node's tracer |
 //! | `vault_access.rs` | the interface to the node's vault |
