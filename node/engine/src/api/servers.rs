@@ -12,7 +12,9 @@ use quorate_history::{Follower, History, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
 use quorate_rpc::audit::{AuditThread, Event};
-use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer, ServerConfig, Sources};
+use quorate_rpc::{
+    Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer, ServerConfig, Sources, Sso,
+};
 use quorate_vault::RunningVault;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -74,9 +76,14 @@ fn add_ethereum_metrics(view: &mut NodeView) -> EthereumMetrics {
     metrics
 }
 
+/// Returns the API's single sign-on, or else that which a program gave only to the Ethereum port.
+fn single_sign_on(config: &NodeConfig) -> Option<Sso> {
+    config.rpc.sso.clone().or_else(|| config.ethereum.as_ref()?.sso.clone())
+}
+
 /// Starts following the keys of the single sign-on provider, if there is one, and makes `/metrics` report on that.
 fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut stopped: watch::Receiver<()>) {
-    let Some(sso) = config.rpc.sso.clone() else { return };
+    let Some(sso) = single_sign_on(config) else { return };
     let (shown, others) = (sso.clone(), view.metrics.clone());
     view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.metrics()));
     clients.spawn(async move {
@@ -137,9 +144,8 @@ pub(crate) async fn start(
         let (history, gas) = (Some(index.history()), config.ethereum_call_gas);
         let api = EthereumApi::start(view.clone(), mempool, history, genesis_time, gas, tracer, metrics);
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
-        // This port accepts the same clients as the API, even if a program has replaced its settings.
-        let sso = config.rpc.sso.clone().or(settings.sso.clone());
-        let settings = ServerConfig { sso, ..limited(settings) };
+        // A program that has replaced this port's settings must not open it to anonymous clients.
+        let settings = ServerConfig { sso: single_sign_on(config), ..limited(settings) };
         let server = RpcServer::bind_service(settings, view.clone(), Arc::new(api), tokens);
         let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");
