@@ -80,7 +80,8 @@ async fn frames_requests_and_gossip_pass_a_relay_until_the_direct_link_returns()
     let gossip = |event| if let Event::Gossip { from, .. } = event { Some(from) } else { None };
     assert_eq!(other.next("gossip", gossip).await, from);
     let relay = &mut square.relays[relay];
-    assert!(relay.network.relayed_bytes() > 300_000 && relay.network.circuits() == 1);
+    until("the relay has counted the bytes", || relay.network.relayed_bytes() > 300_000).await;
+    until("the relay has counted the circuit", || relay.network.circuits() == 1).await;
     assert!(!relay.read().iter().any(|event| matches!(event, Event::Direct { .. } | Event::Request { .. })));
 
     square.memory.set(address(one.seed), address(other.seed), Link::default());
