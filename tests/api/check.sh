@@ -41,7 +41,9 @@ python3 tests/api/examples.py "$url" "$address" >"$folder/openapi.json" || exit 
 "$venv/bin/openapi-spec-validator" "$folder/openapi.json" || exit 1
 # The stream of events does not end; waits for outcomes are long.
 # A poll for events takes up to 10 s, which is also the default timeout.
-"$venv/bin/schemathesis" run "$folder/openapi.json" --url "$url" --seed 1 --max-examples "$examples" \
+# Most of the time is spent waiting for `min_height`, so processes share the routes. `--workers` crashes in Python 3.11.
+printf '%s\n' '^/v1/[ab]' '^/v1/c' '^/v1/[d-h]' '^(?!/v1/[a-h])' | xargs -P 4 -I ROUTES \
+    "$venv/bin/schemathesis" run "$folder/openapi.json" --url "$url" --seed 1 --max-examples "$examples" --include-path-regex ROUTES \
     --checks not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance \
     --exclude-operation-id events --exclude-operation-id outcomes --exclude-operation-id broadcast_tx_commit \
     --request-timeout 60 --phases examples,coverage,fuzzing --continue-on-failure --no-color
