@@ -5,7 +5,7 @@ use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::load::Load;
 use crate::nodes::Node;
-use crate::program::{command_of, text, wait_until};
+use crate::program::{command_of, succeed, text, wait_until};
 use crate::services::tool;
 use crate::stored_releases::replay;
 use quorate_types::Height;
@@ -17,6 +17,8 @@ use std::process::Command;
 /// The validator that returns to the previous release.
 const RETURNING: usize = 3;
 const BACKUP: &str = "backup create --home @net/validator-3 --to @before-upgrade.backup";
+const EXPORT: &str = "ledger export --home @net/validator-3 --to @chain.archive";
+const IMPORT: &str = "ledger import --home @net/validator-3 --from @chain.archive";
 const MOVE_LEDGER: &str = "cd data && mkdir old && mv chain state old/ && mv journal/chain old/journal";
 const RESTORE: &str = "backup restore --home @net/validator-3 --from @before-upgrade.backup";
 
@@ -59,9 +61,11 @@ fn a_network_is_upgraded_under_load_and_one_validator_returns() {
     assert_eq!(sent.iter().sum::<u64>(), payments.len() as u64);
     assert_eq!(chain.sum_of_balances(3, &senders[..1]), funds + u128::from(sent[1..].iter().sum::<u64>()));
 
-    load.during(&chain, |_| network.return_from_the_backup());
-    network.nodes[RETURNING].stop();
-    network.start_current(RETURNING);
+    for way_back in [Network::return_from_an_archive, Network::return_from_the_backup] {
+        load.during(&chain, |_| way_back(&mut network));
+        network.nodes[RETURNING].stop();
+        network.start_current(RETURNING);
+    }
     network.return_by_state_sync();
 
     network.nodes.iter_mut().for_each(Node::stop);
@@ -111,6 +115,15 @@ impl Network {
         wait_until("`quorate why` finds nothing", || {
             tool(&self.previous, &self.devnet, &why).1.contains("Nothing is missing")
         });
+    }
+
+    fn return_from_an_archive(&mut self) {
+        self.nodes[RETURNING].stop();
+        succeed(&command_line(&self.devnet, EXPORT));
+        self.move_ledger_aside();
+        self.previous_command(IMPORT);
+        self.finish_return(Vec::new());
+        assert_eq!(self.devnet.sync(3).first_block, Height(1));
     }
 
     fn return_from_the_backup(&mut self) {
