@@ -112,6 +112,7 @@ SLOW_STEPS = {
         "intrusions into each validator in turn, with and without recovery",
         """sh -c 'tests/hosts/recovery.py "$0" intruded && tests/hosts/recovery.py "$0" unguarded' {optimised}""",
         lanes=("scripts", "hosts"),
+        needs=("build",),
         packages="libfaketime",
     ),
     "outside": Step(
