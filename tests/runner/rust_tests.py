@@ -14,7 +14,7 @@ from pathlib import Path
 class RustTest:
     """One test function in one test binary."""
 
-    #: The crate's directory, the target and the test, as in `tests:network:crashes::a_killed_primary_is_replaced`.
+    #: The crate's directory, the target and the test, as in `tests/network:network:crashes::a_killed_primary_is_replaced`.
     id: str
     name: str
     binary: Path

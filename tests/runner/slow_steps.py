@@ -28,9 +28,9 @@ SLOW_STEPS = {
         "all",
         "agreement, a killed primary and the ledger tools with the release binary",
         tests=(
-            "tests:network:agreement::four_validators_agree_and_prove_their_blocks",
-            "tests:network:crashes::a_killed_primary_is_replaced_and_catches_up",
-            "tests:network:tools::a_stopped_node_is_verified_exported_imported_and_repaired",
+            "tests/network:network:agreement::four_validators_agree_and_prove_their_blocks",
+            "tests/network:network:crashes::a_killed_primary_is_replaced_and_catches_up",
+            "tests/network:network:tools::a_stopped_node_is_verified_exported_imported_and_repaired",
         ),
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
@@ -38,7 +38,7 @@ SLOW_STEPS = {
     "upgrade": Step(
         "all",
         "a network of the previous release is upgraded under load, and one validator returns to that release",
-        tests=("tests:network:release_upgrade::*",),
+        tests=("tests/network:network:release_upgrade::*",),
         environment={"QUORATE_PREVIOUS_PROGRAM": "{previous}"},
     ),
     "previous-clients": Step(
@@ -240,7 +240,7 @@ SLOW_STEPS = {
     "heavy-contracts": Step(
         "all",
         "payments beside the most expensive blocks and calls",
-        tests=("tests:network:contract_load::*_under_every_kind_of_expensive_block",),
+        tests=("tests/network:network:contract_load::*_under_every_kind_of_expensive_block",),
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
     "memory-overload": Step(
@@ -260,7 +260,7 @@ SLOW_STEPS = {
     "private-recovery": Step(
         "all",
         "a wiped vault recovers 100,000 records beside a lying peer",
-        tests=("tests:network:private_data::recovery::check_7_a_wiped_member*",),
+        tests=("tests/network:network:private_data::recovery::check_7_a_wiped_member*",),
         deadline_seconds=HOURS,
         environment={"QUORATE_PROGRAM": "{release}", "QUORATE_PRIVATE_RECORDS": "100000"},
     ),

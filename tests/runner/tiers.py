@@ -15,32 +15,32 @@ from rust_tests import RustTest
 #: Tests that only the full tier runs, because they are slow or repeat a quicker test at a larger scale.
 FULL_ONLY = [
     # Networks of nodes: repeated faults, sustained load and variants of procedures that the quick tier covers once.
-    "tests:network:bases::a_store_in_which_sled_computes_for_ever_*",
-    "tests:network:bases::damage_that_the_scrub_finds_*",
-    "tests:network:bases::r47_*",
-    "tests:network:bases::r56_*",
-    "tests:network:bases::r57_*",
-    "tests:network:contract_upgrade::a_chain_reaches_version_4_*",
-    "tests:network:bench::*",
-    "tests:network:command_checks::renew_*",
-    "tests:network:contract_load::*",
-    "tests:network:contract_setup::a_call_that_can_no_longer_run_*",
-    "tests:network:contract_upgrade::*",
-    "tests:network:disks::*",
-    "tests:network:files::a_*",
-    "tests:network:files::four_eyes_*",
-    "tests:network:health_reports::*",
-    "tests:network:payments::as_many_payments_*",
-    "tests:network:private_data::failures::*",
-    "tests:network:private_data::recovery::*",
-    "tests:network:private_data::secrecy::check_4_*",
-    "tests:network:recovery::a_port_that_is_taken_*",
-    "tests:network:recovery::r54_*",
-    "tests:network:seats::r46_keys_are_renewed_*",
-    "tests:network:seats::r46b_*",
-    "tests:network:service_lifecycle::an_upgrade_*",
-    "tests:network:statements::a_statement_that_is_too_large_*",
-    "tests:network:succession::r49_what_the_survivor_never_saw_*",
+    "tests/network:network:bases::a_store_in_which_sled_computes_for_ever_*",
+    "tests/network:network:bases::damage_that_the_scrub_finds_*",
+    "tests/network:network:bases::r47_*",
+    "tests/network:network:bases::r56_*",
+    "tests/network:network:bases::r57_*",
+    "tests/network:network:contract_upgrade::a_chain_reaches_version_4_*",
+    "tests/network:network:bench::*",
+    "tests/network:network:command_checks::renew_*",
+    "tests/network:network:contract_load::*",
+    "tests/network:network:contract_setup::a_call_that_can_no_longer_run_*",
+    "tests/network:network:contract_upgrade::*",
+    "tests/network:network:disks::*",
+    "tests/network:network:files::a_*",
+    "tests/network:network:files::four_eyes_*",
+    "tests/network:network:health_reports::*",
+    "tests/network:network:payments::as_many_payments_*",
+    "tests/network:network:private_data::failures::*",
+    "tests/network:network:private_data::recovery::*",
+    "tests/network:network:private_data::secrecy::check_4_*",
+    "tests/network:network:recovery::a_port_that_is_taken_*",
+    "tests/network:network:recovery::r54_*",
+    "tests/network:network:seats::r46_keys_are_renewed_*",
+    "tests/network:network:seats::r46b_*",
+    "tests/network:network:service_lifecycle::an_upgrade_*",
+    "tests/network:network:statements::a_statement_that_is_too_large_*",
+    "tests/network:network:succession::r49_what_the_survivor_never_saw_*",
     # Storage faults at many positions.
     "chain/ledger:lib:tests::damage::runs_are_whole_after_every_crash_*",
     "tests:integration:bases::r56_r57_machines_come_back_*",
@@ -65,10 +65,10 @@ FULL_ONLY = [
 ]
 
 #: Tests that start a network of real nodes. Fewer of them run at once, because they depend on time-outs.
-CLUSTERS = ["tests:network:*", "tests:integration:service::*", "node*:cluster::*"]
+CLUSTERS = ["tests/network:network:*", "tests:integration:service::*", "node*:cluster::*"]
 
 #: Ignored tests that the `browser` step runs.
-BROWSER = ["tests:network:explorer::*"]
+BROWSER = ["tests/network:network:explorer::*"]
 
 #: A run fails if one of these patterns matches no test, because a renamed test would silently change its tier or lane.
 PATTERNS = (*FULL_ONLY, *CLUSTERS, *BROWSER)

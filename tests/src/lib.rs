@@ -6,7 +6,6 @@ compile_error!(
     "these tests inject bugs, which needs debug assertions. Use --profile optimised instead of --release"
 );
 
-pub mod artifacts;
 pub mod bases;
 mod conformance;
 pub mod damage;

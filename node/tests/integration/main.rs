@@ -1,4 +1,4 @@
-//! Tests that run the `quorate` binary. Those with a network of nodes are in `tests/tests/network/`.
+//! Tests that run the `quorate` binary. Those with a network of nodes are in `tests/network/tests/`.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
 

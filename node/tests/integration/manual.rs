@@ -1,4 +1,4 @@
-//! Runs the manual's Rust examples that embed a node or implement a service. `tests/tests/network/manual.rs` has the others, and
+//! Runs the manual's Rust examples that embed a node or implement a service. `tests/network/tests/manual.rs` has the others, and
 //! checks that these copies match the manual.
 
 #[allow(dead_code, reason = "this program has its own main")]

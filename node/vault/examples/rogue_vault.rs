@@ -1,4 +1,4 @@
-//! A misbehaving private data vault for the acceptance tests in `tests/tests/network/private_data/`.
+//! A misbehaving private data vault for the acceptance tests in `tests/network/tests/private_data/`.
 //!
 //! ```text
 //! rogue_vault CHAIN_ID KEY_SEED LISTEN KEY@HOST:PORT

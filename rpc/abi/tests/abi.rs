@@ -1,6 +1,6 @@
 //! The ABI coding against vectors from ethers, storage paths against solc's layout, and the limits for hostile input.
 //!
-//! `tests/tests/network/contract_abi.rs` compares the storage paths with a running contract.
+//! `tests/network/tests/contract_abi.rs` compares the storage paths with a running contract.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 

@@ -10,7 +10,7 @@
 //! | `excerpts.rs` | cuts a committed transaction down to the parts that concern those accounts |
 //! | `steps.rs` | decides which transactions a credential may submit or simulate |
 //!
-//! The explorer and the Ethereum API classify their own routes. `tests/tests/network/narrow_rights/` tries all of them.
+//! The explorer and the Ethereum API classify their own routes. `tests/network/tests/narrow_rights/` tries all of them.
 
 pub(crate) mod excerpts;
 pub(crate) mod rules;

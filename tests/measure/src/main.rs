@@ -28,17 +28,16 @@ mod tree;
 mod unreplicated;
 
 // `private_data` starts its nodes with these helpers of the tests.
-#[allow(dead_code, unreachable_pub)]
-#[path = "../../src/artifacts.rs"]
+#[path = "../../network/tests/artifacts.rs"]
 mod artifacts;
 #[allow(dead_code)]
-#[path = "../../tests/network/nodes.rs"]
+#[path = "../../network/tests/nodes.rs"]
 mod nodes;
 #[allow(dead_code)]
-#[path = "../../tests/network/program.rs"]
+#[path = "../../network/tests/program.rs"]
 mod program;
 #[allow(dead_code)]
-#[path = "../../tests/network/wallet.rs"]
+#[path = "../../network/tests/wallet.rs"]
 mod wallet;
 
 use clap::Parser;

@@ -3,11 +3,11 @@
 //!
 //! `tests/speed/private_data.sh PROGRAM` runs this benchmark and the one of a vault's memory.
 
-#[path = "../../tests/network/private_data/consortium.rs"]
+#[path = "../../network/tests/private_data/consortium.rs"]
 mod consortium;
-#[path = "../../tests/network/private_data/member.rs"]
+#[path = "../../network/tests/private_data/member.rs"]
 mod member;
-#[path = "../../tests/network/private_data/writers.rs"]
+#[path = "../../network/tests/private_data/writers.rs"]
 mod writers;
 
 use crate::{nodes, program};

@@ -160,8 +160,14 @@ fn a_released_node_has_no_injected_bugs() {
 
 #[test]
 fn the_tests_see_the_network_from_outside_only() {
-    let text =
-        cargo_tree(&["--edges", "normal,dev", "--prune", "quorate-features", "--package", "quorate-tests"]);
+    let text = cargo_tree(&[
+        "--edges",
+        "normal,dev",
+        "--prune",
+        "quorate-features",
+        "--package",
+        "quorate-network-tests",
+    ]);
     assert!(text.contains("quorate-rpc-client"), "{text}");
     assert!(!text.lines().any(|line| line.starts_with("libp2p")), "{text}");
 }

@@ -13,11 +13,11 @@ use std::error::Error;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// The source files that contain the examples. CI runs all of them.
 const PROGRAMS: [&str; 5] = [
-    "tests/tests/network/manual.rs",
+    "tests/network/tests/manual.rs",
     "node/tests/integration/manual.rs",
     // `services.rs` runs this one.
     "node/examples/key_value.rs",

@@ -7,7 +7,7 @@ use crate::devnet::Devnet;
 use crate::program::assert_says;
 use serde_json::Value;
 
-const VECTORS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/private.json");
+const VECTORS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../vectors/private.json");
 
 #[test]
 #[ignore = "needs Chromium and axe-core: tests/run browser"]

@@ -11,7 +11,7 @@ use quorate_types::state::{AssetRules, asset_id};
 use quorate_types::{Address, Amount, Digest, Instruction, TransactionId, Word};
 use serde_json::Value;
 
-const VAULT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/sdk/contracts/Vault.json");
+const VAULT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../sdk/contracts/Vault.json");
 /// The amount of the test's contract deposit, which is so large that JavaScript would round.
 const DEPOSIT: u128 = (1 << 100) + 1;
 

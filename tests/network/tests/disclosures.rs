@@ -147,7 +147,7 @@ fn whole_collection(seller: &Seller, commitment: &str) {
     let refusal = fail(&seller.disclose("none", &["--whole-collection", "--field", "m1sspelt"]));
     assert!(refusal.contains("number 1") && !refusal.contains("m1sspelt"), "{refusal}");
 
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/check_private.py");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../vectors/check_private.py");
     let independent = Command::new("python3")
         .args(["-B", script, &seller.file("one"), &seller.genesis()])
         .output()

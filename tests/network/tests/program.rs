@@ -52,17 +52,18 @@ pub(crate) fn program() -> &'static Path {
 
 /// Returns the path of one of the node's examples, and builds it if it is missing or outdated.
 pub(crate) fn example(name: &str) -> PathBuf {
-    let source = fs::metadata(format!("{}/../node/examples/{name}.rs", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let source =
+        fs::metadata(format!("{}/../../node/examples/{name}.rs", env!("CARGO_MANIFEST_DIR"))).unwrap();
     find_or_build(&format!("examples/{name}"), source.modified().ok(), &["--example", name])
 }
 
 fn find_or_build(path: &str, own_change: Option<SystemTime>, target: &[&str]) -> PathBuf {
     let program = artifacts::profile_directory().unwrap().join(path);
     let built = fs::metadata(&program).and_then(|metadata| metadata.modified()).ok();
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let changed = SOURCES.iter().filter_map(|name| newest(&workspace.join(name))).chain(own_change).max();
     if built < changed {
-        artifacts::build_target("quorate", target).unwrap();
+        artifacts::build(target).unwrap();
     }
     program
 }

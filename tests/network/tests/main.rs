@@ -26,6 +26,7 @@
 mod agreement;
 mod api;
 mod approvals;
+mod artifacts;
 mod audit;
 mod bases;
 mod bench;
@@ -84,6 +85,3 @@ mod version4_proofs;
 mod version4_shell;
 mod wallet;
 mod way;
-
-// `tests/measure` shares some of these modules, and has its own `artifacts`.
-use quorate_tests::artifacts;

@@ -183,7 +183,7 @@ fn refuses_100_megabytes(port: u16) -> (i32, String) {
 
 /// Checks that each error code is listed with its reason in `docs/reference/errors.md`.
 fn check_documented(errors: &BTreeSet<(i32, String)>) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join("docs/reference/errors.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/errors.md");
     let table = std::fs::read_to_string(path).unwrap();
     for (code, reason) in errors {
         let row = format!("| {code} | `{reason}` |");

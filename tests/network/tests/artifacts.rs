@@ -1,4 +1,4 @@
-//! Locates and builds other artifacts of the workspace, such as the node, in the profile of the running program.
+//! Locates and builds the node and its examples in the profile of the running program.
 
 use std::io;
 use std::path::PathBuf;
@@ -8,7 +8,7 @@ use std::process::Command;
 ///
 /// # Errors
 /// Fails if the path of the running program cannot be read.
-pub fn profile_directory() -> io::Result<PathBuf> {
+pub(crate) fn profile_directory() -> io::Result<PathBuf> {
     let mut directory = std::env::current_exe()?;
     directory.pop();
     if directory.ends_with("deps") || directory.ends_with("examples") {
@@ -17,23 +17,15 @@ pub fn profile_directory() -> io::Result<PathBuf> {
     Ok(directory)
 }
 
-/// Builds a package into [`profile_directory`], and returns that directory.
+/// Builds a target of the node's package, such as `--example NAME`, into [`profile_directory`].
 ///
 /// # Errors
 /// Fails if cargo cannot be started, or with the compiler's messages if the build fails.
-pub fn build(package: &str) -> io::Result<PathBuf> {
-    build_target(package, &[])
-}
-
-/// Builds as [`build`] does, with Cargo's options that select a target, such as `--example NAME`.
-///
-/// # Errors
-/// Fails as [`build`] does.
-pub fn build_target(package: &str, selection: &[&str]) -> io::Result<PathBuf> {
+pub(crate) fn build(selection: &[&str]) -> io::Result<()> {
     let directory = profile_directory()?;
     let (target, profile) = directory.parent().zip(directory.file_name()).ok_or(io::ErrorKind::NotFound)?;
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "--quiet", "--package", package, "--target-dir"]).arg(target).args(selection);
+    cargo.args(["build", "--quiet", "--package", "quorate", "--target-dir"]).arg(target).args(selection);
     // With the features of all other builds, Cargo reuses their output.
     cargo.args(["--package", "quorate-features"]);
     // Cargo gives these variables to tests. The build script of `ring` reruns whenever they change.
@@ -48,7 +40,7 @@ pub fn build_target(package: &str, selection: &[&str]) -> io::Result<PathBuf> {
     let output = cargo.current_dir(env!("CARGO_MANIFEST_DIR")).output()?;
     if !output.status.success() {
         let messages = String::from_utf8_lossy(&output.stderr);
-        return Err(io::Error::other(format!("cannot build {package}: {messages}")));
+        return Err(io::Error::other(format!("cannot build the node: {messages}")));
     }
-    Ok(directory)
+    Ok(())
 }

@@ -2,8 +2,8 @@
 //! protocol between vaults.
 
 use super::member::Member;
+use crate::artifacts;
 use crate::program::wait_for;
-use quorate_tests::artifacts;
 use quorate_types::crypto::SecretKey;
 use quorate_types::{CollectionId, Commitment};
 use std::fs;

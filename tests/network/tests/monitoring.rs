@@ -21,7 +21,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 /// it.
 #[test]
 fn every_metric_of_alerts_and_dashboards_is_there() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let document = fs::read_to_string(root.join("docs/reference/metrics.md")).unwrap();
     let known = metrics(&document);
     let dashboards =

@@ -13,7 +13,7 @@ use quorate_types::{AccountId, Address, Word};
 use serde_json::{Value, json};
 use std::fs;
 
-const REGISTRY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../rpc/abi/tests/fixtures/Registry.json");
+const REGISTRY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../rpc/abi/tests/fixtures/Registry.json");
 
 struct Session {
     devnet: Devnet,

@@ -16,7 +16,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/releases/data");
+const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../releases/data");
 
 /// The end of a stored chain.
 #[derive(Deserialize)]
