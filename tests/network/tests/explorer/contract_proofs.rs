@@ -90,7 +90,7 @@ fn a_visitor_verifies_a_contracts_storage_code_and_logs() {
 
     let proof = contracts.select("balance.proof", &["prove", &vault, &path, "--layout", VAULT]);
     assert_says(&browser.wait_for_text("#verdict", "Variable not verified"), &["layout is needed"]);
-    browser.fill("#layout", VAULT);
+    browser.fill("#layout", std::fs::canonicalize(VAULT).unwrap().to_str().unwrap());
     browser.wait_for_text("#verdict", "✓ Verified");
     let shown = browser.text("#contract").unwrap();
     assert_says(&shown, &[&vault, &path, "uint256", &DEPOSIT.to_string(), "your layout"]);
