@@ -160,14 +160,8 @@ fn a_released_node_has_no_injected_bugs() {
 
 #[test]
 fn the_tests_see_the_network_from_outside_only() {
-    let text = cargo_tree(&[
-        "--edges",
-        "normal,dev",
-        "--prune",
-        "quorate-features",
-        "--package",
-        "quorate-network-tests",
-    ]);
+    let packages = ["--package=quorate-network-tests", "--package=quorate-tests"];
+    let text = cargo_tree(&[["--edges=normal,dev", "--prune=quorate-features"], packages].concat());
     assert!(text.contains("quorate-rpc-client"), "{text}");
     assert!(!text.lines().any(|line| line.starts_with("libp2p")), "{text}");
 }
