@@ -2,7 +2,7 @@
 //! proofs that they verify for it (C38).
 
 use crate::devnet::Devnet;
-use crate::program::{assert_says, fail, program, run, succeed, text, wait_for};
+use crate::program::{assert_says, fail, in_repository, program, run, succeed, text, wait_for};
 use crate::seats::path;
 use quorate_abi::Artifact;
 use quorate_abi::storage::Layout;
@@ -13,7 +13,7 @@ use quorate_types::{AccountId, Address, Word};
 use serde_json::{Value, json};
 use std::fs;
 
-const REGISTRY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../rpc/abi/tests/fixtures/Registry.json");
+const REGISTRY: &str = "rpc/abi/tests/fixtures/Registry.json";
 
 struct Session {
     devnet: Devnet,
@@ -40,7 +40,7 @@ impl Session {
     /// Splits a command at spaces, and expands its placeholders. `@name` is a file beside the devnet.
     fn arguments(&self, line: &str) -> Vec<String> {
         let expand = |word: &str| match word {
-            "REGISTRY" => vec![REGISTRY.to_owned()],
+            "REGISTRY" => vec![in_repository(REGISTRY)],
             "CONTRACT" => vec![self.contract.clone()],
             "GENESIS" => vec!["--genesis".to_owned(), self.genesis.clone()],
             "SIGNED" => vec!["--key".to_owned(), self.key.clone(), "--wait".to_owned()],
@@ -226,7 +226,7 @@ fn logs_and_code_are_proven(session: &Session, transaction: &str) {
     );
     session.text("contract prove CONTRACT --code --out @code");
     let code = session.json("proof verify @code GENESIS")["value"]["code"].as_str().unwrap().to_owned();
-    assert!(code.len() > 1_000 && fs::read_to_string(REGISTRY).unwrap().contains(&code));
+    assert!(code.len() > 1_000 && fs::read_to_string(in_repository(REGISTRY)).unwrap().contains(&code));
     assert_says(
         &session.text(&format!("contract prove {} --code GENESIS", Address([7; 20]))),
         &["not a contract"],
@@ -343,8 +343,10 @@ fn a_multisig_account_calls_through_a_file(session: &Session) {
 
 async fn the_sdk_does_the_same(session: &Session) {
     let client = Client::builder([&session.url]).genesis_file(&session.genesis).build().unwrap();
-    let (me, source) =
-        (client.account(signer_from_file(&session.key).unwrap()), fs::read_to_string(REGISTRY).unwrap());
+    let (me, source) = (
+        client.account(signer_from_file(&session.key).unwrap()),
+        fs::read_to_string(in_repository(REGISTRY)).unwrap(),
+    );
     let (artifact, layout) = (Artifact::parse(&source).unwrap(), Layout::parse(&source).unwrap());
     let (owner, options) = (json!(me.address()), SendOptions::default);
     let (registry, _) =

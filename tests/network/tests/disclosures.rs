@@ -3,7 +3,7 @@
 
 use crate::api::by_rest;
 use crate::devnet::Devnet;
-use crate::program::{assert_says, fail, program, run, succeed, wait_for};
+use crate::program::{assert_says, fail, in_repository, program, run, succeed, wait_for};
 use crate::wallet::Wallet;
 use quorate_rpc_client::{Access, Client};
 use quorate_types::{Step, TransactionBody};
@@ -147,9 +147,9 @@ fn whole_collection(seller: &Seller, commitment: &str) {
     let refusal = fail(&seller.disclose("none", &["--whole-collection", "--field", "m1sspelt"]));
     assert!(refusal.contains("number 1") && !refusal.contains("m1sspelt"), "{refusal}");
 
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../vectors/check_private.py");
+    let script = in_repository("tests/vectors/check_private.py");
     let independent = Command::new("python3")
-        .args(["-B", script, &seller.file("one"), &seller.genesis()])
+        .args(["-B", &script, &seller.file("one"), &seller.genesis()])
         .output()
         .unwrap();
     assert_says(&crate::program::text(&independent), &["1200.00", "\"hidden\": 1"]);

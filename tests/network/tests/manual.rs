@@ -3,7 +3,7 @@
 //! Each example is copied into one of [`PROGRAMS`], between the code that it needs and assertions about its effect.
 
 use crate::devnet::Devnet;
-use crate::program::example;
+use crate::program::{example, in_repository};
 use crate::version4_shell::{Shell, block_on};
 use quorate_sdk::api::At;
 use quorate_sdk::{ReadContractOptions, SendOptions, signer_from_file};
@@ -11,9 +11,7 @@ use quorate_types::Word;
 use serde_json::json;
 use std::error::Error;
 use std::fs;
-use std::path::{Path, PathBuf};
-
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+use std::path::PathBuf;
 
 /// The source files that contain the examples. CI runs all of them.
 const PROGRAMS: [&str; 5] = [
@@ -40,10 +38,9 @@ fn pages(path: PathBuf) -> Vec<PathBuf> {
 #[test]
 fn every_rust_example_is_part_of_a_program_that_runs() {
     let without_spaces = |code: &str| code.split_whitespace().collect::<String>();
-    let programs =
-        PROGRAMS.map(|file| without_spaces(&fs::read_to_string(format!("{ROOT}/{file}")).unwrap()));
+    let programs = PROGRAMS.map(|file| without_spaces(&fs::read_to_string(in_repository(file)).unwrap()));
     let mut examples = 0;
-    for page in ["README.md", "docs"].into_iter().flat_map(|name| pages(Path::new(ROOT).join(name))) {
+    for page in ["README.md", "docs"].into_iter().flat_map(|name| pages(in_repository(name).into())) {
         for block in fs::read_to_string(&page).unwrap().split("```rust").skip(1) {
             let (_attributes, rest) = block.split_once('\n').unwrap();
             let (code, _) = rest.split_once("```").unwrap();
@@ -158,14 +155,14 @@ async fn use_the_sdk(shell: &Shell) -> Result<(), Box<dyn Error>> {
     assert_eq!(client.query_service("get colour").await?, b"green");
     assert_eq!(previous, b"");
 
-    fs::copy(format!("{ROOT}/tests/sdk/contracts/Vault.json"), "Vault.json")?;
+    fs::copy(in_repository("tests/sdk/contracts/Vault.json"), "Vault.json")?;
     let artifact = quorate_sdk::abi::Artifact::parse(&std::fs::read_to_string("Vault.json")?)?;
     let (vault, _) = me.deploy(&artifact, &[json!(me.address()), json!(500)], Word::ZERO, SendOptions::default()).await?;
     let receipt = me.call(&vault, "deposit", &[json!(70)], SendOptions::default()).await?;
     let balance = client.read_contract(&vault, "balances", &[json!(me.address())], ReadContractOptions::default()).await?.value();
     assert_eq!((receipt.committed.receipt.error, balance), (None, json!("70")));
 
-    fs::copy(format!("{ROOT}/rpc/abi/tests/fixtures/Registry.json"), "layout.json")?;
+    fs::copy(in_repository("rpc/abi/tests/fixtures/Registry.json"), "layout.json")?;
     let artifact = quorate_sdk::abi::Artifact::parse(&fs::read_to_string("layout.json")?)?;
     let (registry, _) = me.deploy(&artifact, &[json!(me.address()), json!(500)], Word::ZERO, SendOptions::default()).await?;
     for amount in [11, 22, 33, 44] {

@@ -3,11 +3,10 @@
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::evm::metric;
-use crate::program::{program, succeed, wait_until};
+use crate::program::{in_repository, program, succeed, wait_until};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
 
 /// Returns the metric names in a text. A histogram's bucket series count as the histogram.
 fn metrics(text: &str) -> BTreeSet<&str> {
@@ -21,12 +20,11 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 /// it.
 #[test]
 fn every_metric_of_alerts_and_dashboards_is_there() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let document = fs::read_to_string(root.join("docs/reference/metrics.md")).unwrap();
+    let document = fs::read_to_string(in_repository("docs/reference/metrics.md")).unwrap();
     let known = metrics(&document);
     let dashboards =
-        fs::read_dir(root.join("docker/grafana/dashboards")).unwrap().map(|entry| entry.unwrap().path());
-    let files: Vec<_> = dashboards.chain([root.join("docker/prometheus/alerts.yml")]).collect();
+        fs::read_dir(in_repository("docker/grafana/dashboards")).unwrap().map(|entry| entry.unwrap().path());
+    let files: Vec<_> = dashboards.chain([in_repository("docker/prometheus/alerts.yml").into()]).collect();
     assert_eq!(files.len(), 6);
     for file in files {
         let text = fs::read_to_string(&file).unwrap();

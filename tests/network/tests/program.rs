@@ -42,6 +42,12 @@ pub(crate) fn wait_until(what: &str, mut look: impl FnMut() -> bool) {
     wait_for(what, || look().then_some(()));
 }
 
+/// Returns the absolute path of a file of the repository. It contains no `..`, which Chromium refuses in uploads.
+pub(crate) fn in_repository(path: &str) -> String {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap();
+    root.join(path).display().to_string()
+}
+
 /// Returns the path of the binary in this test's target directory and profile. Builds it if it is missing or
 /// outdated.
 pub(crate) fn program() -> &'static Path {
@@ -52,16 +58,15 @@ pub(crate) fn program() -> &'static Path {
 
 /// Returns the path of one of the node's examples, and builds it if it is missing or outdated.
 pub(crate) fn example(name: &str) -> PathBuf {
-    let source =
-        fs::metadata(format!("{}/../../node/examples/{name}.rs", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let source = fs::metadata(in_repository(&format!("node/examples/{name}.rs"))).unwrap();
     find_or_build(&format!("examples/{name}"), source.modified().ok(), &["--example", name])
 }
 
 fn find_or_build(path: &str, own_change: Option<SystemTime>, target: &[&str]) -> PathBuf {
     let program = artifacts::profile_directory().unwrap().join(path);
     let built = fs::metadata(&program).and_then(|metadata| metadata.modified()).ok();
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let changed = SOURCES.iter().filter_map(|name| newest(&workspace.join(name))).chain(own_change).max();
+    let changed =
+        SOURCES.iter().filter_map(|name| newest(in_repository(name).as_ref())).chain(own_change).max();
     if built < changed {
         artifacts::build(target).unwrap();
     }

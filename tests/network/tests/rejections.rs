@@ -3,6 +3,7 @@
 
 use crate::chain::Chain;
 use crate::devnet::Devnet;
+use crate::program::in_repository;
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::block::Outcome;
 use quorate_rpc_client::types::submit::SubmittedView;
@@ -17,7 +18,6 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::path::Path;
 use std::time::Duration;
 
 /// Each node's height, block hash and state root, and the accounts' nonces and balances.
@@ -183,7 +183,7 @@ fn refuses_100_megabytes(port: u16) -> (i32, String) {
 
 /// Checks that each error code is listed with its reason in `docs/reference/errors.md`.
 fn check_documented(errors: &BTreeSet<(i32, String)>) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/errors.md");
+    let path = in_repository("docs/reference/errors.md");
     let table = std::fs::read_to_string(path).unwrap();
     for (code, reason) in errors {
         let row = format!("| {code} | `{reason}` |");

@@ -4,7 +4,7 @@
 use crate::chain::{Chain, block, client};
 use crate::devnet::reserve_ports;
 use crate::nodes::Node;
-use crate::program::{program, show_log, succeed, wait_until};
+use crate::program::{in_repository, program, show_log, succeed, wait_until};
 use crate::seats::path;
 use crate::wallet::Wallet;
 use quorate_genesis::Genesis;
@@ -16,7 +16,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../releases/data");
+const DATA: &str = "tests/releases/data";
 
 /// The end of a stored chain.
 #[derive(Deserialize)]
@@ -51,7 +51,7 @@ fn release_0_6_0_opens_whole_and_continues() {
 
 fn check(release: &str) {
     let expected: Expected =
-        serde_json::from_slice(&fs::read(format!("{DATA}/{release}.json")).unwrap()).unwrap();
+        serde_json::from_slice(&fs::read(in_repository(&format!("{DATA}/{release}.json"))).unwrap()).unwrap();
     let stored = Stored::unpack(release);
     let ledgers: Vec<_> = stored.homes().filter(|home| home.join("data/chain").exists()).collect();
     assert!(!ledgers.is_empty());
@@ -110,7 +110,8 @@ impl Stored {
         let directory = tempfile::tempdir().unwrap();
         // The tests need Python anyway, whereas `tar` would also need the program `xz`.
         let mut tar = Command::new("python3");
-        tar.args(["-m", "tarfile", "--extract", &format!("{DATA}/{release}.tar.xz")]).current_dir(&directory);
+        let archive = in_repository(&format!("{DATA}/{release}.tar.xz"));
+        tar.args(["-m", "tarfile", "--extract", &archive]).current_dir(&directory);
         assert!(tar.status().unwrap().success());
         Self(directory)
     }

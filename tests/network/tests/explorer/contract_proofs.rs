@@ -3,7 +3,7 @@
 use super::Scene;
 use crate::browser::{Browser, PHONE, WIDE};
 use crate::devnet::Devnet;
-use crate::program::{assert_says, succeed};
+use crate::program::{assert_says, in_repository, succeed};
 use quorate_rpc_client::types::contract_calls::{contract_address, deployment};
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::{LinkKind, account_address, asset_address};
@@ -11,7 +11,7 @@ use quorate_types::state::{AssetRules, asset_id};
 use quorate_types::{Address, Amount, Digest, Instruction, TransactionId, Word};
 use serde_json::Value;
 
-const VAULT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../sdk/contracts/Vault.json");
+const VAULT: &str = "tests/sdk/contracts/Vault.json";
 /// The amount of the test's contract deposit, which is so large that JavaScript would round.
 const DEPOSIT: u128 = (1 << 100) + 1;
 
@@ -38,7 +38,8 @@ impl Contracts {
         let mut scene = Scene { browser: Browser::start(), wallets: devnet.wallets(), devnet, root };
         let (alice, symbol) = (scene.wallets[0].address(), Text::new("EUR").unwrap());
         let (holder, asset) = (account_address(alice), asset_id(alice, &symbol));
-        let artifact: Value = serde_json::from_str(&std::fs::read_to_string(VAULT).unwrap()).unwrap();
+        let artifact: Value =
+            serde_json::from_str(&std::fs::read_to_string(in_repository(VAULT)).unwrap()).unwrap();
         let mut code = hex::decode(artifact["bytecode"].as_str().unwrap()).unwrap();
         code.extend([Word::from(holder).0, Word::from(DEPOSIT).0].concat());
         let (vault, token) = (contract_address(&code, Word::ZERO), asset_address(asset));
@@ -88,9 +89,10 @@ fn a_visitor_verifies_a_contracts_storage_code_and_logs() {
     let (vault, token) = (contracts.vault.to_string(), contracts.token.to_string());
     let path = format!("balances[{}]", contracts.holder);
 
-    let proof = contracts.select("balance.proof", &["prove", &vault, &path, "--layout", VAULT]);
+    let proof =
+        contracts.select("balance.proof", &["prove", &vault, &path, "--layout", &in_repository(VAULT)]);
     assert_says(&browser.wait_for_text("#verdict", "Variable not verified"), &["layout is needed"]);
-    browser.fill("#layout", std::fs::canonicalize(VAULT).unwrap().to_str().unwrap());
+    browser.fill("#layout", &in_repository(VAULT));
     browser.wait_for_text("#verdict", "✓ Verified");
     let shown = browser.text("#contract").unwrap();
     assert_says(&shown, &[&vault, &path, "uint256", &DEPOSIT.to_string(), "your layout"]);
@@ -116,7 +118,9 @@ fn a_visitor_verifies_a_contracts_storage_code_and_logs() {
     contracts.select("code.proof", &["prove", &vault, "--code"]);
     browser.wait_for_text("#verdict", "the contract had the code below");
     assert!(
-        std::fs::read_to_string(VAULT).unwrap().contains(&format!("\"{}\"", browser.text("#value").unwrap()))
+        std::fs::read_to_string(in_repository(VAULT))
+            .unwrap()
+            .contains(&format!("\"{}\"", browser.text("#value").unwrap()))
     );
 
     contracts.select("logs.proof", &["logs", &contracts.calls.to_string()]);

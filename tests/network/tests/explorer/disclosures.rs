@@ -4,15 +4,16 @@
 use super::Scene;
 use crate::browser::{Browser, PHONE, WIDE};
 use crate::devnet::Devnet;
-use crate::program::assert_says;
+use crate::program::{assert_says, in_repository};
 use serde_json::Value;
 
-const VECTORS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../vectors/private.json");
+const VECTORS: &str = "tests/vectors/private.json";
 
 #[test]
 #[ignore = "needs Chromium and axe-core: tests/run browser"]
 fn a_visitor_verifies_disclosures() {
-    let vectors: Value = serde_json::from_str(&std::fs::read_to_string(VECTORS).unwrap()).unwrap();
+    let vectors: Value =
+        serde_json::from_str(&std::fs::read_to_string(in_repository(VECTORS)).unwrap()).unwrap();
     let devnet = Devnet::start(1);
     let root = format!("http://127.0.0.1:{}", devnet.base_port);
     let scene = Scene { browser: Browser::start(), wallets: devnet.wallets(), devnet, root };
