@@ -17,7 +17,7 @@ use std::process::Command;
 /// The validator that returns to the previous release.
 const RETURNING: usize = 3;
 const BACKUP: &str = "backup create --home @net/validator-3 --to @before-upgrade.backup";
-const EXPORT: &str = "ledger export --home @net/validator-3 --to @chain.archive";
+const EXPORT: &str = "ledger export --home @net/validator-3 --from 1 --to @chain.archive";
 const IMPORT: &str = "ledger import --home @net/validator-3 --from @chain.archive";
 const MOVE_LEDGER: &str = "cd data && mkdir old && mv chain state old/ && mv journal/chain old/journal";
 const RESTORE: &str = "backup restore --home @net/validator-3 --from @before-upgrade.backup";
@@ -124,6 +124,9 @@ impl Network {
         self.previous_command(IMPORT);
         self.finish_return(Vec::new());
         assert_eq!(self.devnet.sync(3).first_block, Height(1));
+        let account = self.devnet.manifest().accounts[0].address;
+        let statement = format!("statement {account} --genesis @net/genesis.json {}", rpc(&self.devnet, 3));
+        wait_until("the whole history is indexed", || tool(&self.previous, &self.devnet, &statement).0);
     }
 
     fn return_from_the_backup(&mut self) {
