@@ -226,3 +226,37 @@ async fn the_node_uses_the_given_executor_and_reports_its_failure_to_the_owner()
         "the node stopped: the internal task \"executor\" panicked"
     );
 }
+
+/// The Ethereum port listens on a second loopback address, which only Linux has by default.
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn single_sign_on_guards_the_ethereum_port_whichever_port_a_program_gives_it_to() {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::{TcpListener, TcpStream};
+
+    for only_on_the_api in [true, false] {
+        let (home, provider) = (Home::new(), TcpListener::bind("127.0.0.1:0").await.unwrap());
+        let port = provider.local_addr().unwrap().port();
+        let ethereum = format!("127.0.0.2:{port}");
+        let rule = serde_json::json!({ "when": { "role": "auditor" }, "read": true });
+        let issuer = format!("http://127.0.0.1:{port}");
+        let sso = serde_json::json!({ "issuer": issuer, "audience": "node", "rule": [rule] });
+        let mut config = home.config(|settings| {
+            settings.ethereum_listen = ethereum.parse().ok();
+            settings.sso = serde_json::from_value(sso).unwrap();
+        });
+        let without = if only_on_the_api { config.ethereum.as_mut().unwrap() } else { &mut config.rpc };
+        without.sso = None;
+        let node = Node::start(config).await.unwrap();
+        timeout(PATIENCE, provider.accept()).await.expect("the node fetches no keys").unwrap();
+
+        let call = r#"{"jsonrpc":"2.0","id":1,"method":"web3_clientVersion"}"#;
+        let headers =
+            format!("Host: {ethereum}\r\nContent-Type: application/json\r\nContent-Length: {}", call.len());
+        let (mut stream, mut status) = (TcpStream::connect(&ethereum).await.unwrap(), [0; 12]);
+        stream.write_all(format!("POST / HTTP/1.1\r\n{headers}\r\n\r\n{call}").as_bytes()).await.unwrap();
+        stream.read_exact(&mut status).await.unwrap();
+        assert_eq!(String::from_utf8_lossy(&status), "HTTP/1.1 401");
+        node.stop().await.unwrap();
+    }
+}
