@@ -45,6 +45,8 @@ fn the_estimate_covers_the_copy_of_small_and_large_values() {
         let store = store_with(&directory, Run { entries: 0, ..RUN }, false);
         let value = vec![7; bytes];
         (0..rows).for_each(|row| store.set(Table::Blocks, &row.to_be_bytes(), Some(&value)).unwrap());
+        // Indexes are not copied. Without them, the database's size would limit the estimate, and it varies with sled's threads.
+        (0..24).for_each(|page| store.set(Table::Runs, &[page], Some(&vec![7; 1 << 20])).unwrap());
         store.sync().unwrap();
         let estimate = store.copy_bytes().unwrap();
         let store = store.migrated(CACHE_BYTES, |_| Ok(())).unwrap();
