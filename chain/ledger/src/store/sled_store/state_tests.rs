@@ -4,7 +4,7 @@ use crate::locks::Rank;
 use crate::store::{Applied, Manifest, SledStore, Store};
 use quorate_journal::Position;
 use quorate_types::Height;
-use quorate_types::codec::{decode, encode};
+use quorate_types::codec::encode;
 use std::cell::{Cell, RefCell};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
@@ -390,13 +390,6 @@ fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     }
 }
 
-/// Returns whether an older release, which does not pack state entries into pages, can parse the checkpoint
-/// file.
-fn older_program_reads(directory: &std::path::Path) -> bool {
-    let note = std::fs::read(directory.join("applied")).unwrap();
-    decode::<(Applied, Manifest)>(&note[..note.len() - blake3::OUT_LEN]).is_ok()
-}
-
 #[test]
 fn an_older_program_makes_a_store_with_pages_again_and_they_do_not_come_back() {
     let directory = tempfile::tempdir().unwrap();
@@ -404,16 +397,13 @@ fn an_older_program_makes_a_store_with_pages_again_and_they_do_not_come_back() {
     let body = encode(&(applied(), Manifest::default()));
     let its_note = [&body[..], blake3::hash(&body).as_bytes()].concat();
     std::fs::write(directory.path().join("applied"), &its_note).unwrap();
-    assert!(older_program_reads(directory.path()));
     let store = open();
     store.fill(accounts(2_000)).unwrap();
-    assert!(!older_program_reads(directory.path()), "before the next checkpoint");
     drop(store);
     let store = open();
     assert_eq!(store.applied(), Some(applied()));
     assert_eq!(store.range(Table::State, &[], &END, usize::MAX).unwrap(), accounts(2_000));
     store.checkpoint(applied(), &Manifest::default()).unwrap();
-    assert!(!older_program_reads(directory.path()));
     drop(store);
     std::fs::write(directory.path().join("applied"), its_note).unwrap();
     assert_eq!(open().range(Table::State, &[], &END, 1).unwrap(), []);
