@@ -167,8 +167,7 @@ fn configure_tcp(settings: &Settings, config: &mut Config) -> Result<(), IndexEr
     if let Some(seconds @ 1..) = settings.number("keepalives_interval")? {
         config.keepalives_interval(Duration::from_secs(seconds.into()));
     }
-    if let Some(count @ 1..) = settings.number("keepalives_count")?.or(settings.number("keepalives_retries")?)
-    {
+    if let Some(count @ 1..) = settings.number("keepalives_count")? {
         config.keepalives_retries(count);
     }
     if let milliseconds @ 1.. = settings.number("tcp_user_timeout")?.unwrap_or(SILENCE_SECONDS * 1000) {

@@ -28,8 +28,6 @@ const OBEYED: &[(&str, &str)] = &[
     ("keepalives_idle", ""),
     ("keepalives_interval", ""),
     ("keepalives_count", ""),
-    // The driver's name for `keepalives_count`, which earlier releases accepted.
-    ("keepalives_retries", ""),
     ("tcp_user_timeout", ""),
     ("target_session_attrs", "PGTARGETSESSIONATTRS"),
     ("load_balance_hosts", "PGLOADBALANCEHOSTS"),
