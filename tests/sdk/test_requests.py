@@ -146,8 +146,7 @@ def test_a_reference_is_paid_once_whichever_tool_pays_it(devnet, client, office)
     with pytest.raises(errors.IdempotencyConflict):
         payer.transfer(office.supplier, client.native(2), idempotency_key="INV-1")
     assert receipt.id in devnet.cli("tx", "status", "--idempotency-key", "INV-1", "--account", office.payer.address).stdout
-    # Clients of release 0.5.0 would reject this proof, and verify the key's entry if there is none.
-    assert "proof" not in devnet.rest(f"/v1/accounts/{office.payer.public_key}/payment?idempotency_key=INV-1&prove=true")
+    assert "proof" in devnet.rest(f"/v1/accounts/{office.payer.public_key}/payment?idempotency_key=INV-1&prove=true")
 
     review = client.submit_request(duplicate)
     assert (review.state, states(review)) == ("partly_paid", [("paid", 1), ("unpaid", 1)])

@@ -112,7 +112,7 @@ def test_payments_behind_a_gap_are_cancelled_and_replaced_only_on_request(devnet
     assert [(one["reason"], one["replaced_by"]) for one in verdicts] == [("replaced", winner) for winner in winners]
     assert account.send(corrected, idempotency_key="INV-7").repeated
     paid = devnet.rest(f"/v1/accounts/{payer.address}/payment?idempotency_key=INV-7&prove=true")
-    assert paid["status"] == "committed" and "proof" not in paid, "a client of 0.5.0 would reject that proof"
+    assert paid["status"] == "committed" and "proof" in paid
     assert devnet.rest(f"/v1/accounts/{payee.address}")["balances"][0]["amount"] == "1023"
     assert "Replace any pending" in devnet.rest(f"/explorer/transactions/{winners[0]}")
     with pytest.raises(errors.NeverCommitted):

@@ -302,7 +302,5 @@ fn recorded_payment(
             reader.tip().height,
         )));
     };
-    // The proof of another sender's transaction, or of a replacement, is omitted. Clients then verify the key's entry instead.
-    let body = found.transaction.body();
-    committed(reader, &found, prove && body.account == sender && body.replacement_time().is_none()).map(Some)
+    committed(reader, &found, prove).map(Some)
 }

@@ -134,7 +134,7 @@ impl Client {
             })
         };
         let proof = match (view.proof, view.committed) {
-            // A node sends no proof with a transaction that another account has sent.
+            // A node of 0.6.0 sends no proof with a replacement, or with another account's transaction.
             (None, Some(committed)) => {
                 let found = self.ask(&Tx { id: committed.id, prove: true }).await;
                 found.ok().and_then(|found| found.proof)
