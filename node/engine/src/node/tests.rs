@@ -255,7 +255,7 @@ async fn single_sign_on_guards_the_ethereum_port_whichever_port_a_program_gives_
             format!("Host: {ethereum}\r\nContent-Type: application/json\r\nContent-Length: {}", call.len());
         let (mut stream, mut status) = (TcpStream::connect(&ethereum).await.unwrap(), [0; 12]);
         stream.write_all(format!("POST / HTTP/1.1\r\n{headers}\r\n\r\n{call}").as_bytes()).await.unwrap();
-        stream.read_exact(&mut status).await.unwrap();
+        timeout(PATIENCE, stream.read_exact(&mut status)).await.unwrap().unwrap();
         assert_eq!(String::from_utf8_lossy(&status), "HTTP/1.1 401");
         node.stop().await.unwrap();
     }
