@@ -48,8 +48,7 @@ call! {
         /// The height that the node must have committed before it responds.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         min_height: Option<Height>,
-        /// Whether to include a proof of the committed transaction. If another account has sent it, as for a payment
-        /// request, get the proof from `tx`.
+        /// Whether to include a proof of the committed transaction.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }

@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::failover::Attempts;
 use quorate_rpc_types::Call;
-use quorate_rpc_types::block::{Outcome, Tx};
+use quorate_rpc_types::block::Outcome;
 use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, keyed_payments};
 use quorate_rpc_types::state::Data;
 use quorate_rpc_types::status::{PaymentStatus, StatusReason, TxState, TxStatus, TxStatusView};
@@ -133,15 +133,7 @@ impl Client {
                     && matches!(light.verify(&proof.block), Err(ProofError::BeforePin { .. }))
             })
         };
-        let proof = match (view.proof, view.committed) {
-            // A node of 0.6.0 sends no proof with a replacement, or with another account's transaction.
-            (None, Some(committed)) => {
-                let found = self.ask(&Tx { id: committed.id, prove: true }).await;
-                found.ok().and_then(|found| found.proof)
-            }
-            (proof, _) => proof,
-        };
-        let Some(proof) = proof.filter(|proof| !precedes_checkpoint(proof)) else {
+        let Some(proof) = view.proof.filter(|proof| !precedes_checkpoint(proof)) else {
             return self.recorded_payment(sender, key).await?.map(Ok).ok_or_else(unrelated);
         };
         self.verify(node, &proof).await?;
