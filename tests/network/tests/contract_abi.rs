@@ -343,10 +343,8 @@ fn a_multisig_account_calls_through_a_file(session: &Session) {
 
 async fn the_sdk_does_the_same(session: &Session) {
     let client = Client::builder([&session.url]).genesis_file(&session.genesis).build().unwrap();
-    let (me, source) = (
-        client.account(signer_from_file(&session.key).unwrap()),
-        fs::read_to_string(in_repository(REGISTRY)).unwrap(),
-    );
+    let me = client.account(signer_from_file(&session.key).unwrap());
+    let source = fs::read_to_string(in_repository(REGISTRY)).unwrap();
     let (artifact, layout) = (Artifact::parse(&source).unwrap(), Layout::parse(&source).unwrap());
     let (owner, options) = (json!(me.address()), SendOptions::default);
     let (registry, _) =

@@ -235,7 +235,8 @@ async fn single_sign_on_guards_the_ethereum_port_whichever_port_a_program_gives_
     use tokio::net::{TcpListener, TcpStream};
 
     for only_on_the_api in [true, false] {
-        let (home, provider) = (Home::new(), TcpListener::bind("127.0.0.1:0").await.unwrap());
+        let home = Home::new();
+        let provider = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = provider.local_addr().unwrap().port();
         let ethereum = format!("127.0.0.2:{port}");
         let rule = serde_json::json!({ "when": { "role": "auditor" }, "read": true });
@@ -253,8 +254,9 @@ async fn single_sign_on_guards_the_ethereum_port_whichever_port_a_program_gives_
         let call = r#"{"jsonrpc":"2.0","id":1,"method":"web3_clientVersion"}"#;
         let headers =
             format!("Host: {ethereum}\r\nContent-Type: application/json\r\nContent-Length: {}", call.len());
-        let (mut stream, mut status) = (TcpStream::connect(&ethereum).await.unwrap(), [0; 12]);
+        let mut stream = TcpStream::connect(&ethereum).await.unwrap();
         stream.write_all(format!("POST / HTTP/1.1\r\n{headers}\r\n\r\n{call}").as_bytes()).await.unwrap();
+        let mut status = [0; 12];
         timeout(PATIENCE, stream.read_exact(&mut status)).await.unwrap().unwrap();
         assert_eq!(String::from_utf8_lossy(&status), "HTTP/1.1 401");
         node.stop().await.unwrap();
