@@ -3,6 +3,7 @@
 use crate::error::GenesisError;
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
+use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::crypto::check_registrable;
 use quorate_types::state::{ACCOUNT_KEYS_MAX, AccountKey, Roles, check_keys};
 use quorate_types::validator::NAME_BYTES_MAX;
@@ -86,6 +87,8 @@ impl GenesisAccount {
             "the role deployer requires protocol version 3"
         } else if rules >= 3 && self.address.wallet_address().is_some() && !self.keys.is_empty() {
             "only the key of its Ethereum address can act for a wallet account, so it cannot have other keys"
+        } else if rules >= 4 && matches!(self.address.wallet_address(), Some(REGISTRY | ESCROW | SERVICE)) {
+            "this is a system address, so nobody could spend its balance"
         } else {
             return Ok(());
         };

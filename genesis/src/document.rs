@@ -11,9 +11,9 @@ use crate::unknown_fields;
 use borsh::BorshSerialize;
 use quorate_input::FileKind;
 use quorate_types::codec::Text;
-use quorate_types::contracts::ContractSettings;
+use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::crypto::{Domain, hash};
-use quorate_types::execution::{RULES_LATEST, check_parameters};
+use quorate_types::execution::{RULES_LATEST, Rules, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::LightClient;
 use quorate_types::state::Roles;
@@ -25,14 +25,12 @@ use std::net::SocketAddr;
 
 /// The first version of the genesis document format.
 pub const VERSION: u32 = 1;
-/// Each version of the genesis document format, with the protocol version at which its chain starts. There is
-/// no document version 2. Version 4 is not listed, because its chain keeps the protocol version of its
-/// predecessor.
-const VERSIONS: &[(u32, u16)] = &[(VERSION, 1), (DEFAULT, 2), (WITH_CONTRACTS, 3)];
-/// The version of the documents that [`Genesis::merge`] creates.
-const DEFAULT: u32 = 3;
-/// The format version of genesis documents that have settings for smart contracts.
+/// The document versions that imply a protocol version, each with that protocol version. There is no document version 2.
+const IMPLIED: [(u32, u16); 3] = [(VERSION, 1), (3, 2), (WITH_CONTRACTS, 3)];
+/// The first document version that has settings for smart contracts.
 const WITH_CONTRACTS: u32 = 5;
+/// The document version that names its protocol version, which is 4 or later. Its chain starts with explicit consent.
+const WITH_PROTOCOL_VERSION: u32 = 6;
 /// The genesis document version for the new chain that disaster recovery creates, which keeps the old chain's
 /// protocol version.
 const SUCCESSOR: u32 = 4;
@@ -46,6 +44,9 @@ const _: () = assert!(DOCUMENT_BYTES_MAX == FileKind::GENESIS.bytes_max());
 #[serde(deny_unknown_fields)]
 struct Document {
     version: u32,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[borsh(serialize_with = "if_any")]
+    protocol_version: Option<u16>,
     name: Text<NAME_BYTES_MAX>,
     timestamp_ms: TimestampMs,
     members: Vec<Card>,
@@ -69,8 +70,8 @@ fn if_any<T: BorshSerialize, W: borsh::io::Write>(
 }
 
 impl Document {
-    /// Creates a genesis document without accounts. Rejects names that have invisible characters or look
-    /// alike.
+    /// Creates the parts that a new chain and a successor have in common. Rejects names that have invisible
+    /// characters or look alike.
     fn new(
         members: Vec<Card>,
         parameters: Parameters,
@@ -86,7 +87,8 @@ impl Document {
         let name =
             Text::new(name).map_err(|source| GenesisError::Text { what: "the chain's name", source })?;
         Ok(Self {
-            version: DEFAULT,
+            version: VERSION,
+            protocol_version: None,
             name,
             timestamp_ms,
             members,
@@ -97,21 +99,30 @@ impl Document {
         })
     }
 
-    /// Changes the document's version, and adds or removes the contract settings as that version requires.
-    fn with_version(self, version: u32) -> Self {
-        Self {
-            version,
-            contracts: (version == WITH_CONTRACTS).then(|| self.contracts.unwrap_or_default()),
-            ..self
+    /// Returns the document of a chain that starts with protocol version `rules` and that version's default contract settings.
+    fn with_rules(self, rules: u16) -> Self {
+        if let Some(&(version, _)) = IMPLIED.iter().find(|(_, implied)| *implied == rules) {
+            let contracts = (version == WITH_CONTRACTS).then(ContractSettings::default);
+            return Self { version, protocol_version: None, contracts, ..self };
         }
+        let document =
+            Self { version: WITH_PROTOCOL_VERSION, protocol_version: Some(rules), contracts: None, ..self };
+        // Controlled assets and holds need the EVM. Nobody can create a contract without the role `deployer`.
+        let contracts = ContractSettings::new(ContractMode::Deployers, evm_chain_id_for(document.id()));
+        Self { contracts: Some(contracts), ..document }
+    }
+
+    fn id(&self) -> ChainId {
+        ChainId(hash(Domain::Genesis, self))
     }
 
     fn check_contracts(&self) -> Result<(), GenesisError> {
-        if self.contracts.is_some() != (self.version == WITH_CONTRACTS) {
+        if self.contracts.is_some() != (self.version >= WITH_CONTRACTS) {
             return Err(GenesisError::NotExact {
                 place: "document.contracts".to_owned(),
-                what: "this field is allowed only in a genesis document of version 5, which must have it"
-                    .to_owned(),
+                what:
+                    "this field is allowed only in a genesis document of version 5 or 6, which must have it"
+                        .to_owned(),
             });
         }
         let chosen = self.contracts.filter(|settings| *settings != ContractSettings::default());
@@ -119,31 +130,45 @@ impl Document {
     }
 
     fn rules(&self) -> Result<u16, GenesisError> {
-        let unfit = |what: &str| GenesisError::NotExact {
-            place: "document.predecessor".to_owned(),
+        let unfit = |field: &str, what: &str| GenesisError::NotExact {
+            place: format!("document.{field}"),
             what: what.to_owned(),
         };
-        match (&self.predecessor, self.version == SUCCESSOR) {
-            (None, false) => {}
-            (Some(old), true) if self.accounts.is_empty() => {
-                let known = Some(old.rules).filter(|rules| VERSIONS.iter().any(|(_, known)| known == rules));
-                return known.ok_or_else(|| {
-                    unfit(
-                        "this release does not support the predecessor chain's protocol version. Use the \
-                         same release as the other members",
-                    )
-                });
-            }
-            _ => {
-                return Err(unfit(
-                    "this field is allowed only in a genesis document of version 4, which must have it and \
-                     must list no accounts",
-                ));
-            }
+        let implied = IMPLIED.iter().find(|(version, _)| *version == self.version);
+        if implied.is_none() && !matches!(self.version, SUCCESSOR | WITH_PROTOCOL_VERSION) {
+            return Err(GenesisError::Version(self.version));
         }
-        let found = VERSIONS.iter().find(|(version, _)| *version == self.version);
-        found.map(|(_, rules)| *rules).ok_or(GenesisError::Version(self.version))
+        if self.protocol_version.is_some() != (self.version == WITH_PROTOCOL_VERSION) {
+            let what = "this field is allowed only in a genesis document of version 6, which must have it";
+            return Err(unfit("protocol_version", what));
+        }
+        let unsupported = "this release cannot start a chain with this protocol version. Use the same release as the other members";
+        match (&self.predecessor, self.version == SUCCESSOR) {
+            (None, false) => {
+                let named = self.protocol_version.filter(|rules| (4..=RULES_LATEST).contains(rules));
+                implied
+                    .map(|(_, rules)| *rules)
+                    .or(named)
+                    .ok_or_else(|| unfit("protocol_version", unsupported))
+            }
+            (Some(old), true) if self.accounts.is_empty() => {
+                Rules::of(old.rules).map(|_| old.rules).ok_or_else(|| unfit("predecessor", unsupported))
+            }
+            _ => Err(unfit(
+                "predecessor",
+                "this field is allowed only in a genesis document of version 4, which must have it and \
+                 must list no accounts",
+            )),
+        }
     }
+}
+
+/// Derives an EVM chain id from a chain id, so that all members get the same one.
+#[must_use]
+pub fn evm_chain_id_for(chain: ChainId) -> u64 {
+    let seed = chain.0.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes));
+    // Public networks mostly have small ids, and some tools store the id in a signed 32-bit integer.
+    1_000_000_000 + seed % 1_000_000_000
 }
 
 /// A validated genesis document.
@@ -156,8 +181,8 @@ pub struct Genesis {
 
 impl Genesis {
     /// Creates a genesis document from the members' validator descriptors, the accounts and the parameters.
-    /// The order of the descriptors sets the validator indices. The chain starts with protocol version 2. For
-    /// version 3, use `merge_with_contracts`.
+    /// The order of the descriptors sets the validator indices. The chain starts with the latest protocol version,
+    /// explicit consent, the contract mode `deployers` and an EVM chain id that is derived from the arguments.
     ///
     /// # Errors
     /// Reports the first value that is invalid or could mislead a reader.
@@ -168,7 +193,8 @@ impl Genesis {
         name: &str,
         timestamp_ms: TimestampMs,
     ) -> Result<Self, GenesisError> {
-        Self::check(Document { accounts, ..Document::new(cards, parameters, name, timestamp_ms)? })
+        let document = Document { accounts, ..Document::new(cards, parameters, name, timestamp_ms)? };
+        Self::check(document.with_rules(RULES_LATEST))
     }
 
     /// Creates the genesis document of a chain that continues from the last state of another (R49), with the
@@ -193,36 +219,29 @@ impl Genesis {
         self.document.predecessor.as_ref()
     }
 
-    /// Returns this document changed so that the chain starts with protocol version `rules`. Use it while
-    /// some members run a release that does not support the default version.
+    /// Returns this document changed so that the chain starts with protocol version `rules` and that version's default
+    /// contract settings. Before version 4, contracts are off and there is no explicit consent.
     ///
     /// # Errors
-    /// Fails if this release cannot start a chain with that protocol version.
+    /// Fails if this release does not support that protocol version, or if an account needs a later one.
     pub fn by_rules(self, rules: u16) -> Result<Self, GenesisError> {
-        let found = VERSIONS.iter().find(|(_, known)| *known == rules && rules <= RULES_LATEST);
-        let (version, _) = *found.ok_or_else(|| GenesisError::NotExact {
-            place: "rules".to_owned(),
-            what: format!("a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}. A running chain reaches version 4 with `quorate validator upgrade`"),
-        })?;
-        Self::check(self.document.with_version(version))
+        if Rules::of(rules).is_none() {
+            return Err(GenesisError::NotExact {
+                place: "rules".to_owned(),
+                what: format!(
+                    "a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}"
+                ),
+            });
+        }
+        Self::check(self.document.with_rules(rules))
     }
 
-    /// Creates the document of a chain that starts with protocol version 3 and the given contract settings. Its
-    /// accounts can have keys of every kind. With the default settings, contracts are off until a governance
-    /// proposal enables them.
+    /// Returns this document with other contract settings.
     ///
     /// # Errors
-    /// Fails like [`Self::merge`].
-    pub fn merge_with_contracts(
-        cards: Vec<Card>,
-        accounts: Vec<GenesisAccount>,
-        parameters: Parameters,
-        contracts: ContractSettings,
-        name: &str,
-        timestamp_ms: TimestampMs,
-    ) -> Result<Self, GenesisError> {
-        let document = Document::new(cards, parameters, name, timestamp_ms)?;
-        Self::check(Document { version: WITH_CONTRACTS, accounts, contracts: Some(contracts), ..document })
+    /// Fails if the EVM chain id is out of range, or if the chain starts before protocol version 3.
+    pub fn with_contracts(self, contracts: ContractSettings) -> Result<Self, GenesisError> {
+        Self::check(Document { contracts: Some(contracts), ..self.document })
     }
 
     /// Returns the contract settings with which the chain starts. A document before version 5 has none, and a
@@ -232,7 +251,8 @@ impl Genesis {
         self.document.contracts
     }
 
-    /// Returns the protocol version with which the chain starts.
+    /// Returns the protocol version with which the chain starts. Only the state has the real version of some older
+    /// successors, as [`Predecessor::names_rules`] describes.
     #[must_use]
     pub fn rules(&self) -> u16 {
         self.document.rules().unwrap_or(RULES_LATEST)
@@ -300,7 +320,7 @@ impl Genesis {
         if document.predecessor.is_none() {
             check_accounts(&document)?;
         }
-        let chain = ChainId(hash(Domain::Genesis, &document));
+        let chain = document.id();
         Ok(Self { document, validators, chain })
     }
 

@@ -68,6 +68,15 @@ impl Inheritance {
         }
     }
 
+    /// Returns the old chain's last protocol version, which the new chain keeps.
+    #[must_use]
+    pub fn rules(&self) -> u16 {
+        match self.entries.get(&StateKey::Rules) {
+            Some(StateValue::Rules(rules)) => rules.version,
+            _ => 1,
+        }
+    }
+
     /// Writes the old chain's last state in the format of the `genesis.state` file.
     ///
     /// # Errors

@@ -60,7 +60,7 @@ mod unknown_fields;
 pub mod vote_record;
 
 pub use account::GenesisAccount;
-pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, VERSION, is_host_port};
+pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, VERSION, evm_chain_id_for, is_host_port};
 #[cfg(feature = "files")]
 pub use erasure::SecretFile;
 pub use error::GenesisError;

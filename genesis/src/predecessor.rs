@@ -24,7 +24,7 @@ pub struct Predecessor {
     /// The number of state entries after the last block.
     pub entries: u64,
     /// The protocol version after the old chain's last block, with which the new chain starts after disaster
-    /// recovery. It is 3 for any later version too, which only the state names.
+    /// recovery. See also [`Self::names_rules`].
     pub rules: u16,
     /// The names of the old chain's validators that signed a statement of their last block for disaster
     /// recovery. If the last block changed the validator set, these are from whichever of the two sets is
@@ -40,6 +40,13 @@ pub struct Predecessor {
 }
 
 impl Predecessor {
+    /// Returns whether the description fits a state of this protocol version. The documents of release 0.6.0 have 3 in
+    /// place of 4, and stay valid.
+    #[must_use]
+    pub const fn names_rules(&self, version: u16) -> bool {
+        self.rules == version || matches!((self.rules, version), (3, 4))
+    }
+
     /// Returns whether the old chain is an Ethereum chain whose state was imported. Disaster recovery always needs a statement.
     ///
     /// For an import, `chain` is Ethereum's state root, `height` and `block` are the source block's number and hash, and `result`

@@ -3,8 +3,9 @@
 use crate::inheritance::{Inheritance, unfit};
 use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
-use quorate_types::execution::RULES_LATEST;
+use quorate_types::execution::system_entries;
 use quorate_types::genesis::GenesisState;
+use quorate_types::registry::Setting;
 use quorate_types::state::{ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
@@ -58,13 +59,9 @@ impl Genesis {
     /// # Errors
     /// Fails if the document names another state or protocol version, or a consensus key that was used on the old chain.
     pub fn inherit(&self, inheritance: Inheritance) -> Result<GenesisState, GenesisError> {
+        let rules = inheritance.rules();
         let Inheritance { root, mut entries, .. } = inheritance;
-        let rules = match entries.get(&StateKey::Rules) {
-            // No document names a later version, which nodes take from the state (V3).
-            Some(StateValue::Rules(rules)) => rules.version.min(RULES_LATEST),
-            _ => 1,
-        };
-        if self.predecessor().is_none_or(|old| (old.result.state_root, old.rules) != (root, rules)) {
+        if self.predecessor().is_none_or(|old| old.result.state_root != root || !old.names_rules(rules)) {
             return Err(unfit("it has another state root or another protocol version"));
         }
         entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
@@ -184,6 +181,9 @@ impl Genesis {
             }
         }
         self.add_contracts(&mut entries);
+        if self.rules() >= 4 {
+            entries.extend(system_entries(&[Setting::ExplicitConsent(true)]));
+        }
         let (validators, parameters) = (self.validator_set().clone(), self.parameters().clone());
         GenesisState::new(self.chain_id(), self.timestamp_ms(), validators, parameters, entries)
     }

@@ -148,6 +148,6 @@ class Devnet:
         return run(self.program, *arguments, check=check, env={**ENVIRONMENT, "QUORATE_RPC": self.url})
 
 
-def started(program: Path, directory: Path, validators: int, port: int, **variables: str) -> Devnet:
-    """Returns a devnet for a `with` block, with additional environment variables."""
-    return Devnet(program, directory, "--validators", validators, "--base-port", port, **variables)
+def started(program: Path, directory: Path, validators: int, port: int, *options: str, **variables: str) -> Devnet:
+    """Returns a devnet for a `with` block, with additional options and environment variables."""
+    return Devnet(program, directory, "--validators", validators, "--base-port", port, *options, **variables)

@@ -322,7 +322,7 @@ def main() -> None:
     program, port = options.program.resolve(), free_ports(options.port, 11)
     with tempfile.TemporaryDirectory() as directory:
         home = Path(directory, "net")
-        with started(program, home, 4, port, QUORATE_HISTORY="false") as net:
+        with started(program, home, 4, port, "--protocol-version=3", QUORATE_HISTORY="false") as net:
             members = Members(net)
             proposal = propose(members, port + 10)
         sign_offline(members)
@@ -339,7 +339,7 @@ def main() -> None:
             print("ok  a validator joins and leaves", flush=True)
             flood(members, workload)
             print("ok  a flood is reported", flush=True)
-        with started(program, Path(directory, "outage"), 3, port) as net:
+        with started(program, Path(directory, "outage"), 3, port, "--protocol-version=3") as net:
             withhold_unsafe_quorum(Members(net))
             print("ok  an unsafe quorum is not posted")
 

@@ -238,8 +238,6 @@ def check_migration(books: Books, server: Server) -> None:
 def check_leaving(books: Books) -> None:
     """Checks that an account loses its name with its organisation, although both data entries remain."""
     net, workload, payer, address = books.net, books.workload, books.payer, books.address(books.payer)
-    home = net.directory / "validator-0"
-    net.cli("validator", "upgrade", "--home", home, "--out", home / "upgrade.yes", "--key", workload.admin_file)
 
     def move(organisation: str | None) -> None:
         change = step("move_account", account=payer, organisation=organisation)

@@ -157,7 +157,7 @@ def successor(net: Devnet, home: Path, port: int) -> Iterator[None]:
 
 def check_register(program: Path, directory: Path, server: Server, port: int) -> None:
     """Runs the checks on a chain of their own."""
-    with started(program, directory / "register", 1, free_ports(port, 2)) as net:
+    with started(program, directory / "register", 1, free_ports(port, 2), "--protocol-version=3") as net:
         register = Register(net, [Sqlite(directory / "register.sqlite"), server.create("register")])
         register.upgrade()
         register.change_members()

@@ -11,7 +11,7 @@ const REGISTRY = "0x51756f7261746500000000000000000000000001";
 const ABI = readFileSync(`${process.env.QUORATE_ROOT}/chain/types/src/contracts/registry.abi.json`, "utf8");
 
 test("an admin admits a wallet with one Ethereum call", async (context) => {
-  const devnet = await startDevnet("--validators", 1, "--protocol-version", 4);
+  const devnet = await startDevnet("--validators", 1);
   const provider = new JsonRpcProvider(devnet.urls[0], undefined, { cacheTimeout: -1, pollingInterval: 100 });
   context.after(async () => {
     provider.destroy();

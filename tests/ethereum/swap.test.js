@@ -6,7 +6,7 @@ import { startDevnet, until } from "./devnet.js";
 import { Project } from "./project.js";
 
 test("the swap tutorial's commands work", async (context) => {
-  const devnet = await startDevnet("--validators", "1", "--protocol-version", "4");
+  const devnet = await startDevnet("--validators", "1");
   context.after(() => devnet.stop());
   // A second validator would have this port, so it is reserved and free.
   const port = Number(new URL(devnet.urls[0]).port) + 1;

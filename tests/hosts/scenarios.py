@@ -101,8 +101,8 @@ def restart(hosts, node):
 def decide(hosts):
     """Three of four members move the chain to the latest version of the rules, or where it has that, set a parameter."""
     url = hosts.url("validator-3")
-    wanted = ["--rules", "2"]
-    if get(url, "/rules")["version"] == 2:
+    wanted = ["--rules", "4"]
+    if get(url, "/rules")["version"] == 4:
         wanted = ["--parameters", f"{hosts.folder}/change.json"]
         with open(wanted[1], "w") as file:
             json.dump({"max_idle_ms": 60_000}, file)

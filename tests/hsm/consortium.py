@@ -103,7 +103,7 @@ class Consortium:
         self.cli = self.members[0].cli
         self.address = self.cli("keys", "account", "--out", self.account)["address"]
         cards, genesis = [member.home / "card.json" for member in self.members], directory / "genesis.json"
-        self.cli("genesis", "merge", *cards, "--account", f"{self.address}=1000000000000,admin", "--out", genesis)
+        self.cli("genesis", "merge", *cards, "--protocol-version", 2, "--account", f"{self.address}=1000000000000,admin", "--out", genesis)
         for member in self.members:
             shutil.copy(genesis, member.home)
             shutil.copy(genesis, member.signer_home)

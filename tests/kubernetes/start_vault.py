@@ -28,7 +28,7 @@ def quorate(*arguments: object) -> str:
 def create_secret_and_config_maps() -> str:
     """Follows docs/operating/kubernetes.md, and returns the token."""
     quorate("keys", "new", "--home", root / "validator", "--name", "validator", "--address", f"{ADDRESS}:21003")
-    quorate("genesis", "merge", root / "validator/card.json", "--rules", 3, "--out", root / "consortium/genesis.json")
+    quorate("genesis", "merge", root / "validator/card.json", "--out", root / "consortium/genesis.json")
     quorate("keys", "new", "--observer", "--home", own)
     quorate("private", "key", "new", "--home", own)
     token = quorate("token", "add", "app", "--home", own, "--collection", "all", "--private", "read", "--read")

@@ -28,7 +28,7 @@ BASE_PORT = int(os.environ.get("QUORATE_TEST_PORT", "11000"))
 DEVNET_COMMANDS = (
     "quorate devnet",
     "quorate devnet --private",
-    "quorate devnet --validators 1 --protocol-version 4",
+    "quorate devnet --validators 1",
     "cargo run -- devnet",
 )
 COMMAND_SECONDS = 90

@@ -3,8 +3,10 @@
 import contextlib
 import functools
 import os
+from collections.abc import Iterator
 
 import pytest
+from quorate import Client
 
 from adapters import SDKS, Adapter, command_of
 from network import WORK, SdkDevnet, run
@@ -18,6 +20,13 @@ def devnet(tmp_path_factory):
     """Four validators, for the tests that stop none. Each test uses accounts of its own."""
     with SdkDevnet(tmp_path_factory.mktemp("devnet"), 4, ethereum=True) as devnet:
         yield devnet
+
+
+@pytest.fixture(scope="session")
+def version_3(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[SdkDevnet, Client]]:
+    """A chain of protocol version 3, on which an account's first signature is its consent, and a client of it."""
+    with SdkDevnet(tmp_path_factory.mktemp("version-3"), 1, "--protocol-version", "3") as devnet, devnet.client() as client:
+        yield devnet, client
 
 
 @pytest.fixture

@@ -395,7 +395,9 @@ def test_bad_input_is_refused_before_anything_is_sent(client, office):
     assert client.api.account(office.clerk)["nonce"] == 0
 
 
-def test_the_payers_consent_is_checked(devnet, client, office):
+def test_the_payers_consent_is_checked(version_3):
+    devnet, client = version_3
+    office = Office(devnet, client)
     payer, organisation = Signer.generate(), Signer.generate().public_key
     joining = [steps.register_organisation(organisation, "stranger"), steps.register_account(payer, ["member"], organisation=organisation)]
     office.admin.send([*joining, steps.transfer(payer, client.native(1))])

@@ -20,7 +20,7 @@ PREIMAGE = bytes(range(32))
 @pytest.fixture(scope="module")
 def devnet(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SdkDevnet]:
     """A chain that the command line has upgraded from version 3, on which the SDK has refused a call of the escrow."""
-    with SdkDevnet(tmp_path_factory.mktemp("version-4"), 1, ethereum=True) as devnet, devnet.client() as client:
+    with SdkDevnet(tmp_path_factory.mktemp("version-4"), 1, "--protocol-version", "3", ethereum=True) as devnet, devnet.client() as client:
         admin = client.account(devnet.admin)
         early = [steps.pay_hold(PREIMAGE, gas=90_000)]
         with pytest.raises(errors.InvalidInput, match="needs protocol version 4"):

@@ -324,7 +324,6 @@ class Checks:
         node = self.node
         node.stop()
         node.start()
-        node.cli("validator", "upgrade", "--home", node.home, "--out", self.directory / "upgrade.yes", "--key", node.key)
 
         def send(**step: object) -> Any:
             file = self.directory / "steps.json"

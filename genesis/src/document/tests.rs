@@ -1,5 +1,8 @@
 use super::*;
+use quorate_types::contracts::ESCROW;
 use quorate_types::crypto::SecretKey;
+use quorate_types::execution::system_entries;
+use quorate_types::registry::Setting;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{Validator, ValidatorError};
 use quorate_types::{AccountId, Amount, AssetId};
@@ -53,9 +56,44 @@ fn golden_chain_id() {
     let chain = "01fed97df77b9ebda6e7977a96e830a56ea4004878656bab7c1aa7d7e68877aa";
     assert_eq!(fixed().by_rules(1).unwrap().chain_id().to_string(), chain);
     assert_eq!(
-        fixed().chain_id().to_string(),
+        fixed().by_rules(2).unwrap().chain_id().to_string(),
         "f7ba58d11ba405e3b02b64b0f5ebfca2a9a69bb69e41ddf07b00dc17163a752f"
     );
+    assert_eq!(
+        fixed().by_rules(3).unwrap().chain_id().to_string(),
+        "83c02ceeb0a42cab7794ae7b00c8dea91200e1d9e226900e1ef61889d1ce2538"
+    );
+    let root = fixed().to_state().result().unwrap().state_root;
+    assert_eq!([fixed().chain_id().to_string(), root.to_string()], ["GOLD4", "GOLDROOT"]);
+}
+
+#[test]
+fn a_new_chain_has_the_latest_version_explicit_consent_and_contracts() {
+    let genesis = fixed();
+    let document: Value = serde_json::from_str(&genesis.to_json().unwrap()).unwrap();
+    assert_eq!(document["protocol_version"], RULES_LATEST);
+    let contracts = genesis.contracts().unwrap();
+    assert_eq!(contracts.mode, ContractMode::Deployers);
+    let other = merge(vec![card(0)], vec![]).unwrap();
+    assert_ne!(contracts.evm_chain_id, other.contracts().unwrap().evm_chain_id);
+    let entries = genesis.to_state().entries;
+    assert!(matches!(&entries[&StateKey::Rules], StateValue::Rules(rules) if rules.version == RULES_LATEST));
+    for (key, value) in system_entries(&[Setting::ExplicitConsent(true)]) {
+        assert_eq!(entries[&key], value);
+    }
+}
+
+#[test]
+fn only_a_document_of_version_6_names_its_protocol_version() {
+    for edit in [
+        (|v| v["version"] = json!(5)) as fn(&mut Value),
+        |v| v["protocol_version"] = json!(3),
+        |v| v["protocol_version"] = json!(RULES_LATEST + 1),
+        |v| v["protocol_version"] = Value::Null,
+    ] {
+        let error = reread(edit).unwrap_err();
+        assert!(error.to_string().starts_with("document.protocol_version"), "{error}");
+    }
 }
 
 #[test]
@@ -132,6 +170,8 @@ fn unsound_accounts_are_refused() {
     assert!(matches!(with(vec![account(1, u128::MAX), account(2, 1)]), GenesisError::SupplyOverflow));
     let weak = GenesisAccount { address: AccountId([0; 32]), ..account(1, 1) };
     assert!(matches!(with(vec![weak]), GenesisError::Address { .. }));
+    let system = GenesisAccount { address: ESCROW.account(), ..account(1, 1) };
+    assert!(with(vec![system]).to_string().contains("system address"));
     let stranger = GenesisAccount { organisation: Some(OrganisationId([7; 32])), ..account(1, 1) };
     assert!(matches!(with(vec![stranger]), GenesisError::UnknownOrganisation { .. }));
 }
@@ -162,7 +202,11 @@ fn the_first_state_has_what_the_document_says() {
     // Parameters, validators, four consensus keys, four organisations, two accounts and the native asset.
     let first = 1 + 1 + 4 + 4 + 2 + 1;
     assert_eq!(fixed().by_rules(1).unwrap().to_state().entries.len(), first);
-    assert_eq!(state.entries.len(), first + 2, "the rules, the known admins");
+    assert_eq!(
+        fixed().by_rules(2).unwrap().to_state().entries.len(),
+        first + 2,
+        "the rules, the known admins"
+    );
     let Some(StateValue::Asset(native)) = state.entries.get(&StateKey::Asset(AssetId::NATIVE)) else {
         panic!("the native asset is there");
     };

@@ -73,7 +73,7 @@ fn successor(of: &Predecessor, keys: u16, parameters: Parameters) -> Genesis {
 
 #[test]
 fn r49_a_successor_has_the_old_state_with_new_seats() {
-    for rules in [1, 2] {
+    for rules in 1..=4 {
         let (predecessor, before) = old(rules);
         let inherit =
             |genesis: &Genesis| genesis.inherit(Inheritance::new(&predecessor, before.clone()).unwrap());
@@ -107,7 +107,7 @@ fn r49_a_successor_has_the_old_state_with_new_seats() {
         assert_eq!(changed[&StateKey::Parameters], StateValue::Parameters(other));
         assert!(
             refused(successor(
-                &Predecessor { rules: 3 - rules, ..predecessor.clone() },
+                &Predecessor { rules: rules % 4 + 1, ..predecessor.clone() },
                 11,
                 Parameters::default()
             ))
@@ -203,4 +203,15 @@ fn a_state_file_has_these_bytes_and_no_others_are_read() {
     }
     bytes.push(0);
     assert!(Inheritance::read(&of, &bytes[..]).is_err());
+}
+
+#[test]
+fn a_successor_that_names_version_3_in_place_of_4_stays_valid() {
+    let (predecessor, before) = old(4);
+    let inherit = |rules| {
+        let genesis = successor(&Predecessor { rules, ..predecessor.clone() }, 11, Parameters::default());
+        genesis.inherit(Inheritance::new(&predecessor, before.clone()).unwrap())
+    };
+    assert_eq!(inherit(3).unwrap().entries, inherit(4).unwrap().entries);
+    assert!(inherit(2).is_err());
 }

@@ -65,6 +65,6 @@ fn the_document_and_what_follows_from_it() {
         })
     };
     let mut made = shown(&genesis.clone().by_rules(1).unwrap());
-    made["by_rules_2"] = shown(&genesis);
+    made["by_rules_2"] = shown(&genesis.by_rules(2).unwrap());
     file::check("genesis", &made);
 }

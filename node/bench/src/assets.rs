@@ -71,8 +71,7 @@ fn check_version(node: &Node) -> Result<(), BenchError> {
         return Ok(());
     }
     Err(BenchError::Invalid(
-        "--mix controlled needs protocol version 4. Start the devnet with --protocol-version 4, or upgrade the \
-         chain with `quorate validator upgrade`"
+        "--mix controlled needs protocol version 4. Upgrade the chain with `quorate validator upgrade`"
             .to_owned(),
     ))
 }

@@ -8,8 +8,6 @@ use quorate_types::execution::RULES_LATEST;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
 
-/// The protocol version that a devnet reaches by a vote.
-const VOTED_VERSION: u16 = 4;
 /// The EVM chain id that development networks conventionally use.
 const EVM_CHAIN_ID: u64 = 1337;
 /// The interval of empty blocks in milliseconds, which gives Ethereum tools their confirmations (C39).
@@ -31,9 +29,9 @@ impl ChainSettings {
     /// Other devnets keep a constant height while they are idle, which scripts and benchmarks rely on.
     pub(crate) fn new(options: &Options, serves_ethereum: bool) -> Result<Self, DevnetError> {
         let protocol_version = options.protocol_version.unwrap_or(RULES_LATEST);
-        if !(1..=VOTED_VERSION).contains(&protocol_version) {
+        if !(1..=RULES_LATEST).contains(&protocol_version) {
             return Err(DevnetError::Invalid(format!(
-                "--protocol-version must be between 1 and {VOTED_VERSION}"
+                "--protocol-version must be between 1 and {RULES_LATEST}"
             )));
         }
         if protocol_version < 3 && options.contracts.is_some() {
@@ -49,14 +47,15 @@ impl ChainSettings {
         let max_idle_ms =
             options.max_idle_ms.unwrap_or(if serves_ethereum || options.private { IDLE_MS } else { 0 });
         Ok(Self {
-            protocol_version: protocol_version.min(RULES_LATEST),
+            protocol_version,
             contracts,
             parameters: Parameters { max_idle_ms, ..Parameters::default() },
         })
     }
 }
 
-/// Returns the settings for which the validators vote after protocol version 4, or `None` if they do not vote for that version.
+/// Returns the settings for which the validators vote once the chain has the latest protocol version, or `None` if they do not
+/// vote at all.
 pub(crate) fn settings_to_vote(options: &Options) -> Result<Option<Vec<Setting>>, DevnetError> {
     let given = [
         options.code_bytes.map(Setting::CodeBytesMax),
@@ -64,7 +63,7 @@ pub(crate) fn settings_to_vote(options: &Options) -> Result<Option<Vec<Setting>>
     ];
     let settings: Vec<_> = given.into_iter().flatten().collect();
     match options.protocol_version {
-        Some(VOTED_VERSION) => Ok(Some(settings)),
+        Some(RULES_LATEST) => Ok(Some(settings)),
         _ if settings.is_empty() => Ok(None),
         None => Ok(Some(settings)),
         Some(_) => {
@@ -80,7 +79,7 @@ pub(crate) fn check_unchanged(options: &Options, genesis: &Genesis) -> Result<()
     let mode = genesis.contracts().unwrap_or_default().mode;
     let (version, idle_ms) = (genesis.rules(), genesis.parameters().max_idle_ms);
     let (option, value) =
-        if options.protocol_version.is_some_and(|wanted| wanted != version && wanted != VOTED_VERSION) {
+        if options.protocol_version.is_some_and(|wanted| wanted != version && wanted != RULES_LATEST) {
             ("--protocol-version", version.to_string())
         } else if options.contracts.is_some_and(|wanted| wanted != mode) {
             ("--contracts", mode.to_string())

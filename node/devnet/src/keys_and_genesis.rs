@@ -44,7 +44,7 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
         .map(|(name, roles)| account(dir, name, roles))
         .collect::<Result<_, _>>()?;
     let ChainSettings { protocol_version, contracts, parameters } = settings;
-    let genesis = if let Some(contracts) = contracts {
+    if let Some(contracts) = contracts {
         accounts.extend(
             wallets::all().map(|wallet| GenesisAccount::member(wallet.address.account(), wallets::BALANCE)),
         );
@@ -58,10 +58,12 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
             let organisation = Some(private_data::organisation_id(dir, index)?);
             accounts.push(GenesisAccount { organisation, ..account(dir, name, Roles::MEMBER)? });
         }
-        Genesis::merge_with_contracts(cards, accounts, parameters, contracts, "devnet", now())?
-    } else {
-        Genesis::merge(cards, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?
-    };
+    }
+    let mut genesis =
+        Genesis::merge(cards, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?;
+    if let Some(contracts) = contracts {
+        genesis = genesis.with_contracts(contracts)?;
+    }
     write_genesis(&genesis, &genesis_path(dir))?;
     plan.indices().try_for_each(|index| furnish(dir, plan, index))?;
     folder.mark_generated(plan)

@@ -29,7 +29,7 @@ pub struct Options {
     #[arg(long, value_name = "MODE", value_parser = mode_parser())]
     pub contracts: Option<ContractMode>,
     /// The protocol version of a new chain. Versions before 3 have no contracts and no Ethereum accounts. With 4, the
-    /// validators of a new or existing devnet vote once for that version and its recommended settings [default: 3].
+    /// validators of an older devnet vote once for that version and its recommended settings [default: the latest].
     #[arg(long, value_name = "VERSION")]
     pub protocol_version: Option<u16>,
     /// The idle time in milliseconds after which a new chain produces an empty block, or 0 for no empty blocks [default: 1000 with
@@ -37,11 +37,11 @@ pub struct Options {
     #[arg(long, value_name = "MS")]
     pub max_idle_ms: Option<u32>,
     /// The limit on the size of a contract's code, from 24576 to 131072 bytes. The validators of a new or existing devnet vote
-    /// for it and for protocol version 4. It can never be lowered [default: 24576, or the existing devnet's].
+    /// for it. It can never be lowered [default: 24576, or the existing devnet's].
     #[arg(long = "code-bytes-max", value_name = "BYTES", value_parser = code_bytes_parser())]
     pub code_bytes: Option<u32>,
     /// The minimum time between two blocks that are not full, from 0 to 10000 milliseconds. The validators of a new or existing
-    /// devnet vote for it and for protocol version 4 [default: 0, or the existing devnet's].
+    /// devnet vote for it [default: 0, or the existing devnet's].
     #[arg(long, value_name = "MS", value_parser = block_interval_parser())]
     pub block_interval_ms: Option<u32>,
     /// Set up private data in a new devnet. The first three validators become a seller, a buyer and an outsider, each with a

@@ -1,5 +1,5 @@
-//! Votes a devnet to protocol version 4, which no genesis document can name, and to that version's settings. It uses the
-//! commands that real members use.
+//! Votes a devnet to the latest protocol version if it has an older one, to the program's service and to further settings. It
+//! uses the commands that real members use.
 
 use crate::error::DevnetError;
 use crate::keys_and_genesis::ACCOUNTS;

@@ -10,7 +10,7 @@ use crate::work::{self, Work};
 use quorate_genesis::{Genesis, Inheritance, Predecessor};
 use quorate_types::codec::{List, Text, encode};
 use quorate_types::contracts::{PREINSTALLED, REGISTRY};
-use quorate_types::execution::{RULES_LATEST, code_entries, system_entries};
+use quorate_types::execution::{code_entries, system_entries};
 use quorate_types::ids::{MerkleRoot, ValidatorSetHash};
 use quorate_types::registry::Setting;
 use quorate_types::state::tree::{KeyHash, Tree, ValueHash};
@@ -21,9 +21,6 @@ use quorate_types::{
 use rusqlite::params;
 use std::collections::{BTreeMap, HashSet};
 use std::io::Write;
-
-/// The protocol version with which an imported chain starts.
-const VERSION: u16 = 4;
 
 /// The state entries of the new chain, in a temporary table in which SQLite sorts them.
 struct Entries<'a> {
@@ -89,15 +86,12 @@ fn is_preinstalled(address: Address) -> bool {
     PREINSTALLED.iter().any(|(preinstalled, _)| *preinstalled == address)
 }
 
-/// Returns the entries of a new chain as they would be with version 4, these settings and this native supply.
+/// Returns the entries of a new chain as they would be with these settings and this native supply.
 fn first_entries(plain: &Genesis, settings: &[Setting], supply: Amount) -> BTreeMap<StateKey, StateValue> {
     let mut entries = plain.to_state().entries;
     // A successor adds these for its validators, and rejects keys that already have one.
     entries.retain(|key, _| !matches!(key, StateKey::Seated(_)));
     entries.extend(system_entries(settings));
-    if let Some(StateValue::Rules(rules)) = entries.get_mut(&StateKey::Rules) {
-        rules.version = VERSION;
-    }
     if let Some(StateValue::Asset(native)) = entries.get_mut(&StateKey::Asset(AssetId::NATIVE)) {
         (native.supply, native.supply_max) = (supply, Some(supply));
     }
@@ -169,7 +163,7 @@ impl Snapshot {
             block: BlockHash(self.block_hash.unwrap_or_default().0),
             result,
             entries: entries.count,
-            rules: RULES_LATEST,
+            rules: plain.rules(),
             sealed_by: List::default(),
             // This marks an import.
             seals_needed: 0,

@@ -1,14 +1,14 @@
 //! Checks of a chain's parameters and contract settings that go beyond their ranges.
 
 use crate::error::Error;
-use quorate_genesis::Genesis;
+use quorate_genesis::{Genesis, evm_chain_id_for};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
+use quorate_types::ChainId;
 use quorate_types::contracts::ContractSettings;
 use quorate_types::parameters::{ParameterError, Parameters};
 use serde_json::{Map, Value, json};
-use std::hash::{BuildHasher, RandomState};
 use std::net::SocketAddr;
 use std::path::Path;
 
@@ -60,29 +60,17 @@ pub(crate) fn slow_blocks(parameters: &Parameters) -> Option<String> {
     })
 }
 
-/// Derives an EVM chain id from a random number.
-pub(crate) const fn evm_chain_id_from(seed: u64) -> u64 {
-    // Public networks mostly have small ids, and some tools store the id in a signed 32-bit integer.
-    1_000_000_000 + seed % 1_000_000_000
-}
-
-/// Returns the error for a missing EVM chain id, which suggests a random one.
-///
-/// The command does not choose the id itself, because all members must arrive at the same proposal or genesis document.
-pub(crate) fn missing_chain_id() -> Error {
-    let suggestion = evm_chain_id_from(RandomState::new().hash_one(()));
+/// Returns the error for a missing EVM chain id, which suggests the one that `quorate validator upgrade` would propose.
+pub(crate) fn missing_chain_id(chain: ChainId) -> Error {
+    let suggestion = evm_chain_id_for(chain);
     Error::Usage(format!(
-        "contracts need an EVM chain id that no other chain uses, and this chain has none yet. To use a random one, add \
+        "contracts need an EVM chain id that no other chain uses, and this chain has none yet. To use one that is derived from the chain id, add \
          --evm-chain-id {suggestion}"
     ))
 }
 
-/// Returns the warnings about a change of the contract settings, on a chain with the given parameters.
-pub(crate) fn contract_warnings(
-    old: ContractSettings,
-    new: ContractSettings,
-    parameters: &Parameters,
-) -> Vec<String> {
+/// Returns the warnings about a change of the contract settings.
+pub(crate) fn contract_warnings(old: ContractSettings, new: ContractSettings) -> Vec<String> {
     let (id, mut warnings) = (new.evm_chain_id, Vec::new());
     if id != old.evm_chain_id && WELL_KNOWN_IDS.contains(&id) {
         warnings.push(format!(
@@ -100,12 +88,18 @@ pub(crate) fn contract_warnings(
     if old.is_enabled() && !new.is_enabled() {
         warnings.push("all contracts keep their state and balances, but nobody can call them until contracts are enabled again".to_owned());
     }
-    if !old.is_enabled() && new.is_enabled() && parameters.max_idle_ms == 0 {
-        warnings.push(
-            "max_idle_ms is 0, so an idle chain produces no blocks, and Ethereum tools that wait for several confirmations will \
-             hang. Set the parameter max_idle_ms to 1000"
-                .to_owned(),
-        );
-    }
     warnings
+}
+
+/// Returns a warning if contracts become enabled on a chain that produces no empty blocks.
+pub(crate) fn idle_warning(
+    old: ContractSettings,
+    new: ContractSettings,
+    parameters: &Parameters,
+) -> Option<String> {
+    (!old.is_enabled() && new.is_enabled() && parameters.max_idle_ms == 0).then(|| {
+        "max_idle_ms is 0, so an idle chain produces no blocks, and Ethereum tools that wait for several confirmations will \
+         hang. Set the parameter max_idle_ms to 1000"
+            .to_owned()
+    })
 }

@@ -1,7 +1,7 @@
 //! Creates and checks genesis documents, for a new chain or for the successor of one that has permanently lost its quorum.
 
 use crate::chain_settings::{
-    changed_parameters, check_new_chain, contract_warnings, missing_chain_id, slow_blocks,
+    changed_parameters, check_new_chain, contract_warnings, idle_warning, slow_blocks,
 };
 use crate::error::{Error, reject};
 use crate::links;
@@ -30,47 +30,56 @@ use tempfile::NamedTempFile;
 
 pub use crate::imported_settings::ImportedSettings;
 
-/// Returns the protocol version and the contract settings of a new chain.
-///
-/// Without any option that needs protocol version 3, the result is version 2, so that members with different
-/// releases get the same chain id.
-pub fn protocol(
-    rules: Option<u16>,
-    mode: Option<ContractMode>,
-    evm_chain_id: Option<u64>,
-    accounts: &[GenesisAccount],
-) -> Result<(u16, ContractSettings), Error> {
-    let rules = rules.unwrap_or(if mode.is_some() { 3 } else { 2 });
-    let settings = ContractSettings::new(mode.unwrap_or_default(), evm_chain_id.unwrap_or(0));
-    // Before version 3, an id with a key prefix is an ordinary Ed25519 key, for which nobody has the secret.
-    let needs_version_3 = |account: &&GenesisAccount| {
-        account.roles.has(Roles::DEPLOYER) || KeyKind::of(PublicKey(account.address.0)) != KeyKind::Ed25519
-    };
-    if rules < 3 && mode.is_some() {
-        return reject(format!(
-            "--contracts needs protocol version 3, but version {rules} was given. Omit --protocol-version"
-        ));
-    }
-    if let Some(account) = accounts.iter().find(needs_version_3).filter(|_| rules < 3) {
-        return reject(format!(
-            "the account {} has the role deployer or a key that is not Ed25519, which needs protocol version 3. Add \
-             --protocol-version 3",
-            links::name(account.address)
-        ));
-    }
-    if settings.is_enabled() && evm_chain_id.is_none() {
-        return Err(missing_chain_id());
-    }
-    Ok((rules, settings))
+/// The choices about a new chain's protocol. Each `None` stands for the default.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Protocol {
+    /// The protocol version, which is the latest one by default.
+    pub rules: Option<u16>,
+    /// The contract mode, which by default is `deployers` from protocol version 4, and `off` before.
+    pub mode: Option<ContractMode>,
+    /// The EVM chain id, which by default is derived from the rest of the document.
+    pub evm_chain_id: Option<u64>,
 }
 
-/// Writes a new chain's genesis document to `out`, from the members' validator descriptors, a JSON file with the parameters that
-/// differ from their defaults, and the result of [`protocol`].
+impl Protocol {
+    /// Applies the choices to a document that has the defaults.
+    fn apply(self, genesis: Genesis) -> Result<Genesis, Error> {
+        let rules = self.rules.unwrap_or(genesis.rules());
+        // Before version 3, an id with a key prefix is an ordinary Ed25519 key, for which nobody has the secret.
+        let needs_version_3 = |account: &&GenesisAccount| {
+            account.roles.has(Roles::DEPLOYER)
+                || KeyKind::of(PublicKey(account.address.0)) != KeyKind::Ed25519
+        };
+        if let Some(account) = genesis.accounts().iter().find(needs_version_3).filter(|_| rules < 3) {
+            return reject(format!(
+                "the account {} has the role deployer or a key that is not Ed25519, which needs protocol version 3. Omit \
+                 --protocol-version",
+                links::name(account.address)
+            ));
+        }
+        let derived_id = genesis.contracts().unwrap_or_default().evm_chain_id;
+        let genesis = genesis.by_rules(rules)?;
+        if self.mode.is_none() && self.evm_chain_id.is_none() {
+            return Ok(genesis);
+        }
+        let Some(defaults) = genesis.contracts() else {
+            return reject(format!(
+                "contracts need protocol version 3, but version {rules} was given. Omit --protocol-version"
+            ));
+        };
+        let mode = self.mode.unwrap_or(defaults.mode);
+        let default_id = if mode == ContractMode::Off { defaults.evm_chain_id } else { derived_id };
+        Ok(genesis.with_contracts(ContractSettings::new(mode, self.evm_chain_id.unwrap_or(default_id)))?)
+    }
+}
+
+/// Writes a new chain's genesis document to `out`, from the members' validator descriptors and a JSON file with the parameters
+/// that differ from their defaults.
 pub fn merge(
     cards: &[PathBuf],
     accounts: Vec<GenesisAccount>,
     parameters: Option<&Path>,
-    (rules, contracts): (u16, ContractSettings),
+    protocol: Protocol,
     name: &str,
     time: TimestampMs,
     out: &Path,
@@ -78,10 +87,7 @@ pub fn merge(
     let cards = load_descriptors(cards)?;
     let parameters =
         parameters.map(|path| read_json(path, FileKind::PARAMETERS)).transpose()?.unwrap_or_default();
-    let genesis = match rules {
-        3 => Genesis::merge_with_contracts(cards, accounts, parameters, contracts, name, time)?,
-        _ => Genesis::merge(cards, accounts, parameters, name, time)?.by_rules(rules)?,
-    };
+    let genesis = protocol.apply(Genesis::merge(cards, accounts, parameters, name, time)?)?;
     check_new_chain(&genesis, genesis.parameters(), "Correct it in the file given by --parameters")?;
     let document = genesis.to_json()?;
     passively(|| {
@@ -163,12 +169,19 @@ pub fn warnings(genesis: &Genesis) -> Vec<String> {
     let unsafe_value = parameters.check_timing().and(parameters.check_refill(parameters)).err();
     warnings.extend(unsafe_value.map(|error| format!("these parameters are safe only for tests: {error}")));
     let contracts = genesis.contracts().unwrap_or_default();
-    warnings.extend(contract_warnings(ContractSettings::default(), contracts, parameters));
+    warnings.extend(contract_warnings(ContractSettings::default(), contracts));
+    // Without a deployer, the EVM serves only controlled assets and holds, whose clients wait for no confirmations.
+    let has_deployer = genesis.accounts().iter().any(|account| account.roles.has(Roles::DEPLOYER));
+    if has_deployer || contracts.mode == ContractMode::Open {
+        warnings.extend(idle_warning(ContractSettings::default(), contracts, parameters));
+    }
     warnings
 }
 
 /// The results of creating or checking a successor chain that its genesis document does not contain.
 pub struct Found {
+    /// The protocol version of the inherited state.
+    pub rules: u16,
     /// The number of inherited accounts.
     pub accounts: usize,
     /// The sum of the inherited balances in the native asset.
@@ -192,12 +205,20 @@ impl Found {
     ) -> Result<Self, Error> {
         let changed = differences(&json!(inheritance.parameters()), &json!(genesis.parameters()));
         let changed_parameters = changed.into_iter().collect();
+        let rules = inheritance.rules();
         let state = genesis.inherit(inheritance)?;
         let is_import = genesis.predecessor().is_some_and(Predecessor::is_import);
         let imported =
             is_import.then(|| ImportedSettings::read(&state.entries)).transpose().map_err(Error::other)?;
-        let mut found =
-            Self { accounts: 0, supply: Amount(0), is_derived, has_history, changed_parameters, imported };
+        let mut found = Self {
+            rules,
+            accounts: 0,
+            supply: Amount(0),
+            is_derived,
+            has_history,
+            changed_parameters,
+            imported,
+        };
         for value in state.entries.values() {
             if let StateValue::Account(account) = value {
                 found.accounts += 1;
@@ -408,6 +429,8 @@ pub fn check(
 }
 
 fn same(said: &Predecessor, own: &Predecessor) -> Result<(), Error> {
+    let rules = if said.names_rules(own.rules) { said.rules } else { own.rules };
+    let own = &Predecessor { rules, ..own.clone() };
     if said == own {
         return Ok(());
     }

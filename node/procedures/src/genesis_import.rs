@@ -1,6 +1,6 @@
 //! Creates the genesis files of a chain that continues from the state of an Ethereum chain (V16).
 
-use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings};
+use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings, idle_warning};
 use crate::error::{Error, reject};
 use crate::genesis::{load_descriptors, missing_admin, publish};
 use crate::session::User;
@@ -108,14 +108,13 @@ impl Plan {
         // The order of the admins is part of the state, and so of the chain id.
         let (cards, mut roles) = (cards.to_vec(), self.roles.clone());
         roles.sort_by_key(|account| account.address);
-        let plain = match Genesis::merge_with_contracts(cards, roles, parameters, contracts, &self.name, time)
-        {
+        let plain = match Genesis::merge(cards, roles, parameters, &self.name, time) {
             Err(GenesisError::NoAdmin) => {
                 return reject(
                     "a permissioned chain needs an admin to admit new keys. Add --role ADDRESS=admin",
                 );
             }
-            plain => plain?,
+            plain => plain?.with_contracts(contracts)?,
         };
         check_new_chain(&plain, plain.parameters(), "Correct it in the file given by --parameters")?;
         Ok(plain)
@@ -164,11 +163,8 @@ impl Plan {
         refuse_misfits(&report.survey)?;
         let time = snapshot.genesis_time();
         let plain = self.plain(&cards, parameters, report.evm_chain_id, time)?;
-        let settings = [
-            Setting::ExplicitConsent(true),
-            Setting::CodeBytesMax(report.code_bytes),
-            Setting::BlockIntervalMs(self.block_interval_ms),
-        ];
+        let settings =
+            [Setting::CodeBytesMax(report.code_bytes), Setting::BlockIntervalMs(self.block_interval_ms)];
         let show = |line: &str| user.progress(line);
         let written =
             snapshot.write((&choices, &report.survey), &plain, &settings, BufWriter::new(&file), &show);
@@ -182,8 +178,9 @@ impl Plan {
         publish(vec![(file, state_path)], &genesis, out)?;
 
         let contracts = plain.contracts().unwrap_or_default();
-        contract_warnings(ContractSettings::default(), contracts, plain.parameters())
+        contract_warnings(ContractSettings::default(), contracts)
             .iter()
+            .chain(&idle_warning(ContractSettings::default(), contracts, plain.parameters()))
             .for_each(|text| user.warn(text));
         if !self.roles.iter().any(|account| account.roles.has(Roles::ADMIN)) {
             user.warn(&missing_admin("add --role ADDRESS=admin"));

@@ -39,12 +39,14 @@ struct Connection<F> {
 pub(crate) fn connect(
     nodes: Vec<Node>,
     trusted: Option<LightClient>,
+    genesis_rules: u16,
     risks: AcceptedRisks,
     check_proof: impl Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static,
 ) -> Result<Client, Error> {
     let mut settings = Settings::new(nodes.iter().map(|node| node.url().to_owned()).collect());
     (settings.timeout, settings.request_timeout) = (TRY_FOR, TIMEOUT);
     settings.light_client = trusted;
+    settings.genesis_rules = genesis_rules;
     settings.allow_short_deadlines = risks.short_deadline;
     settings.allow_seized_holds = risks.seized;
     Ok(Client::with_host(settings, Connection { nodes, check_proof, began: Instant::now() })?)

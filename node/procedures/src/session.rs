@@ -3,6 +3,7 @@
 use crate::error::{Error, reject};
 use crate::sdk::{AcceptedRisks, connect, run};
 use crate::trust::Trust;
+use quorate_genesis::Genesis;
 use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
@@ -54,6 +55,8 @@ pub struct Session {
     pub user: Arc<dyn User>,
     risks: AcceptedRisks,
     verifying: Arc<Mutex<Option<VerifyingClient>>>,
+    /// The protocol version that the genesis document names, once that has been read.
+    genesis_rules: Arc<OnceLock<u16>>,
     sdk: Arc<OnceLock<quorate_sdk::Client>>,
 }
 
@@ -66,6 +69,7 @@ impl Session {
             user: Arc::new(()),
             risks: AcceptedRisks::default(),
             verifying: Arc::default(),
+            genesis_rules: Arc::default(),
             sdk: Arc::default(),
         }
     }
@@ -91,7 +95,9 @@ impl Session {
         let client = match &mut *loaded {
             Some(client) => client,
             None => {
-                let (trusted, file) = trust.load()?;
+                let genesis = Genesis::load(&trust.genesis)?;
+                self.genesis_rules.get_or_init(|| genesis.rules());
+                let (trusted, file) = trust.load_with(&genesis)?;
                 let mut client = VerifyingClient::new(self.node.clone(), trusted);
                 if let Some(file) = file {
                     client = client.keeping(file);
@@ -120,7 +126,9 @@ impl Session {
     fn connect(&self, nodes: Vec<Client>) -> Result<quorate_sdk::Client, Error> {
         // The client must not own itself, or it would never be dropped.
         let session = Self { sdk: Arc::default(), ..self.clone() };
-        connect(nodes, self.trusted()?, self.risks, move |proof| {
+        let trusted = self.trusted()?;
+        let genesis_rules = self.genesis_rules.get().copied().unwrap_or(0);
+        connect(nodes, trusted, genesis_rules, self.risks, move |proof| {
             session.verified(|client| client.check_proof(proof)).map(drop)
         })
     }

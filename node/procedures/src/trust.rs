@@ -60,8 +60,13 @@ impl Trust {
 
     /// Reads the files, and returns the light client with its trust file.
     pub fn load(&self) -> Result<(LightClient, Option<TrustFile>), Error> {
+        self.load_with(&Genesis::load(&self.genesis)?)
+    }
+
+    /// Works like [`Self::load`], with the genesis document already read.
+    pub(crate) fn load_with(&self, document: &Genesis) -> Result<(LightClient, Option<TrustFile>), Error> {
         let (genesis, path) = (&self.genesis, self.file.as_ref());
-        let first = Genesis::load(genesis)?.to_light_client();
+        let first = document.to_light_client();
         let file = path.map(|path| TrustFile::new(path, first.clone()));
         let mut trusted = file.as_ref().map_or(Ok(first), TrustFile::load)?;
         if let Some(pin) = self.checkpoint {

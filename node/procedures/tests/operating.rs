@@ -20,7 +20,7 @@ fn a_program_sets_up_and_restores_a_node_and_keeps_its_signals() {
 
     let (place, pin) = (quorate_signer::KeyPlace::File, quorate_signer::SecretSource::Unattended);
     let card = node::create_validator(&home, "bank", "127.0.0.1:26601", None, &place, &place, &pin).unwrap();
-    let protocol = genesis::protocol(None, None, None, &[]).unwrap();
+    let protocol = genesis::Protocol::default();
     genesis::merge(&cards, Vec::new(), None, protocol, "test", TimestampMs(1), &document).unwrap();
     let (checked, _) = genesis::check(&document, &cards, None, &()).unwrap();
     assert_eq!(checked.members(), [card]);

@@ -29,7 +29,7 @@ const START_OPTIONS: [&str; 12] = [
 ///
 /// A new devnet runs contracts with the EVM chain id 1337, and funds the 20 well-known accounts of Hardhat and anvil.
 ///
-/// If the program has a service, the validators vote for protocol version 4 and for that service.
+/// If the program has a service, the validators vote for that service.
 ///
 /// Ctrl-C stops all validators. Run the command again with the same directory to continue the chain.
 #[derive(Debug, Args)]

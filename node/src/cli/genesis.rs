@@ -88,8 +88,7 @@ pub(crate) struct MergeArgs {
     #[arg(required = true, value_name = "CARD")]
     cards: Vec<PathBuf>,
     /// An initial account, with its balance in the native asset (UNIT) and its roles. The roles are admin,
-    /// issuer, member, auditor and deployer, and the default is member. A wallet's 0x address and the role deployer need
-    /// protocol version 3. Repeat the option for several accounts.
+    /// issuer, member, auditor and deployer, and the default is member. Repeat the option for several accounts.
     #[arg(long = "account", value_name = "ADDRESS=AMOUNT[,ROLE...]")]
     accounts: Vec<AccountArg>,
     /// The display name of the chain.
@@ -101,14 +100,16 @@ pub(crate) struct MergeArgs {
     /// A JSON file with the chain parameters that differ from their defaults.
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
-    /// The protocol version with which the chain starts [default: 3 with --contracts, otherwise 2].
+    /// The protocol version with which the chain starts. Before version 4, an organisation's admin can take
+    /// over a stranger's new account [default: the latest].
     #[arg(long, value_name = "VERSION", visible_alias = "protocol-version")]
     rules: Option<u16>,
-    /// The contract mode with which the chain starts [default: off].
+    /// The contract mode with which the chain starts. Controlled assets and holds need contracts [default: deployers, or
+    /// off before protocol version 4].
     #[arg(long, value_name = "MODE", value_parser = mode_parser())]
     contracts: Option<ContractMode>,
-    /// The EVM chain id, which wallets sign. It is required if contracts are enabled.
-    #[arg(long, value_name = "ID", value_parser = chain_id_parser(), requires = "contracts")]
+    /// The EVM chain id, which wallets sign. No other chain may use it [default: one that is derived from the document].
+    #[arg(long, value_name = "ID", value_parser = chain_id_parser())]
     evm_chain_id: Option<u64>,
     /// The genesis document to write. An existing file is never overwritten.
     #[arg(long, value_name = "FILE")]
@@ -185,7 +186,11 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
     match command {
         GenesisCommand::Merge(args) => {
             let accounts: Vec<_> = args.accounts.into_iter().map(|account| account.0).collect();
-            let protocol = genesis::protocol(args.rules, args.contracts, args.evm_chain_id, &accounts)?;
+            let protocol = genesis::Protocol {
+                rules: args.rules,
+                mode: args.contracts,
+                evm_chain_id: args.evm_chain_id,
+            };
             let (parameters, out) = (args.parameters.as_deref(), &args.out);
             let time = args.timestamp_ms.map_or_else(now, TimestampMs);
             interruption::listen()?;
@@ -220,7 +225,7 @@ fn import(args: ImportArgs, user: &Terminal) -> Result<(), CliError> {
     };
     let (genesis, report) = plan.import(&source, &out, user)?;
     let accounts = usize::try_from(report.survey.accounts).unwrap_or(usize::MAX);
-    let (mut rows, mut json) = summary(&genesis, accounts, report.survey.supply.0, &out);
+    let (mut rows, mut json) = summary(&genesis, genesis.rules(), accounts, report.survey.supply.0, &out);
     rows.extend(genesis_import::rows(&report, &plan));
     rows.push(("next", genesis_import::NEXT.to_owned()));
     json["import"] = json!(report);
@@ -263,7 +268,8 @@ fn report(
     let supply: u128 = genesis.accounts().iter().map(|account| account.balance.0).sum();
     let (accounts, supply) =
         found.map_or((genesis.accounts().len(), supply), |found| (found.accounts, found.supply.0));
-    let (mut rows, mut json) = summary(genesis, accounts, supply, path);
+    let rules = found.map_or(genesis.rules(), |found| found.rules);
+    let (mut rows, mut json) = summary(genesis, rules, accounts, supply, path);
     match genesis.predecessor().zip(found) {
         Some((source, Found { imported: Some(settings), .. })) => {
             rows.extend(genesis_import::setting_rows(settings));
@@ -289,9 +295,9 @@ fn print(genesis: &Genesis, rows: &Rows, json: &Value, output: Output) -> Result
     Ok(output.answer(&table(rows), json)?)
 }
 
-/// Returns the table rows and the JSON that describe the genesis document in `path`, whose chain starts with this many accounts
-/// and this native supply.
-fn summary(genesis: &Genesis, accounts: usize, supply: u128, path: &Path) -> (Rows, Value) {
+/// Returns the table rows and the JSON that describe the genesis document in `path`, whose chain starts with this protocol
+/// version, this many accounts and this native supply.
+fn summary(genesis: &Genesis, rules: u16, accounts: usize, supply: u128, path: &Path) -> (Rows, Value) {
     let quorum = genesis.validator_set().quorum();
     let mut rows = vec![
         ("chain id", genesis.chain_id().to_string()),
@@ -325,9 +331,9 @@ fn summary(genesis: &Genesis, accounts: usize, supply: u128, path: &Path) -> (Ro
         "no, only admins can create accounts"
     };
     rows.push(("open", open.to_owned()));
-    // No document names version 4, with which an imported chain starts (V3).
-    let version = if is_import { 4 } else { genesis.rules() };
-    rows.push(("protocol", format!("version {version}")));
+    let has_explicit_consent = rules >= 4 && (is_import || genesis.predecessor().is_none());
+    let consent = if has_explicit_consent { ", with explicit consent" } else { "" };
+    rows.push(("protocol", format!("version {rules}{consent}")));
     if let Some(settings) = genesis.contracts() {
         rows.push(("contracts", settings.mode.to_string()));
         rows.extend(
@@ -345,7 +351,7 @@ fn summary(genesis: &Genesis, accounts: usize, supply: u128, path: &Path) -> (Ro
     });
     let mut json = json!({
         "chain_id": genesis.chain_id(), "name": genesis.name(), "timestamp_ms": genesis.timestamp_ms(),
-        "rules": genesis.rules(), "validators": seats.collect::<Vec<Value>>(), "faulty_max": quorum.f(), "quorum": quorum.q(),
+        "rules": rules, "validators": seats.collect::<Vec<Value>>(), "faulty_max": quorum.f(), "quorum": quorum.q(),
         "accounts": genesis.accounts(), "supply": Amount(supply), "parameters": genesis.parameters(), "document": path,
     });
     if let Some(settings) = genesis.contracts() {

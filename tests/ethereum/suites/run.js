@@ -33,7 +33,6 @@ const SUITES = {
     files: "test/token/ERC20/{ERC20,extensions/ERC20Permit}.test.js",
     command: ["hardhat", "--config", join(HERE, "native-asset.cjs"), "test", "--no-compile"],
     env: { SUITE_CONTROLLED: "true" },
-    protocolVersion: 4,
     exceptions: "native-asset",
   },
   "uniswap-core": UNISWAP,
@@ -85,7 +84,7 @@ const executable = join(checkout, "node_modules/.bin", program);
 if (!existsSync(executable)) throw new Error(`${executable} does not exist. Install the checkout's packages first`);
 
 // Some tests compare a block with its parent, so no empty blocks may come between theirs.
-const devnet = await startDevnet("--max-idle-ms", 0, "--protocol-version", suite.protocolVersion ?? 3);
+const devnet = await startDevnet("--max-idle-ms", 0);
 if (suite.chainId) await setChainId(devnet, suite.chainId);
 const results = process.env.SUITE_RESULTS ?? join(HERE, `${name}.results.json`);
 rmSync(results, { force: true });

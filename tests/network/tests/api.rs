@@ -2,7 +2,7 @@
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
-use crate::program::{program, succeed, wait_until};
+use crate::program::{succeed, wait_until};
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::node::HealthStatus;
 use quorate_rpc_client::types::state::Validators;
@@ -322,7 +322,7 @@ pub(crate) fn check_cases(node: &Client, url: &str, cases: &BTreeMap<&'static st
 
 #[test]
 fn the_rust_sdk_claims_a_hold_and_the_methods_of_version_4_answer_and_refuse() {
-    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+    let devnet = Devnet::start(1);
     let url = devnet.manifest().validators[0].rpc.clone();
     let cases = tokio::runtime::Runtime::new().unwrap().block_on(Box::pin(claim_a_hold(&devnet, &url)));
     check_cases(&devnet.chain().nodes[0], &url, &cases.unwrap());

@@ -47,7 +47,7 @@ fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
 
 #[test]
 fn the_asset_workloads_transfer_a_plain_and_a_fully_controlled_asset() {
-    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+    let devnet = Devnet::start(1);
     let node = devnet.node(0);
     let last_controls = |mix: &str| {
         let line = format!("bench --network @net --mix {mix} --rate 80 --duration 1 --accounts 80 --json");
@@ -66,7 +66,7 @@ fn the_asset_workloads_transfer_a_plain_and_a_fully_controlled_asset() {
 
 #[test]
 fn the_asset_workloads_need_an_issuer_and_controls_need_version_4() {
-    let devnet = Devnet::start(1);
+    let devnet = Devnet::start_with(program(), 1, "--protocol-version 3");
     let failure = |mix: &str, funder: &str| {
         let line =
             format!("bench --mix {mix} --accounts 2 --key @net/accounts/{funder}.json {}", rpc(&devnet, 0));

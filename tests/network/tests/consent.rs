@@ -2,7 +2,7 @@
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-use crate::program::{assert_says, command, succeed, text};
+use crate::program::{assert_says, command, program, succeed, text};
 use quorate_sdk::{Client, Consent, SendOptions, sign_file, signer_from_file, steps};
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, Amount, AssetId, Nonce, OrganisationId};
@@ -23,7 +23,7 @@ struct Registry {
 
 impl Registry {
     fn start() -> Self {
-        let devnet = Devnet::start(1);
+        let devnet = Devnet::start_with(program(), 1, "--protocol-version 3");
         let organisation = devnet.chain().genesis.members()[0].validator.organisation;
         let admin = devnet.manifest().accounts[0].key_file.display().to_string();
         Self { devnet, organisation, admin }

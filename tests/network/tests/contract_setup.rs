@@ -28,7 +28,7 @@ fn a_devnet_prints_its_wallets_confirms_blocks_and_keeps_its_settings() {
     devnet.stop();
     let again = |options: &[&str]| fail(&[&["devnet", "--dir", &path(devnet.dir())], options].concat());
     assert_says(&again(&["--contracts", "open"]), &["created with --contracts deployers", "--fresh"]);
-    assert_says(&again(&["--protocol-version", "2"]), &["created with --protocol-version 3"]);
+    assert_says(&again(&["--protocol-version", "2"]), &["created with --protocol-version 4"]);
     let taken = TcpListener::bind(("127.0.0.1", devnet.spare_port(0))).unwrap();
     let port = taken.local_addr().unwrap().port().to_string();
     assert_says(&again(&["--ethereum-port", &port]), &["cannot serve the Ethereum API", &port]);
@@ -74,11 +74,10 @@ fn a_genesis_document_enables_contracts_and_an_ethereum_transaction_waits_for_it
             ["genesis", "merge", &card, "--out", &out, "--parameters", &parameters, "--account", wallet];
         fixed.into_iter().chain(options.split_whitespace()).map(str::to_owned).collect::<Vec<_>>()
     };
-    assert_says(&fail(&merge("")), &["0xf39Fd6e5", "Add --protocol-version 3"]);
-    assert_says(&fail(&merge("--contracts open")), &["add --evm-chain-id 1"]);
-    assert_says(&fail(&merge("--contracts open --rules 2")), &["--contracts needs protocol version 3"]);
-    let report = succeed(&merge("--contracts deployers --evm-chain-id 1337"));
-    assert_says(&report, &["version 3", "deployers", "1337", "0xf39Fd6e5"]);
+    assert_says(&fail(&merge("--protocol-version 2")), &["0xf39Fd6e5", "needs protocol version 3"]);
+    assert_says(&fail(&merge("--protocol-version 5")), &["Use 1 to 4"]);
+    let report = succeed(&merge("--evm-chain-id 1337"));
+    assert_says(&report, &["version 4", "deployers", "1337", "0xf39Fd6e5"]);
     fs::write(
         home.join("config.toml"),
         format!("rpc_listen = \"127.0.0.1:{rpc}\"\np2p_listen = \"{p2p}\"\n"),

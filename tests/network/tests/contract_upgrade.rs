@@ -218,7 +218,7 @@ impl Consortium {
         self.wallet.chain = successor.genesis.chain_id();
         let [next, number, height] = self.wallet.count(&successor, 0, counter);
         assert_eq!((next, number), (count + 1, successor.genesis.predecessor().unwrap().height.0 + height));
-        assert_eq!(successor.genesis.rules(), 3);
+        assert_eq!(successor.genesis.rules(), version);
         assert_eq!(successor.nodes[0].call::<Value>("rules", &json!({})).unwrap()["version"], version);
         assert_eq!(
             successor.nodes[0].call::<Value>("registry_settings", &json!({})).unwrap()["explicit_consent"],

@@ -42,7 +42,7 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     let change = devnet.beside("change.json");
     fs::write(&change, r#"{"max_idle_ms": 500, "window": 4}"#).unwrap();
     let home = devnet.home(0);
-    let nothing = ["validator", "approve", "--rules", "3", "--rpc", &rpc, "--home", home.to_str().unwrap()];
+    let nothing = ["validator", "approve", "--rules", "4", "--rpc", &rpc, "--home", home.to_str().unwrap()];
     assert!(refused(&nothing.map(str::to_owned)).contains("nothing would change"));
     let mut files = vec![devnet.approve(0, "proposal", &["--parameters", change.to_str().unwrap()])];
     files.push(devnet.approve(2, "proposal", &[&files[0]]));

@@ -259,7 +259,7 @@ fn a_devnet_completes_an_interrupted_vote_for_version_4_and_never_repeats_it() {
         chain.wait_for_agreement();
         ["quorate_protocol_version", "quorate_explicit_consent"].map(|name| metric(&chain, 0, name))
     };
-    let mut devnet = Devnet::start(4);
+    let mut devnet = Devnet::start_with(program(), 4, "--protocol-version 3");
     assert_eq!(settings(&devnet), [3.0, 0.0]);
     // A start that is interrupted between its two proposals leaves this chain and its approval files.
     devnet.decide(&["--protocol-version", "4"]);

@@ -3,7 +3,7 @@
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::evm::metric;
-use crate::program::{in_repository, program, succeed, wait_until};
+use crate::program::{in_repository, succeed, wait_until};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
@@ -59,7 +59,7 @@ fn a_validator_reports_its_memory_budget_and_measures_its_process() {
 
 #[test]
 fn forced_transfers_and_holds_are_counted() {
-    let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+    let devnet = Devnet::start(1);
     let [issuer, holder] = [0, 1].map(|index| devnet.manifest().accounts[index].address);
     let send = |line: &str| -> Value {
         let line = format!("tx {line} --key @net/accounts/demo-1.json --wait --json {}", rpc(&devnet, 0));

@@ -116,13 +116,13 @@ fn ethereum_tools_simulate_estimate_and_trace_an_operation() {
 
 #[test]
 fn a_call_before_version_4_asks_for_the_services_program() {
-    let refusal = text(&Shell::start("").run("service call 1 --key @root"));
+    let refusal = text(&Shell::start("--protocol-version 3").run("service call 1 --key @root"));
     assert_says(&refusal, &["needs protocol version 4", "a program that contains it"]);
 }
 
 #[test]
 fn a_chain_without_a_service_refuses_calls_and_votes() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     for line in ["service call 1 --key @root", "service query sum"] {
         assert_says(&text(&shell.run(line)), &["runs no service"]);
     }

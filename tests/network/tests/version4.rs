@@ -78,7 +78,7 @@ fn one_command_takes_a_single_validator_from_version_1_to_version_4() {
 
 #[test]
 fn a_member_is_warned_before_it_signs_and_signs_only_proven_parameters() {
-    let devnet = Devnet::start_with(program(), 1, "");
+    let devnet = Devnet::start_with(program(), 1, "--protocol-version 3");
     let liar = proxy(devnet.spare_port(0), &devnet.manifest().validators[0].rpc, |request, ask| {
         let mut response: Value = serde_json::from_slice(&ask(&request)).unwrap();
         if request["method"] == "consensus_params" && request["params"]["prove"] != true {
@@ -102,11 +102,20 @@ fn a_member_is_warned_before_it_signs_and_signs_only_proven_parameters() {
 }
 
 #[test]
+fn a_new_devnet_needs_no_upgrade() {
+    let devnet = Devnet::start(1);
+    assert_eq!(ask(&devnet, "validator upgrade")["complete"], true);
+    assert_eq!(devnet.chain().status(0).height.0, 0);
+    let summary = succeed(&command_line(&devnet, "genesis check @net/genesis.json"));
+    assert_says(&summary, &["version 4, with explicit consent"]);
+}
+
+#[test]
 fn a_devnet_is_ready_after_its_vote_and_keeps_contracts_off() {
     let devnet =
         Devnet::start_with(program(), 4, "--code-bytes-max 30000 --block-interval-ms 20 --contracts off");
     devnet.chain().wait_for_agreement();
-    assert_eq!(devnet.chain().genesis.rules(), 3);
+    assert_eq!(devnet.chain().genesis.rules(), 4);
     assert_eq!(ask(&devnet, "validator upgrade")["complete"], true);
     assert_eq!(ask(&devnet, "query contract-settings")["mode"], "off");
     assert_says(&succeed(&online(&devnet, "query settings")), &["30000 bytes", "20 ms"]);

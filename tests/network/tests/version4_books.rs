@@ -36,7 +36,7 @@ struct Register {
 
 impl Register {
     fn start() -> Self {
-        let devnet = Devnet::start_with(program(), 1, "--protocol-version 4 --ethereum-port PORT");
+        let devnet = Devnet::start_with(program(), 1, "--ethereum-port PORT");
         let mut this =
             Self { chain: devnet.chain(), wallets: devnet.wallets(), devnet, asset: AssetId::NATIVE };
         for seed in [1, 2] {

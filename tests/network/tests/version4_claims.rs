@@ -23,7 +23,7 @@ fn hash_lock(shell: &Shell, to: &str) -> (String, String) {
 
 #[test]
 fn every_command_refuses_an_unsafe_claim() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     let bob = shell.register("bob", "");
     let (hold, secret) = hash_lock(&shell, &bob);
     let claim = json!({ "type": "claim_hold", "hold": hold, "preimage": secret, "gas": 200_000 });
@@ -65,7 +65,7 @@ fn every_command_refuses_an_unsafe_claim() {
 
 #[test]
 fn every_method_of_the_sdk_refuses_an_unsafe_claim() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     let bob = shell.register("bob", "");
     let (hold, secret) = hash_lock(&shell, &bob);
     shell.tx(

@@ -12,7 +12,7 @@ use std::os::unix::fs::PermissionsExt;
 
 #[test]
 fn accounts_consent_move_and_leave() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     let old = shell.0.chain().genesis.members()[0].validator.organisation;
     let new = SecretKey::from_seed(&[1; 32]).public().to_string();
     shell.tx("root", &format!("register-organisation --organisation {new} --name New"));
@@ -50,7 +50,7 @@ fn accounts_consent_move_and_leave() {
 
 #[test]
 fn powers_are_delegated_handed_over_and_renounced() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     let agent = shell.register("agent", "");
     let heir = shell.register("heir", "--role member,issuer");
     shell.tx("root", "create-asset --symbol BOND --supply 100 --mintable --freezable");
@@ -107,7 +107,7 @@ fn powers_are_delegated_handed_over_and_renounced() {
 
 #[test]
 fn no_step_calls_an_unlinked_asset_unnoticed() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     for symbol in ["BOND", "OTHER"] {
         shell.tx("root", &format!("create-asset --symbol {symbol} --supply 100 --freezable"));
     }
@@ -148,7 +148,7 @@ fn a_reason_is_escaped(shell: &Shell, hold: &str, to: &str) {
 
 #[test]
 fn holds_are_created_decided_and_paid() {
-    let shell = Shell::start("--protocol-version 4");
+    let shell = Shell::start("");
     let [bob, carol] = ["bob", "carol"].map(|name| shell.register(name, ""));
     shell.tx("root", "create-asset --symbol EUR --decimals 2 --supply 100.00");
     let terms = format!("--to {bob} --amount 2.50EUR --arbiter {carol} --deadline 2999-01-01");
@@ -221,7 +221,7 @@ fn an_expired_hold_is_refunded_and_forgotten(shell: &Shell, bob: &str) {
 
 #[test]
 fn an_earlier_version_refuses_the_commands_and_shows_no_new_rows() {
-    let shell = Shell::start("");
+    let shell = Shell::start("--protocol-version 3");
     let root = shell.0.wallets()[0].address();
     shell.tx("root", "create-asset --symbol BOND --freezable");
     for line in [
@@ -239,7 +239,7 @@ fn an_earlier_version_refuses_the_commands_and_shows_no_new_rows() {
 
 #[test]
 fn a_hold_waits_for_the_first_block_of_version_4() {
-    let shell = Shell::start("--max-idle-ms 0");
+    let shell = Shell::start("--protocol-version 3 --max-idle-ms 0");
     let bob = shell.register("bob", "");
     shell.succeed("validator approve --home @net/validator-0 --protocol-version 4 --out @vote");
     shell.succeed("validator apply @vote --key @root");

@@ -11,14 +11,17 @@ use quorate_types::codec::List;
 use quorate_types::contracts::{ASSET_CODE, AssetSlot, account_address};
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::Content;
+use quorate_types::registry::RegistryCall;
 use quorate_types::state::StateKey;
-use quorate_types::{Address, Word};
+use quorate_types::{Address, Nonce, TransactionBody, Word};
 use serde_json::{Value, json};
 use std::fs;
 
 #[test]
 fn a_controlled_asset_has_its_real_code_if_the_request_asks_for_version_4() {
-    let shell = Shell::start("--protocol-version 4");
+    // A node can try to hide only a version that the genesis document does not name.
+    let shell = Shell::start("--protocol-version 3");
+    shell.succeed("validator upgrade --home @net/validator-0 --out @vote --key @root");
     shell.tx("root", "create-asset --symbol BOND --freezable");
     shell.tx("root", "control-asset --asset BOND --powers freeze");
     let token = shell.token("BOND");
@@ -44,6 +47,16 @@ fn a_controlled_asset_has_its_real_code_if_the_request_asks_for_version_4() {
     let released = fetch(false);
     assert_eq!(released["code"], hex::encode(ASSET_CODE));
     assert_eq!(released.get("version_4"), None, "the field appears only if the request asks for it");
+}
+
+#[test]
+fn a_verifying_client_knows_version_4_before_the_first_block() {
+    let shell = Shell::start("--max-idle-ms 0");
+    let root = shell.0.wallets().remove(0);
+    let admit = RegistryCall::Admit(Address([1; 20])).instruction();
+    let body = TransactionBody::new(root.chain, root.address(), Nonce(0), vec![admit]).unwrap();
+    block_on(shell.sdk().build().unwrap().check_version(&body, Vec::new())).unwrap();
+    assert_eq!(shell.0.chain().status(0).height.0, 0);
 }
 
 fn a_node_cannot_hide_the_version(shell: &Shell, token: Address) {
@@ -84,11 +97,11 @@ fn the_status_slot_of_a_frozen_member_verifies_with_and_without_version_4() {
     let values = |view: ContractStorageView| {
         view.slots.iter().map(|one| one.value.to_u128().unwrap()).collect::<Vec<_>>()
     };
-    for (options, expected) in [("", [CANNOT_SEND, 0]), ("--protocol-version 4", [0, ISSUER])] {
+    for (options, expected) in [("--protocol-version 3", [CANNOT_SEND, 0]), ("", [0, ISSUER])] {
         let shell = Shell::start(options);
         let call = slots_of_a_frozen_member(&shell);
         let verified = block_on(shell.sdk().build().unwrap().state(call.clone())).unwrap().value.unwrap();
-        assert_eq!(verified.version_4, !options.is_empty());
+        assert_eq!(verified.version_4, options.is_empty());
         assert_eq!(values(verified), expected);
 
         // Without `version_4`, the proof has no slot of the registry, and the role slot counts as an ordinary one.

@@ -151,7 +151,8 @@ def test_a_payment_request_is_paid_once_after_its_approval(sdk, devnet, payer, k
     assert sdk.balance(address=payer) == "990"
 
 
-def test_a_first_signature_for_an_organisation_is_refused_or_warned_of_once(sdk, devnet, client, tmp_path):
+def test_a_first_signature_for_an_organisation_is_refused_or_warned_of_once(sdk, version_3, tmp_path):
+    devnet, client = version_3
     member, organisation = Signer.generate(), Signer.generate().public_key
     member.save(key := tmp_path / "member.json")
     register = steps.register_account(member, ["member"], organisation=organisation)

@@ -15,9 +15,8 @@ use crate::parameters::{ParameterError, Parameters};
 use crate::state::{StateError, StateReader};
 use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
 
-/// The latest protocol version with which a chain can start. Its members can then vote for version 4.
-/// [`Rules::of`] tells whether a version is supported.
-pub const RULES_LATEST: u16 = 3;
+/// The latest protocol version, with which a new chain starts.
+pub const RULES_LATEST: u16 = 4;
 
 /// A protocol version, which determines how blocks are validated and executed.
 #[derive(Debug)]

@@ -105,7 +105,7 @@ impl ChainEnd {
             block,
             result,
             entries: entries.len() as u64,
-            rules: old.opened.ledger.version_at(block).min(quorate_types::execution::RULES_LATEST),
+            rules: old.opened.ledger.version_at(block),
             sealed_by: List::new(names.collect()).map_err(unfit)?,
             seals_needed: u16::try_from(count.needed).unwrap_or(u16::MAX),
             liars: terms.liars,

@@ -58,9 +58,9 @@ fn import(snapshot: Snapshot, choices: &Choices, admin: Address) -> Result<(Stat
     let roles =
         vec![GenesisAccount { roles: Roles::ADMIN, ..GenesisAccount::member(admin.account(), Amount(0)) }];
     let (contracts, time) = (ContractSettings::new(ContractMode::Open, 4242), snapshot.genesis_time());
-    let plain =
-        Genesis::merge_with_contracts(cards.clone(), roles, Parameters::default(), contracts, "moved", time)
-            .unwrap();
+    let plain = Genesis::merge(cards.clone(), roles, Parameters::default(), "moved", time)
+        .and_then(|genesis| genesis.with_contracts(contracts))
+        .unwrap();
     let mut choices = choices.clone();
     let (survey, mut file) = (snapshot.survey(&mut choices)?, Vec::new());
     let source =

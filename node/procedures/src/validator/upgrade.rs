@@ -4,8 +4,8 @@
 //! Applying one invalidates the approvals of the others (R53), so the members approve them one after another.
 
 use super::approval::proposal;
-use crate::chain_settings::evm_chain_id_from;
 use crate::error::{Error, reject};
+use quorate_genesis::evm_chain_id_for;
 use quorate_governance::ChainState;
 use quorate_rpc_client::VerifyingClient;
 use quorate_rpc_client::types::state::ConsensusParams;
@@ -25,8 +25,7 @@ pub fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error>
     }
     // Controls and holds need the EVM. With a chain id, the members have turned it off on purpose.
     if chain.contracts()?.evm_chain_id == 0 {
-        let seed = chain.id.0.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes));
-        let settings = ContractSettings::new(ContractMode::Deployers, evm_chain_id_from(seed));
+        let settings = ContractSettings::new(ContractMode::Deployers, evm_chain_id_for(chain.id));
         proposals.push(proposal(Decision::Contracts(settings))?);
     }
     if !chain.explicit_consent()? {

@@ -29,6 +29,8 @@ pub struct Settings {
     pub genesis: Option<String>,
     /// Verified validator sets to start from, such as those of a trust file. They take the place of `genesis`.
     pub light_client: Option<LightClient>,
+    /// The protocol version that the genesis document behind `light_client` names, or 0. No node can prove it before the first block.
+    pub genesis_rules: u16,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
     pub trusted_checkpoint: Option<Pin>,
     /// The time for which a call tries to determine the outcome of a transaction. The default is 60 seconds.
@@ -54,6 +56,7 @@ impl Settings {
             urls,
             genesis: None,
             light_client: None,
+            genesis_rules: 0,
             trusted_checkpoint: None,
             timeout,
             request_timeout,
@@ -129,6 +132,7 @@ impl Client {
         let genesis = genesis
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
         let unchecked = Mutex::new((0..urls.len()).filter(|_| genesis.is_some()).collect());
+        let version = genesis.as_ref().map_or(settings.genesis_rules, Genesis::rules);
         let light = settings.light_client.or_else(|| genesis.map(|genesis| genesis.to_light_client()));
         let light = match (light, trusted_checkpoint) {
             (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
@@ -152,7 +156,7 @@ impl Client {
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
             nonces: Mutex::default(),
-            version: AtomicU16::new(0),
+            version: AtomicU16::new(version),
             seen: AtomicU64::new(0),
         })))
     }

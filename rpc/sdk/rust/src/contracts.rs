@@ -43,7 +43,7 @@ impl Client {
         }
         let version = match self.exact_state(Rules::new()).await {
             Ok(rules) => rules.value.map_or(0, |rules| rules.version),
-            // No chain starts with version 4 in its genesis document.
+            // If the chain started with version 4, the genesis document has already settled that.
             Err(error) if error.reason() == Some("not_provable") => self.unproven_version().await?,
             Err(error) => return Err(error),
         };

@@ -11,7 +11,6 @@ use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader, Upkeep, Upkeep
 use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
 use quorate_rpc_client::Client;
 use quorate_types::codec::{Bytes, List, Text};
-use quorate_types::contracts::ContractSettings;
 use quorate_types::parameters::Parameters;
 use quorate_types::private::{
     ErasureConsent, Member, StorageClaim, Terms, VaultAddress, VaultDescriptor, VaultSignatures,
@@ -98,9 +97,10 @@ impl Network {
     /// Starts a chain with protocol version 3 and four organisations, whose node indexes the history.
     pub(crate) fn new() -> Self {
         let admin = GenesisAccount { roles: Roles::ALL, ..GenesisAccount::member(id(0), Amount(1_000)) };
-        let (cards, settings, time) = (vec![card(0, 0)], ContractSettings::default(), TimestampMs(START_MS));
+        let cards = vec![card(0, 0)];
+        let time = TimestampMs(START_MS);
         let genesis =
-            Genesis::merge_with_contracts(cards, vec![admin], Parameters::default(), settings, "trade", time);
+            Genesis::merge(cards, vec![admin], Parameters::default(), "trade", time).unwrap().by_rules(3);
         let mut network = Self::open(genesis.unwrap(), tempfile::tempdir().unwrap());
         let register = |(number, name)| Instruction::RegisterOrganisation {
             organisation: organisation(number),

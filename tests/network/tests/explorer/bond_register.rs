@@ -1,7 +1,8 @@
 //! A devnet of protocol version 4 with a controlled asset, and the transactions that the tests of its pages need.
 
+use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-use crate::program::{assert_says, program};
+use crate::program::{assert_says, program, succeed};
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::types::operations::Operation;
@@ -43,7 +44,11 @@ fn call(address: Address, input: Vec<u8>) -> Instruction {
 
 impl Register {
     pub(super) fn start() -> Self {
-        let devnet = Devnet::start_with(program(), 1, "--protocol-version 4");
+        // The votes leave logs at the registry.
+        let devnet = Devnet::start_with(program(), 1, "--protocol-version 3");
+        let upgrade =
+            "validator upgrade --home @net/validator-0 --out @own.yes --key @net/accounts/demo-1.json";
+        succeed(&command_line(&devnet, &format!("{upgrade} {}", rpc(&devnet, 0))));
         let root = format!("http://127.0.0.1:{}", devnet.base_port);
         let [issuer, investor] = [0, 1].map(|index| devnet.wallets()[index].address());
         let symbol = Text::new("BOND").unwrap();

@@ -120,7 +120,7 @@ fn add_token(shell: &Shell, name: &str, limit: &str) -> String {
 
 impl World {
     pub(super) fn start() -> Self {
-        let shell = Shell::start("--protocol-version 4 --ethereum-port PORT");
+        let shell = Shell::start("--ethereum-port PORT");
         let manifest = shell.0.manifest();
         let (bank, customer) = (manifest.accounts[0].address, manifest.accounts[1].address);
         fs::copy(&manifest.accounts[1].key_file, shell.0.beside("customer")).unwrap();

@@ -98,7 +98,6 @@ fn write_genesis(layout: &Layout, base_port: u16, homes: &[PathBuf], admin: &Sec
     account.roles = Roles::ALL;
     let cards = (0..layout.validators).map(card).collect();
     let genesis = Genesis::merge(cards, vec![account], Parameters::default(), "private", now()).unwrap();
-    let genesis = genesis.by_rules(3).unwrap();
     for home in homes {
         fs::write(home.join("genesis.json"), genesis.to_json().unwrap()).unwrap();
     }

@@ -58,7 +58,6 @@ impl Activity for BackOffice {
         for name in [EMPLOYER, PAYEE, OFFICE, AUTHOR, APPROVER] {
             genesis.add_account(name, "member");
         }
-        genesis.options.insert("--rules", "3".to_owned());
         Ok(fs::create_dir_all(BOARD)?)
     }
 

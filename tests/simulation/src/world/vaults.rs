@@ -1,7 +1,7 @@
 //! The vaults of private records, each of which belongs to an organisation of its own.
 
 use super::World;
-use super::genesis::{Genesis, key};
+use super::genesis::key;
 use super::node::{Node, REQUEST_TIMEOUT, SPACE_LIMIT};
 use super::suffering::Fault;
 use super::timeline::{note, retry};
@@ -48,9 +48,8 @@ pub fn organisation(node: &str) -> OrganisationId {
 
 impl World {
     /// Configures a vault on a node that has not started yet, with a token that has all rights.
-    pub fn add_vault(&self, name: &str, collection: CollectionId, genesis: &mut Genesis) -> Result {
+    pub fn add_vault(&self, name: &str, collection: CollectionId) -> Result {
         let node = self.node(name)?;
-        genesis.options.insert("--rules", "3".to_owned());
         node.set("vault.organisation", json!(organisation(name)))?;
         node.set("vault.listen", json!(listen_address(node)))?;
         let key = serde_json::from_value(node.run("private key new --home .")?["key"].take())?;

@@ -185,15 +185,8 @@ impl Chain {
         let account = GenesisAccount { roles: Roles::ALL, ..GenesisAccount::member(actor(), Amount(1_000)) };
         let cards = (0..4).map(|index| card(index, index.into())).collect();
         let (parameters, time) = (Parameters::default(), TimestampMs(GENESIS_MS));
-        let genesis = Genesis::merge_with_contracts(
-            cards,
-            vec![account],
-            parameters,
-            Default::default(),
-            "Private",
-            time,
-        )
-        .unwrap();
+        let genesis =
+            Genesis::merge(cards, vec![account], parameters, "Private", time).unwrap().by_rules(3).unwrap();
         let directory = tempfile::tempdir().unwrap();
         let opened = LedgerOptions::default().open(directory.path(), &genesis.to_state()).unwrap();
         let (ledger, reader) = (opened.ledger, opened.reader);

@@ -87,7 +87,7 @@ impl Activity for PrivateRecords {
     fn prepare(&self, world: &World, genesis: &mut Genesis) -> Result {
         genesis.add_account(ACCOUNT, "admin,member");
         let collection = self.first_terms()?.id();
-        self.nodes.iter().try_for_each(|name| world.add_vault(name, collection, genesis))
+        self.nodes.iter().try_for_each(|name| world.add_vault(name, collection))
     }
 
     fn run(&self, world: &World) -> Result<History> {

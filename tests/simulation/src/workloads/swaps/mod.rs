@@ -82,8 +82,7 @@ impl Activity for Swaps {
     fn run(&self, world: &World) -> Result<Record> {
         let random = &mut world.random(Self::NAME);
         let second = second_chain::start(world, &self.accounts())?;
-        vote_for_version_4(world, || world.validators());
-        vote_for_version_4(world, || Ok(second.clone()));
+        vote_for_version_4(world);
         let networks = [
             Network { nodes: world.nodes_in_service(), genesis: GENESIS },
             Network { nodes: second.clone(), genesis: SECOND_GENESIS },

@@ -45,7 +45,7 @@ const TRANSACTIONS_PER_ROUND: usize = 6;
 /// The factor by which holds expire sooner than the generator has chosen, so that their deadlines pass within a run.
 const HASTE: u64 = 15;
 
-/// Votes for version 4. Each round then sends several transactions at once, and
+/// Starts the chain at version 3, and votes for version 4. Each round then sends several transactions at once, and
 /// one on memberships. All rounds run, even after the other workloads have ended.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Version4 {
@@ -95,11 +95,12 @@ impl Activity for Version4 {
         genesis.add_account(NAMES[ADMIN], "admin,member");
         genesis.add_account(NAMES[ISSUER], "issuer,member");
         genesis.add_account(NAMES[setup::INVESTOR], "member");
+        genesis.options.insert("--protocol-version", "3".to_owned());
         serve_ethereum(world)
     }
 
     fn run(&self, world: &World) -> Result<Expected> {
-        vote_for_version_4(world, || world.validators());
+        vote_for_version_4(world);
         let random = &mut Random(world.random(Self::NAME));
         let sender = &mut Sender::new(world);
         let model = setup::create_assets(sender, random)?;
