@@ -198,3 +198,15 @@ class BeforeActivation(NodeTest):
         self.rejects("contracts are not enabled", Wallet().sign(0, None))
         self.fails(-32000, "contracts are not enabled", "eth_call", {})
         self.fails(-32000, "contracts are not enabled", "eth_chainId")
+
+
+class BeforeVersion4(NodeTest):
+    devnet_options = ("--protocol-version", "3")
+
+    def test_value_for_a_system_address_is_refused(self) -> None:
+        wallet = self.node.wallets[0]
+        for number in (1, 2, 3):
+            address = f"0x51756f72617465{number:026}"
+            self.rejects("is not active", wallet.sign(0, address, value=1))
+            self.fails(-32000, "is not active", "eth_estimateGas", {"from": wallet.address, "to": address, "value": "0x1"})
+        self.assertEqual(nonce(wallet), 0)

@@ -4,10 +4,10 @@ use crate::context::{Context, MEMPOOL_TIME};
 use crate::error::{Error, Result};
 use quorate_rpc::Submission;
 use quorate_types::contracts::{
-    ContractMode, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY,
-    TRANSACTION_GAS_MAX,
+    ContractMode, ContractRejection, ESCROW, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
+    REGISTRY, SERVICE, TRANSACTION_GAS_MAX,
 };
-use quorate_types::execution::{evm_account, intrinsic_gas};
+use quorate_types::execution::{Rules, evm_account, intrinsic_gas};
 use quorate_types::state::{ContractReader, Roles, StateReader, code_bytes_max};
 use quorate_types::{Address, Amount, Rejection, Transaction, Word};
 use std::time::Duration;
@@ -93,7 +93,23 @@ fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Resu
         )));
     }
     check_input(state, inner.gas, inner.to, inner.input, &inner.access_list)?;
+    check_value(state, inner.to, inner.value)?;
     Ok(settings.mode)
+}
+
+/// Rejects value for a system address that is not active yet. The call would succeed, and nobody could spend the value.
+pub(crate) fn check_value(state: &dyn StateReader, to: Option<Address>, value: Word) -> Result<()> {
+    let (address, condition) = match to.filter(|_| value != Word::ZERO) {
+        Some(address @ (REGISTRY | ESCROW)) if Rules::after(state)?.version < 4 => {
+            (address, "the chain has protocol version 4")
+        }
+        Some(SERVICE) if state.code_hash(SERVICE)?.is_none() => (SERVICE, "the chain runs a service"),
+        _ => return Ok(()),
+    };
+    Err(Error::rejected(format!(
+        "the system address {} is not active until {condition}, so the value would be lost",
+        address.checksummed()
+    )))
 }
 
 /// Rejects init code that is too large, and a gas limit with which the EVM would not start.

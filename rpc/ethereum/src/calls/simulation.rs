@@ -7,7 +7,7 @@ use crate::chain::StateView;
 use crate::context::Context;
 use crate::error::{Error, Result};
 use crate::params::BlockId;
-use crate::submission::{check_input, insufficient_funds, not_a_deployer, wrong_chain};
+use crate::submission::{check_input, check_value, insufficient_funds, not_a_deployer, wrong_chain};
 use crate::workers::Deadline;
 use quorate_evm::{EvmExecutor, Frame, OpcodeLog, OpcodeOptions};
 use quorate_ledger::Reader;
@@ -60,6 +60,7 @@ impl<'a> Simulation<'a> {
         let gas = request.transaction.gas.filter(|gas| gas.0 > 0).map_or(cap, |gas| gas.0.min(cap));
         let call = request.transaction.call(gas);
         check_input(view.state, gas, call.to, call.input, &call.access_list)?;
+        check_value(view.state, call.to, call.value)?;
         let has_overrides = !request.state_overrides.is_empty();
         let runs_now = request.block == BlockId::Pending && request.block_overrides.time.is_none();
         let latest_second = runs_now.then_some(view.timestamp_ms.0 / 1_000);
