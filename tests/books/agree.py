@@ -78,7 +78,9 @@ def main() -> None:
     report(f"seed {options.seed}")
     with contextlib.ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        net = stack.enter_context(started(options.program.resolve(), directory / "net", validators, free_ports(options.port, 8)))
+        # The migrated databases stand for those of releases that had no protocol version 4.
+        port = free_ports(options.port, 8)
+        net = stack.enter_context(started(options.program.resolve(), directory / "net", validators, port, "--protocol-version=3"))
         # With asynchronous commits, a kill also loses transactions that the indexer has seen succeed.
         server = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "synchronous_commit=off", "wal_writer_delay=10s"))
         databases: list[Database] = [Sqlite(directory / "index.sqlite"), server.create("books")]

@@ -64,7 +64,13 @@ fn golden_chain_id() {
         "83c02ceeb0a42cab7794ae7b00c8dea91200e1d9e226900e1ef61889d1ce2538"
     );
     let root = fixed().to_state().result().unwrap().state_root;
-    assert_eq!([fixed().chain_id().to_string(), root.to_string()], ["GOLD4", "GOLDROOT"]);
+    assert_eq!(
+        [fixed().chain_id().to_string(), root.to_string()],
+        [
+            "db90609fe8cc196897e8d42ed75ed9ae785ece6be5eebc559a6b29b486a2f18b",
+            "8ed6003adfa34be8cc9833e71631d44e280844025cabfcae67342ef7d806d113"
+        ]
+    );
 }
 
 #[test]
