@@ -1,4 +1,4 @@
-//! `quorate pay`, which pays the rows of a CSV file.
+//! `quorate pay`, which pays the rows of a spreadsheet.
 
 use super::account_keys::Unlocking;
 use super::inbox::{BoardArgs, lifetime, print_request};
@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Pay the rows of a CSV file, each exactly once.
+/// Pay the rows of a spreadsheet, each exactly once.
 ///
 /// The file needs the columns `to`, `amount` and `reference`, and can have `asset` and `memo`. The command checks all rows,
 /// shows the totals and asks before it pays. It writes each row's outcome to a result file, and fails unless every row is paid.
@@ -30,7 +30,7 @@ use std::time::Duration;
 /// unpaid rows become one request that the account's other keys approve with `quorate inbox approve`.
 #[derive(Debug, Args)]
 pub(crate) struct PayArgs {
-    /// The CSV file, as a spreadsheet has saved it.
+    /// The .xlsx, .ods or CSV file, as a spreadsheet has saved it.
     file: PathBuf,
     /// The key file of the paying account. Repeat the option for further keys of a multisig account. With --board, the first
     /// key is the request's author, and can be any account's. With --account and --check, you can omit it.
@@ -70,8 +70,8 @@ struct ReadingArgs {
     /// the rows name several [default: the assets that the file names].
     #[arg(long = "asset", value_name = "ASSET")]
     assets: Vec<AssetArg>,
-    /// A column that has no meaning for the payments, although it looks like addresses, amounts or assets. Give its name or
-    /// its letter, such as Gross or D. Repeat the option for further columns.
+    /// A column that has no meaning for the payments, although it looks like addresses, amounts, assets, a status or an
+    /// execution date. Give its name or its letter, such as Gross or D. Repeat the option for further columns.
     #[arg(long = "ignore-column", value_name = "COLUMN")]
     ignored_columns: Vec<String>,
     /// The sign before the decimals, which decides amounts such as 1,250 [default: the one that other rows prove].

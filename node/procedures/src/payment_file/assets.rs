@@ -108,7 +108,8 @@ impl<'a> Currencies<'a> {
         })
     }
 
-    fn look_up(&mut self, name: &str) -> Result<Result<Currency, String>, Error> {
+    /// Returns the asset with this name, or the reason why there is none. It fails only if a lookup does.
+    pub(super) fn look_up(&mut self, name: &str) -> Result<Result<Currency, String>, Error> {
         if let Some(found) = self.found.get(name) {
             return Ok(found.clone());
         }

@@ -16,9 +16,20 @@ use unicode_normalization::UnicodeNormalization;
 /// The number of digits that a spreadsheet keeps of a number.
 const EXACT_DIGITS: usize = 15;
 /// The months in English, German and French, without accents. Each also stands for its first three or more letters.
-const MONTHS: &str = "january janvier february fevrier march marz mrz mars april avril may mai june juni juin july juli \
-                      juillet august aout september septembre october octobre oktober november novembre december \
-                      decembre dezember";
+const MONTHS: [&str; 12] = [
+    "january janvier",
+    "february fevrier",
+    "march marz mrz mars",
+    "april avril",
+    "may mai",
+    "june juni juin",
+    "july juli juillet",
+    "august aout",
+    "september septembre",
+    "october octobre oktober",
+    "november novembre",
+    "december decembre dezember",
+];
 /// The words that a spreadsheet takes for truth values, and translates.
 const TRUTH_VALUES: [&str; 6] = ["true", "false", "wahr", "falsch", "vrai", "faux"];
 const NAME_THE_ENCODING: &str = "The file is not Unicode, so its letters are uncertain. Save it as CSV UTF-8, or name its \
@@ -40,9 +51,15 @@ fn runs(cell: &str, is_member: fn(char) -> bool) -> impl Iterator<Item = &str> {
     cell.split(move |sign| !is_member(sign)).filter(|run| !run.is_empty())
 }
 
-fn is_month(word: &str) -> bool {
+/// Returns the number of the month that a word names or abbreviates, from 1 to 12.
+pub(super) fn month_number(word: &str) -> Option<u32> {
     let word = plain(word);
-    word.len() >= 3 && MONTHS.split(' ').any(|month| month.starts_with(&word))
+    let is_named = |names: &str| word.len() >= 3 && names.split(' ').any(|month| month.starts_with(&word));
+    (1..).zip(MONTHS).find_map(|(number, names)| is_named(names).then_some(number))
+}
+
+fn is_month(word: &str) -> bool {
+    month_number(word).is_some()
 }
 
 /// Checks whether a cell has a form such as `01.02.2027`, `2027-02`, `1/2`, `1-Feb` or `MARCH1`.

@@ -40,6 +40,7 @@ impl PaymentFile {
             );
             self.problems.push(Problem::new(row.number, message));
         }
+        self.check_paid_marks();
         self.check_spellings(session)?;
         if self.due() == 0 {
             return Ok(());

@@ -4,14 +4,16 @@ use encoding_rs::WINDOWS_1252;
 use quorate_types::text::{self, TextError};
 use std::str::FromStr;
 
-/// The first bytes of the formats that people mistake for CSV.
-const OTHER_FORMATS: [(&[u8], &str); 5] = [
-    (b"PK\x03\x04", "a workbook (.xlsx, .ods or .numbers) or a ZIP archive"),
-    (b"\xd0\xcf\x11\xe0", "an Excel workbook (.xls)"),
+/// The first bytes of the formats that people mistake for a payment file.
+const OTHER_FORMATS: [(&[u8], &str); 3] = [
+    (b"\xd0\xcf\x11\xe0", "an old Excel workbook (.xls), or has a password"),
     (b"%PDF", "a PDF document"),
     (b"\x1f\x8b", "compressed"),
-    (b"<?xml", "an XML document"),
 ];
+const SAVE_AGAIN: &str = "Save the payments as .xlsx, .ods or CSV";
+const ISO_20022: &str = "the file is an ISO 20022 message such as pain.001, which names bank accounts instead of this chain's \
+    addresses. Export the same payment run as .xlsx or CSV, with the columns to (the payee's quorate1… address), amount \
+    (InstdAmt), currency (Ccy), reference (EndToEndId) and memo (Ustrd). Do not also send the message to a bank";
 
 /// A text encoding, named by a label of the WHATWG Encoding Standard such as `windows-1252` or `macintosh`.
 #[derive(Clone, Copy, Debug)]
@@ -36,9 +38,7 @@ pub(super) struct Decoded {
 /// Decodes a file. A byte order mark takes precedence over `encoding`.
 pub(super) fn decode(bytes: &[u8], encoding: Option<Encoding>) -> Result<Decoded, String> {
     if let Some((_, format)) = OTHER_FORMATS.iter().find(|(start, _)| bytes.starts_with(start)) {
-        return Err(format!(
-            "the file is {format}, not CSV. Open it in your spreadsheet, and save it as CSV"
-        ));
+        return Err(format!("the file is {format}. {SAVE_AGAIN}"));
     }
     let has_mark = encoding_rs::Encoding::for_bom(bytes).is_some();
     let (text, is_guessed) = match encoding.filter(|_| !has_mark) {
@@ -53,6 +53,12 @@ pub(super) fn decode(bytes: &[u8], encoding: Option<Encoding>) -> Result<Decoded
         return Err(
             "the file has zero bytes, so it is damaged or is not text. Save it again as CSV".to_owned()
         );
+    }
+    if text.trim_start().starts_with('<') && text.contains("urn:iso:std:iso:20022") {
+        return Err(ISO_20022.to_owned());
+    }
+    if text.starts_with("<?xml") {
+        return Err(format!("the file is an XML document. {SAVE_AGAIN}"));
     }
     // Programs that convert line breaks twice write the first of these.
     let text = text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace('\r', "\n");

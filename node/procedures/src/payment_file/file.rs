@@ -1,5 +1,6 @@
 //! A payment file in memory: its rows, their outcomes and its problems.
 
+use super::assets::Currency;
 use super::decoding::Encoding;
 use super::numbers::DecimalMark;
 use crate::amounts::{AssetArg, Unit};
@@ -49,6 +50,8 @@ pub(super) struct Row {
     pub(super) number: usize,
     pub(super) payment: Payment,
     pub(super) has_checksum: bool,
+    /// An ignored column that marks the row as paid.
+    pub(super) paid_mark: Option<usize>,
     pub(super) outcome: Outcome,
 }
 
@@ -124,6 +127,11 @@ impl fmt::Display for Problem {
 }
 
 impl PaymentFile {
+    /// Returns the assets that the rows pay.
+    pub(super) fn currencies(&self) -> Vec<Currency> {
+        self.units.iter().map(|(id, unit)| Currency { id: *id, unit: unit.clone() }).collect()
+    }
+
     /// Returns the problems in the order of their rows. A file that has any cannot be paid.
     pub fn problems(&self) -> Vec<&Problem> {
         let mut problems: Vec<_> = self.problems.iter().collect();

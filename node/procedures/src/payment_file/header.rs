@@ -1,14 +1,16 @@
 //! Finds the header row of a payment file, and the meaning of its columns.
 
 use super::file::Problem;
-use super::records::{COLUMNS_MAX, Record, Records};
-use super::text::{excerpt, plain};
+use super::records::{COLUMNS_MAX, Record};
+use super::table::Table;
+use super::text::{excerpt, is_listed, plain};
 use quorate_types::AccountId;
 use std::cmp::Reverse;
 
-const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
 /// The number of rows with content in which the header is searched, and in which a column must have an address.
 const SEARCHED_ROWS: usize = 50;
+/// The last words of the names of columns whose numbers are not amounts.
+const IDENTIFIER_WORDS: &str = "no nr n number nummer numero id code row zip plz postcode phone date dt datum year jahr month personalnummer personalnr";
 
 /// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +57,7 @@ impl Role {
 
     fn named(name: &str) -> Option<Self> {
         let name = plain(name);
-        NAMES.iter().find(|(_, names)| names.split(' ').any(|known| known == name)).map(|(role, _)| *role)
+        NAMES.iter().find(|(_, names)| is_listed(names, &name)).map(|(role, _)| *role)
     }
 
     fn of(name: &str) -> Option<Self> {
@@ -69,7 +71,24 @@ fn currency_in(name: &str) -> Option<&str> {
     let rest = rest.trim_matches(|sign: char| sign.is_whitespace() || "()[]/:*".contains(sign));
     let currency =
         ["in ", "IN ", "In ", "en "].iter().find_map(|word| rest.strip_prefix(word)).unwrap_or(rest);
-    (Role::named(first) == Some(Role::Amount) && !currency.is_empty()).then_some(currency)
+    (Role::named(first) == Some(Role::Amount) && !currency.is_empty() && !names_identifiers(name))
+        .then_some(currency)
+}
+
+/// Checks whether a column's name is one such as `Employee No.` or `Value date`.
+pub(super) fn names_identifiers(name: &str) -> bool {
+    let last_word = name.rsplit(|sign: char| !sign.is_alphanumeric()).find(|word| !word.is_empty());
+    name == "#" || is_listed(IDENTIFIER_WORDS, &plain(last_word.unwrap_or_default()))
+}
+
+/// Returns the first row with the most known names, and their number, if there are at least two.
+pub(super) fn find_header(records: impl Iterator<Item = Record>) -> Option<(usize, Record)> {
+    let known_names = |record: &Record| {
+        let roles: Vec<_> = record.cells.iter().filter_map(|name| Role::of(name)).collect();
+        NAMES.iter().filter(|(role, _)| roles.contains(role)).count()
+    };
+    let counted = records.take(SEARCHED_ROWS).map(|record| (known_names(&record), record));
+    counted.filter(|(count, _)| *count >= 2).min_by_key(|(count, _)| Reverse(*count))
 }
 
 /// Returns the letters with which a spreadsheet labels a column.
@@ -81,38 +100,24 @@ pub(super) fn column_letters(column: usize) -> String {
 /// The header row, and the position of each role's column.
 pub(super) struct Header {
     pub(super) record: Record,
-    pub(super) separator: char,
     columns: Vec<(Role, usize)>,
     /// The columns that the user has named with `--ignore-column`.
     dismissed: Vec<usize>,
 }
 
 impl Header {
-    /// Finds the row with the most known names, trying each usual separator unless the file names one.
-    pub(super) fn find(
-        text: &str,
-        separator: Option<char>,
-        dismissed: &[String],
-    ) -> Result<Self, Vec<Problem>> {
-        let known_names = |record: &Record| {
-            let roles: Vec<_> = record.cells.iter().filter_map(|name| Role::of(name)).collect();
-            NAMES.iter().filter(|(role, _)| roles.contains(role)).count()
-        };
-        let separators = separator.map_or_else(|| SEPARATORS.to_vec(), |named| vec![named]);
-        let best = separators
-            .into_iter()
-            .flat_map(|sign| Records::new(text, sign).take(SEARCHED_ROWS).map(move |record| (record, sign)))
-            .min_by_key(|(record, _)| Reverse(known_names(record)));
-        let Some((record, separator)) = best.filter(|(record, _)| known_names(record) >= 2) else {
+    /// Finds the header and its columns. `dismissed` has the values of `--ignore-column`.
+    pub(super) fn find(table: &Table, dismissed: &[String]) -> Result<Self, Vec<Problem>> {
+        let Some((_, record)) = find_header(table.records()) else {
             return Err(vec![Problem::of_file(
                 "the file has no header. Put a row with the names of the columns above the payments, such as: \
                  to,amount,reference,memo",
             )]);
         };
-        let mut header = Self { record, separator, columns: Vec::new(), dismissed: Vec::new() };
+        let mut header = Self { record, columns: Vec::new(), dismissed: Vec::new() };
         dismissed.iter().try_for_each(|name| header.dismiss(name)).map_err(|problem| vec![problem])?;
         let problems: Vec<_> =
-            NAMES.iter().filter_map(|(role, _)| header.assign(*role, text).err()).collect();
+            NAMES.iter().filter_map(|(role, _)| header.assign(*role, table).err()).collect();
         if problems.is_empty() { Ok(header) } else { Err(problems) }
     }
 
@@ -136,13 +141,13 @@ impl Header {
         self.dismissed.contains(&column)
     }
 
-    fn assign(&mut self, role: Role, text: &str) -> Result<(), Problem> {
+    fn assign(&mut self, role: Role, table: &Table) -> Result<(), Problem> {
         let has_role =
             |column: &usize| Role::of(self.record.cell(*column)) == Some(role) && !self.is_dismissed(*column);
         let mut candidates: Vec<_> = (0..self.record.cells.len()).filter(has_role).collect();
         if role == Role::Payee && candidates.len() > 1 {
             // "Payee" can be the person's name, and "Address" the street.
-            let with_addresses = self.columns_with_addresses(text, &candidates);
+            let with_addresses = self.columns_with_addresses(table, &candidates);
             if !with_addresses.is_empty() {
                 candidates = with_addresses;
             }
@@ -173,9 +178,8 @@ impl Header {
         Ok(())
     }
 
-    fn columns_with_addresses(&self, text: &str, candidates: &[usize]) -> Vec<usize> {
-        let below =
-            Records::new(text, self.separator).skip_while(|record| record.number <= self.record.number);
+    fn columns_with_addresses(&self, table: &Table, candidates: &[usize]) -> Vec<usize> {
+        let below = table.records().skip_while(|record| record.number <= self.record.number);
         let rows: Vec<_> = below.take(SEARCHED_ROWS).collect();
         let has_address =
             |column: &usize| rows.iter().any(|row| row.cell(*column).parse::<AccountId>().is_ok());
@@ -192,6 +196,11 @@ impl Header {
 
     pub(super) fn column(&self, role: Role) -> Option<usize> {
         self.columns.iter().find(|(own, _)| *own == role).map(|(_, column)| *column)
+    }
+
+    /// Returns each role that the file has, with its column.
+    pub(super) fn columns(&self) -> &[(Role, usize)] {
+        &self.columns
     }
 
     pub(super) fn is_used(&self, column: usize) -> bool {

@@ -1,27 +1,37 @@
-//! Finds ignored columns that the file's author may have meant to be paid.
+//! Finds ignored columns that the file's author may have meant to be paid, or that forbid a row's payment.
 //!
 //! No list of names covers every language and export format, so the content decides. A cell is doubtful if it could be an
 //! address, an amount or an asset, and differs from its row's payment.
 
 use super::assets::{Currency, is_like_currency, is_usual_currency};
 use super::cells;
-use super::file::{PaymentFile, Problem};
-use super::header::{Role, column_letters};
+use super::dates::Day;
+use super::file::{PaymentFile, Problem, Row};
+use super::header::{Header, Role, column_letters, names_identifiers};
+use super::marks::{Mark, Meaning};
 use super::numbers::{Notation, Number};
+use super::records::Record;
 use super::sheet::Sheet;
 use super::text::{excerpt, plain};
 use quorate_sdk::requests::Payment;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Parts of the names of columns that can have assets.
 const ASSET_WORDS: &str = "currenc ccy wahrung waehrung whg devise monnaie moneda asset token coin symbol";
-/// The last words of the names of columns whose numbers are not amounts.
-const IDENTIFIER_WORDS: &str = "no nr n number nummer numero id code row zip plz postcode phone date datum year jahr month personalnummer personalnr";
 
-/// An ignored column, with the conclusions from its name.
+/// An ignored column, with the conclusions from its name and from its cells so far.
 struct Column {
+    position: usize,
+    /// The column's letters and name.
+    description: String,
+    meaning: Meaning,
     names_assets: bool,
     names_identifiers: bool,
+    has_asset: bool,
+    has_text: bool,
+    /// The problem of the first cell that could replace a part of its payment.
+    doubt: Option<Problem>,
+    /// The problem of the first cell with a form such as `JPY`.
+    code: Option<Problem>,
 }
 
 /// The result of comparing an ignored cell with its row's payment.
@@ -36,24 +46,79 @@ enum Finding {
 }
 
 impl Column {
-    fn new(name: &str) -> Self {
-        let last_word = name.rsplit(|sign: char| !sign.is_alphanumeric()).find(|word| !word.is_empty());
-        let (last_word, whole) = (plain(last_word.unwrap_or_default()), plain(name));
+    fn new(header: &Header, position: usize) -> Self {
+        let name = header.record.cell(position);
+        let whole = plain(name);
         Self {
+            position,
+            description: header.describe(position),
+            meaning: Meaning::of(name),
             names_assets: ASSET_WORDS.split(' ').any(|word| whole.contains(word)),
-            names_identifiers: name == "#" || IDENTIFIER_WORDS.split(' ').any(|word| word == last_word),
+            names_identifiers: names_identifiers(name),
+            has_asset: false,
+            has_text: false,
+            doubt: None,
+            code: None,
         }
+    }
+
+    /// Takes note of the column's cell in a row. Returns a problem if the cell forbids the row's payment.
+    fn read(&mut self, record: &Record, row: &mut Row, context: &Context) -> Option<Problem> {
+        let cell = record.cell(self.position);
+        if cell.is_empty() && self.meaning != Meaning::Approval {
+            return None;
+        }
+        match self.meaning.mark(&self.description, cell, context.today) {
+            Some(Mark::Stop(cause)) => {
+                let letters = column_letters(self.position);
+                let message =
+                    format!("{cause}. If the column means something else, pass --ignore-column {letters}");
+                return Some(Problem::new(row.number, message));
+            }
+            Some(Mark::Paid) => row.paid_mark = Some(self.position),
+            None => {}
+        }
+        if self.doubt.is_some() || self.meaning.is_understood() {
+            return None;
+        }
+        self.has_asset |= is_usual_currency(cell) || context.assets.iter().any(|asset| asset.has_name(cell));
+        let notation = if record.kind(self.position).is_some() { Notation::EXACT } else { context.notation };
+        match self.compare(cell, &row.payment, &context.assets, notation) {
+            Finding::Differs(role) => self.doubt = Some(self.problem(row, cell, role)),
+            Finding::Code if self.code.is_none() => self.code = Some(self.problem(row, cell, Role::Asset)),
+            Finding::Text => self.has_text |= cell.contains(char::is_alphanumeric),
+            Finding::Agrees | Finding::Code => {}
+        }
+        None
+    }
+
+    fn problem(&self, row: &Row, cell: &str, role: Role) -> Problem {
+        let message = format!(
+            "the column {} has {}, so it can also mean {:?}. If it does, make it the only column with that name. Otherwise \
+             pass --ignore-column {}",
+            self.description,
+            excerpt(cell),
+            role.name(),
+            column_letters(self.position),
+        );
+        Problem::new(row.number, message)
+    }
+
+    fn into_problem(self) -> Option<Problem> {
+        self.doubt.or(self.code.filter(|_| self.has_asset || !self.has_text))
     }
 
     fn compare(&self, cell: &str, payment: &Payment, assets: &[Currency], notation: Notation) -> Finding {
         let Some(paid) = assets.iter().find(|asset| asset.id == payment.asset) else { return Finding::Text };
-        if paid.has_name(cell) || cells::payee(cell).is_ok_and(|payee| payee.account == payment.to) {
+        if paid.has_name(cell) {
             return Finding::Agrees;
         }
         if cells::is_like_address(cell) {
-            return Finding::Differs(Role::Payee);
+            let is_same = cells::payee(cell).is_ok_and(|payee| payee.account == payment.to);
+            return if is_same { Finding::Agrees } else { Finding::Differs(Role::Payee) };
         }
-        let number = Number::parse(cell).ok().filter(Number::is_like_money);
+        let has_digit = cell.contains(|sign: char| sign.is_ascii_digit());
+        let number = has_digit.then(|| Number::parse(cell).ok()).flatten().filter(Number::is_like_money);
         match number {
             Some(_) if self.names_identifiers => Finding::Text,
             Some(number) => {
@@ -71,50 +136,43 @@ impl Column {
     }
 }
 
+/// The facts with which ignored cells are compared.
+struct Context {
+    assets: Vec<Currency>,
+    notation: Notation,
+    today: Day,
+}
+
 impl PaymentFile {
-    /// Adds a problem for the first doubtful cell of each column that the user has not dismissed.
-    pub(super) fn check_ignored_columns(&mut self, sheet: &Sheet, notation: Notation) {
-        let header = &sheet.header;
-        let columns = sheet.ignored_columns.iter().filter(|position| !header.is_dismissed(**position));
-        let columns: Vec<_> =
-            columns.map(|position| (*position, Column::new(header.record.cell(*position)))).collect();
-        let assets: Vec<_> =
-            self.units.iter().map(|(id, unit)| Currency { id: *id, unit: unit.clone() }).collect();
-        let (mut doubts, mut codes, mut with_text) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
-        let mut with_asset = BTreeSet::new();
-        for record in sheet.records() {
-            let Ok(row) = self.rows.binary_search_by_key(&record.number, |row| row.number) else { continue };
-            for (position, column) in
-                columns.iter().filter(|(position, _)| !record.cell(*position).is_empty())
-            {
-                let cell = record.cell(*position);
-                if is_usual_currency(cell) || assets.iter().any(|asset| asset.has_name(cell)) {
-                    with_asset.insert(*position);
-                }
-                let (found, role) = match column.compare(cell, &self.rows[row].payment, &assets, notation) {
-                    Finding::Agrees => continue,
-                    Finding::Differs(role) => (&mut doubts, role),
-                    Finding::Code => (&mut codes, Role::Asset),
-                    Finding::Text => {
-                        with_text.extend(cell.contains(char::is_alphanumeric).then_some(*position));
-                        continue;
-                    }
-                };
-                let (column, name) = (*position, role.name());
-                found.entry(column).or_insert_with(|| {
-                    let message = format!(
-                        "the column {} has {}, so it can also mean {name:?}. If it does, make it the only column with that \
-                         name. Otherwise pass --ignore-column {}",
-                        header.describe(column),
-                        excerpt(cell),
-                        column_letters(column),
-                    );
-                    Problem::new(record.number, message)
-                });
-            }
+    /// Adds a problem for each cell that forbids its row's payment, and for the first doubtful cell of each column. The columns
+    /// that the user has dismissed do not count.
+    pub(super) fn check_ignored_columns(&mut self, sheet: &Sheet, notation: Notation, today: Day) {
+        let positions =
+            sheet.ignored_columns.iter().filter(|position| !sheet.header.is_dismissed(**position));
+        let mut columns: Vec<_> = positions.map(|position| Column::new(&sheet.header, *position)).collect();
+        if columns.is_empty() {
+            return;
         }
-        codes.retain(|position, _| with_asset.contains(position) || !with_text.contains(position));
-        codes.extend(doubts);
-        self.problems.extend(codes.into_values());
+        let context = Context { assets: self.currencies(), notation, today };
+        for record in sheet.table.records() {
+            let Ok(index) = self.rows.binary_search_by_key(&record.number, |row| row.number) else {
+                continue;
+            };
+            let row = &mut self.rows[index];
+            self.problems.extend(columns.iter_mut().find_map(|column| column.read(&record, row, &context)));
+        }
+        self.problems.extend(columns.into_iter().filter_map(Column::into_problem));
+    }
+
+    /// Adds a problem for each row to pay that the file marks as paid. Call this once the paid rows are known.
+    pub(super) fn check_paid_marks(&mut self) {
+        for row in self.rows.iter().filter(|row| row.is_to_pay()) {
+            let Some(letters) = row.paid_mark.map(column_letters) else { continue };
+            let message = format!(
+                "the column {letters} marks the row as paid, but this account has not paid its reference. Delete the row if it \
+                 was paid in another way. If the column means something else, pass --ignore-column {letters}"
+            );
+            self.problems.push(Problem::new(row.number, message));
+        }
     }
 }

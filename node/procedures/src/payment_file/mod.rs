@@ -1,7 +1,8 @@
-//! Pays the rows of a CSV file exactly once.
+//! Pays the rows of a CSV file or a workbook exactly once.
 //!
-//! [`PaymentFile::read`] turns the bytes into text (`decoding`), into rows (`records`, `header`, `sheet`) and into payments
-//! (`rows`, with `cells`, `numbers`, `assets` and `ignored_columns`). [`PaymentFile::check`] compares them with the chain
+//! [`PaymentFile::read`] turns the bytes into rows (`table`, from `decoding` and `records` or from `workbook`), finds their columns
+//! (`header`, `sheet`) and reads the payments (`rows`, with `cells`, `numbers` and `assets`). The rest of the file must not
+//! contradict them (`titles`, `ignored_columns`, `marks`, `dates`). [`PaymentFile::check`] compares them with the chain
 //! (`checks`, `payees`, `history`). Both collect [`Problem`]s instead of stopping at the first. A file without problems is then
 //! paid (`paying`) or sent for approval (`requesting`), and `report` writes the outcomes.
 //!
@@ -10,11 +11,13 @@
 mod assets;
 mod cells;
 mod checks;
+mod dates;
 mod decoding;
 mod file;
 mod header;
 mod history;
 mod ignored_columns;
+mod marks;
 mod numbers;
 mod payees;
 mod paying;
@@ -23,9 +26,12 @@ mod report;
 mod requesting;
 mod rows;
 mod sheet;
+mod table;
 #[cfg(test)]
 mod tests;
 mod text;
+mod titles;
+mod workbook;
 
 pub use decoding::Encoding;
 pub use file::{Options, PaymentFile, Problem};

@@ -132,6 +132,10 @@ pub(super) struct Notation {
 }
 
 impl Notation {
+    /// The notation of a workbook's numbers.
+    pub(super) const EXACT: Self =
+        Self { mark: Some(DecimalMark::Point), is_given: true, has_grouping: false };
+
     /// Takes the mark that the user has given, or else that of most of the unambiguous amounts.
     pub(super) fn of<'a>(cells: impl Iterator<Item = &'a str>, given: Option<DecimalMark>) -> Self {
         let numbers = cells.filter_map(|cell| Number::parse(cell).ok());

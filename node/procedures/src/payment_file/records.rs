@@ -6,7 +6,17 @@
 /// The number of cells of a row that can have content.
 pub(super) const COLUMNS_MAX: usize = 1_024;
 
+/// The kind of a workbook's cell that is not plain text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    /// An exact number, which is written with a decimal point and without grouping.
+    Number,
+    /// A cell that cannot be a part of a payment, for this reason.
+    Doubtful(&'static str),
+}
+
 /// One row of a spreadsheet. It takes several lines if a quoted cell has line breaks.
+#[derive(Clone)]
 pub(super) struct Record {
     /// The number that a spreadsheet shows for the row.
     pub(super) number: usize,
@@ -16,16 +26,33 @@ pub(super) struct Record {
     pub(super) width: usize,
     /// The columns whose next separator stands between two digits, as in an amount that lacks its quotes.
     pub(super) digit_joints: Vec<usize>,
+    /// The columns of the cells that are not plain text, in ascending order.
+    pub(super) kinds: Vec<(usize, Kind)>,
     /// The reason why the cells cannot be trusted.
     pub(super) damage: Option<&'static str>,
 }
 
 impl Record {
+    pub(super) const fn new(number: usize) -> Self {
+        Self {
+            number,
+            cells: Vec::new(),
+            width: 0,
+            digit_joints: Vec::new(),
+            kinds: Vec::new(),
+            damage: None,
+        }
+    }
+
+    pub(super) fn kind(&self, column: usize) -> Option<Kind> {
+        self.kinds.binary_search_by_key(&column, |(own, _)| *own).ok().map(|index| self.kinds[index].1)
+    }
+
     pub(super) fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", String::as_str)
     }
 
-    fn push(&mut self, cell: &str) {
+    pub(super) fn push(&mut self, cell: &str) {
         let cell = cell.trim();
         if !cell.is_empty() && self.width < COLUMNS_MAX {
             self.cells.resize(self.width, String::new());
@@ -52,13 +79,7 @@ impl<'a> Records<'a> {
     fn read_record(&mut self) -> Record {
         let is_digit = |sign: char| sign.is_ascii_digit();
         self.number += 1;
-        let mut record = Record {
-            number: self.number,
-            cells: Vec::new(),
-            width: 0,
-            digit_joints: Vec::new(),
-            damage: None,
-        };
+        let mut record = Record::new(self.number);
         loop {
             let start = self.rest;
             self.read_cell(&mut record);

@@ -2,6 +2,7 @@
 
 use super::assets::{Currencies, Currency};
 use super::cells;
+use super::dates::Day;
 use super::file::{Options, Outcome, PaymentFile, Problem, Row};
 use super::numbers::{DecimalMark, Notation, Number};
 use super::sheet::{Line, Sheet};
@@ -11,6 +12,7 @@ use crate::error::Error;
 use crate::references::folded;
 use crate::session::Session;
 use quorate_input::FileKind;
+use quorate_platform::clock::now;
 use quorate_platform::files::read_bytes;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::statement::Csv;
@@ -23,13 +25,14 @@ impl PaymentFile {
     /// Reads a file. The node is asked only for assets. Invalid content is not an error, but adds to [`Self::problems`].
     pub fn read(session: &Session, path: &Path, payer: AccountId, options: &Options) -> Result<Self, Error> {
         let bytes = read_bytes(path, FileKind::PAYMENTS)?;
-        Self::parse(&bytes, payer, options, &|name| Currency::find(session, name))
+        Self::parse(&bytes, payer, options, Day::of(now()), &|name| Currency::find(session, name))
     }
 
     pub(super) fn parse(
         bytes: &[u8],
         payer: AccountId,
         options: &Options,
+        today: Day,
         find: &dyn Fn(&AssetArg) -> Result<Currency, Error>,
     ) -> Result<Self, Error> {
         let mut file = Self {
@@ -43,32 +46,43 @@ impl PaymentFile {
             dialect: Csv::default(),
         };
         match Sheet::read(bytes, options) {
-            Ok(sheet) => file.add_sheet(sheet, options, Currencies::new(&options.assets, find)?)?,
+            Ok(sheet) => file.add_sheet(sheet, options, today, Currencies::new(&options.assets, find)?)?,
             Err(problems) => file.problems = problems,
         }
         Ok(file)
     }
 
-    fn add_sheet(&mut self, sheet: Sheet, options: &Options, currencies: Currencies) -> Result<(), Error> {
-        let notation =
-            Notation::of(sheet.lines.iter().map(|line| line.amount.as_str()), options.decimal_mark);
+    fn add_sheet(
+        &mut self,
+        sheet: Sheet,
+        options: &Options,
+        today: Day,
+        currencies: Currencies,
+    ) -> Result<(), Error> {
+        let written = sheet.lines.iter().filter(|line| !line.is_amount_exact);
+        let notation = Notation::of(written.map(|line| line.amount.as_str()), options.decimal_mark);
         let has_decimal_comma = notation.mark.map(|mark| mark == DecimalMark::Comma);
-        self.dialect = Csv::new(has_decimal_comma.unwrap_or(sheet.header.separator == ';'));
+        self.dialect = Csv::new(has_decimal_comma.unwrap_or(sheet.table.separator() == Some(';')));
         self.ignored_columns =
             sheet.ignored_columns.iter().map(|column| sheet.header.describe(*column)).collect();
         let mut reader =
             RowReader { sheet: &sheet, notation, currencies, references: BTreeMap::new(), file: self };
         sheet.lines.iter().try_for_each(|line| reader.read(line))?;
-        self.check_ignored_columns(&sheet, notation);
-        if let Some(line) = sheet.lines.iter().find(|line| sheet.is_encoding_guessed && !line.memo.is_ascii())
+        let mut currencies = reader.currencies;
+        self.check_titles(&sheet.titles, &mut currencies, today)?;
+        self.check_ignored_columns(&sheet, notation, today);
+        if let Some(line) =
+            sheet.lines.iter().find(|line| sheet.table.is_encoding_guessed() && !line.memo.is_ascii())
         {
             let (row, memo) = (line.number, excerpt(&line.memo));
             self.warnings.push(format!(
                 "the file is read as Windows-1252, so the memo in row {row} is {memo}. If that is wrong, pass --encoding"
             ));
         }
-        if let Some(line) =
-            sheet.lines.iter().find(|line| cells::may_lack_letters(&line.memo, sheet.is_encoding_guessed))
+        if let Some(line) = sheet
+            .lines
+            .iter()
+            .find(|line| cells::may_lack_letters(&line.memo, sheet.table.is_encoding_guessed()))
         {
             let (row, memo) = (line.number, excerpt(&line.memo));
             self.warnings.push(format!(
@@ -77,7 +91,6 @@ impl PaymentFile {
             ));
         }
         self.problems.extend(sheet.problems);
-        self.warnings.extend(sheet.warnings);
         Ok(())
     }
 }
@@ -96,11 +109,12 @@ impl RowReader<'_, '_> {
         let payee = cells::payee(&line.payee);
         let amount = self.amount(line)?;
         let reference = self.reference(line);
-        match (payee, amount, reference, cells::memo(&line.memo, self.sheet.is_encoding_guessed)) {
+        match (payee, amount, reference, cells::memo(&line.memo, self.sheet.table.is_encoding_guessed())) {
             (Ok(payee), Ok((asset, amount)), Ok(reference), Ok(memo)) => self.file.rows.push(Row {
                 number: line.number,
                 payment: Payment::new(reference, payee.account, asset, amount, memo),
                 has_checksum: payee.has_checksum,
+                paid_mark: None,
                 outcome: Outcome::Unpaid,
             }),
             (payee, amount, reference, memo) => {
@@ -122,14 +136,15 @@ impl RowReader<'_, '_> {
             vec![line.asset.as_str(), self.sheet.header.currency().unwrap_or_default(), before, after];
         names.retain(|name| !name.is_empty());
         Ok(self.currencies.of_row(&names)?.and_then(|currency| {
-            let amount = self.notation.read(&number, &currency.unit)?;
+            let notation = if line.is_amount_exact { Notation::EXACT } else { self.notation };
+            let amount = notation.read(&number, &currency.unit)?;
             self.file.units.insert(currency.id, currency.unit);
             Ok((currency.id, amount))
         }))
     }
 
     fn reference(&mut self, line: &Line) -> Result<IdempotencyKey, String> {
-        let reference = cells::reference(&line.reference, self.sheet.is_encoding_guessed)?;
+        let reference = cells::reference(&line.reference, self.sheet.table.is_encoding_guessed())?;
         let first = *self.references.entry(folded(&reference)).or_insert(line.number);
         if first != line.number {
             let reference = excerpt(&line.reference);

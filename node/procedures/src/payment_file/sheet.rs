@@ -1,17 +1,21 @@
 //! Reads the table of a payment file, and rejects rows whose cells may have moved to other columns.
 
-use super::decoding::decode;
 use super::file::{Options, Problem};
 use super::header::{Header, Role};
+use super::marks::is_stop_word;
 use super::numbers::Number;
-use super::records::{Record, Records};
+use super::records::{Kind, Record};
 use super::report::is_result_header;
+use super::table::Table;
 use super::text::{excerpt, plain};
+use super::titles::Title;
 use quorate_types::AccountId;
 use std::collections::BTreeSet;
 
 /// The maximum number of rows with content below the header.
 pub(super) const ROWS_MAX: usize = 100_000;
+/// The length above which a memo is a sentence, and no mark such as `DO NOT PAY`.
+const STOP_WORD_BYTES: usize = 12;
 /// The starts of the labels of a row that adds up the others.
 const TOTALS: [&str; 7] = ["total", "subtotal", "grandtotal", "sum", "gesamt", "zwischensumme", "somme"];
 
@@ -20,6 +24,8 @@ pub(super) struct Line {
     pub(super) number: usize,
     pub(super) payee: String,
     pub(super) amount: String,
+    /// Whether the amount is a workbook's number, whose notation is known.
+    pub(super) is_amount_exact: bool,
     pub(super) reference: String,
     pub(super) asset: String,
     pub(super) memo: String,
@@ -27,46 +33,50 @@ pub(super) struct Line {
 
 /// The rows of a payment file whose cells are in place.
 pub(super) struct Sheet {
-    text: String,
+    pub(super) table: Table,
+    pub(super) titles: Vec<Title>,
     pub(super) header: Header,
     pub(super) lines: Vec<Line>,
     pub(super) ignored_columns: BTreeSet<usize>,
-    pub(super) is_encoding_guessed: bool,
     pub(super) problems: Vec<Problem>,
-    pub(super) warnings: Vec<String>,
 }
 
 impl Sheet {
     /// Reads a file, or fails with the problems that keep all its rows from being read.
     pub(super) fn read(bytes: &[u8], options: &Options) -> Result<Self, Vec<Problem>> {
-        let decoded = decode(bytes, options.encoding).map_err(|cause| vec![Problem::of_file(cause)])?;
-        let (separator, text) = split_separator_line(&decoded.text);
-        let header = Header::find(text, separator, &options.ignored_columns)?;
+        let table = Table::read(bytes, options.encoding).map_err(|problem| vec![problem])?;
+        let header = Header::find(&table, &options.ignored_columns)?;
         // Its references have apostrophes, so they would count as new ones.
         if is_result_header(&header.record.cells) {
             return Err(vec![Problem::of_file(
                 "this is a result file. Repeat the command with the original file",
             )]);
         }
-        let records = || Records::new(text, header.separator);
-        let below = || records().skip_while(|record| record.number <= header.record.number);
-        let widths: Vec<_> = below().take(ROWS_MAX + 1).map(|record| record.width).collect();
-        if widths.is_empty() || widths.len() > ROWS_MAX {
+        let below = table.records().skip_while(|record| record.number <= header.record.number);
+        let ends: Vec<_> = below.take(ROWS_MAX + 1).map(|record| RowEnd::of(&record)).collect();
+        if ends.is_empty() || ends.len() > ROWS_MAX {
             let message = format!("a file must have 1 to {ROWS_MAX} payments below its header");
             return Err(vec![Problem::of_file(message)]);
         }
-        let is_rectangle = widths.iter().all(|width| *width == widths[0]);
-        let (mut lines, mut problems, mut ignored_columns) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for record in records() {
+        let is_rectangle = ends.iter().all(|end| end.width == ends[0].width);
+        let mut titles = Vec::new();
+        if let Table::Workbook(sheet) = &table {
+            titles.push(Title { row: None, cells: vec![sheet.name.clone()] });
+        }
+        let mut lines = Vec::new();
+        let mut problems = Vec::new();
+        let mut ignored_columns = BTreeSet::new();
+        for record in table.records() {
             if record.number < header.record.number {
-                let swallows = record.cells.iter().any(|cell| holds_rows(cell, header.separator));
-                if swallows || is_payment(&header, &record) {
+                if holds_rows(&record, table.separator()) || is_payment(&header, &record) {
                     problems
                         .push(Problem::new(record.number, "a payment is above the header. Move it below"));
+                } else {
+                    titles.push(Title { row: Some(record.number), cells: record.cells });
                 }
                 continue;
             }
-            if let Err(cause) = check_shape(&header, &record, is_rectangle) {
+            if let Err(cause) = check_row(&header, &record, table.separator(), is_rectangle) {
                 problems.push(Problem::new(record.number, cause));
                 continue;
             }
@@ -76,45 +86,51 @@ impl Sheet {
                 lines.push(Line::new(&header, &record));
             }
         }
-        let is_encoding_guessed = decoded.is_guessed;
-        let mut sheet = Self {
-            text: text.to_owned(),
-            header,
-            lines,
-            ignored_columns,
-            is_encoding_guessed,
-            problems,
-            warnings: Vec::new(),
-        };
-        sheet.check_end(text);
-        Ok(sheet)
-    }
-
-    /// Reads all rows again, with their ignored cells, which would take much memory to keep.
-    pub(super) fn records(&self) -> Records<'_> {
-        Records::new(&self.text, self.header.separator)
-    }
-
-    /// Looks for signs that the file ends in the middle of a cell. Some programs write no line break after the last row.
-    fn check_end(&mut self, text: &str) {
-        let Some((last, others)) = self.lines.split_last() else { return };
-        let last_column = self.header.record.cells.len() - 1;
-        if text.ends_with(['\n', '"', self.header.separator]) || !self.header.is_used(last_column) {
-            return;
+        if table.has_open_end() {
+            problems.extend(check_end(&header, &lines, &ends));
         }
-        let has_cents =
-            |line: &Line| matches!(line.amount.as_bytes(), [.., b'.' | b',', b'0'..=b'9', b'0'..=b'9']);
-        let ends_with_amount = self.header.column(Role::Amount) == Some(last_column);
-        if ends_with_amount && others.len() > 1 && others.iter().all(has_cents) && !has_cents(last) {
-            let cause =
-                "the file seems to be cut off, because it ends in the only amount without two decimals";
-            self.problems.push(Problem::new(last.number, format!("{cause}. Save it again")));
-        } else {
-            let row = last.number;
-            self.warnings
-                .push(format!("the file ends without a line break. Check that row {row} is not cut off"));
-        }
+        Ok(Self { table, titles, header, lines, ignored_columns, problems })
     }
+}
+
+/// The end of a row below the header.
+struct RowEnd {
+    number: usize,
+    width: usize,
+    /// The number of characters in the last cell.
+    length: usize,
+}
+
+impl RowEnd {
+    fn of(record: &Record) -> Self {
+        let length = record.cell(record.width - 1).chars().count();
+        Self { number: record.number, width: record.width, length }
+    }
+}
+
+/// Looks for signs that a file without a final line break ends in the middle of a cell.
+fn check_end(header: &Header, lines: &[Line], ends: &[RowEnd]) -> Option<Problem> {
+    let (end, other_ends) = ends.split_last()?;
+    let (last, others) =
+        lines.split_last().filter(|(last, others)| last.number == end.number && !others.is_empty())?;
+    let column = end.width - 1;
+    let has_cents =
+        |line: &Line| matches!(line.amount.as_bytes(), [.., b'.' | b',', b'0'..=b'9', b'0'..=b'9']);
+    let ends_with_amount = header.column(Role::Amount) == Some(column);
+    let cause = if header.is_dismissed(column) {
+        return None;
+    } else if other_ends.iter().all(|other| other.length > end.length) {
+        "its last cell is shorter than all others in that column"
+    } else if ends_with_amount && others.len() > 1 && others.iter().all(has_cents) && !has_cents(last) {
+        "it ends in the only amount without two decimals"
+    } else {
+        return None;
+    };
+    let message = format!(
+        "the file seems to be cut off, because it has no final line break and {cause}. Copy it again, or add the line \
+         break if the row is complete"
+    );
+    Some(Problem::new(last.number, message))
 }
 
 impl Line {
@@ -124,19 +140,11 @@ impl Line {
             number: record.number,
             payee: cell(Role::Payee),
             amount: cell(Role::Amount),
+            is_amount_exact: header.column(Role::Amount).and_then(|column| record.kind(column)).is_some(),
             reference: cell(Role::Reference),
             asset: cell(Role::Asset),
             memo: cell(Role::Memo),
         }
-    }
-}
-
-/// Removes a first line such as `sep=;`, which Excel neither shows nor counts.
-fn split_separator_line(text: &str) -> (Option<char>, &str) {
-    let (first, rest) = text.split_once('\n').unwrap_or_default();
-    match first.trim_matches('"').to_ascii_lowercase().as_bytes() {
-        [b's', b'e', b'p', b'=', sign] => (Some(char::from(*sign)), rest),
-        _ => (None, text),
     }
 }
 
@@ -146,24 +154,63 @@ fn is_payment(header: &Header, record: &Record) -> bool {
         && header.cell(record, Role::Amount).contains(|sign: char| sign.is_ascii_digit())
 }
 
-/// Checks whether a cell contains other rows, as happens between two stray quotes.
-fn holds_rows(cell: &str, separator: char) -> bool {
+/// Checks whether a cell of a CSV file contains other rows, as happens between two stray quotes.
+fn holds_rows(record: &Record, separator: Option<char>) -> bool {
+    let Some(separator) = separator else { return false };
     let has_address = |line: &str| line.split(separator).any(|part| part.trim().parse::<AccountId>().is_ok());
-    cell.contains('\n') && cell.lines().any(|line| line.contains(separator) && has_address(line))
+    let mut cells = record.cells.iter().filter(|cell| cell.contains('\n'));
+    cells.any(|cell| cell.lines().any(|line| line.contains(separator) && has_address(line)))
 }
 
-/// Checks that a row's cells are below their names. `is_rectangle` says that all rows below the header have one width.
-fn check_shape(header: &Header, record: &Record, is_rectangle: bool) -> Result<(), String> {
-    let (width, expected, separator) = (record.width, header.record.width, header.separator);
+/// Checks that a row is the header or can be a payment. `is_rectangle` says that all rows below the header have one width.
+fn check_row(
+    header: &Header,
+    record: &Record,
+    separator: Option<char>,
+    is_rectangle: bool,
+) -> Result<(), String> {
     if let Some(damage) = record.damage {
         return Err(damage.to_owned());
     }
-    if record.cells.iter().any(|cell| holds_rows(cell, separator)) {
+    if holds_rows(record, separator) {
         return Err("a quoted cell contains other rows. Remove the stray quote".to_owned());
     }
     if record.number > header.record.number && is_total(header, record) {
         return Err("this is a total or a note, not a payment. Delete the row".to_owned());
     }
+    let memo = header.cell(record, Role::Memo);
+    if memo.len() <= STOP_WORD_BYTES && is_stop_word(&plain(memo)) {
+        return Err(format!(
+            "the memo is {}, so the row is not to be paid. Delete the row, or change the memo",
+            excerpt(memo)
+        ));
+    }
+    match separator {
+        Some(separator) => check_shape(header, record, separator, is_rectangle),
+        None => check_kinds(header, record),
+    }
+}
+
+/// Checks that the payment's cells in a workbook hold what they show.
+fn check_kinds(header: &Header, record: &Record) -> Result<(), String> {
+    for &(role, column) in header.columns() {
+        let cell = record.cell(column);
+        let cause = match record.kind(column) {
+            Some(Kind::Doubtful(cause)) => cause,
+            Some(Kind::Number) if role != Role::Amount && !cell.bytes().all(|byte| byte.is_ascii_digit()) => {
+                "is a formatted number, which a spreadsheet may show in another way. Enter it as text"
+            }
+            _ => continue,
+        };
+        return Err(format!("the cell {} in the column {} {cause}", excerpt(cell), header.describe(column)));
+    }
+    Ok(())
+}
+
+/// Checks that the cells of a CSV file's row are below their names.
+fn check_shape(header: &Header, record: &Record, separator: char, is_rectangle: bool) -> Result<(), String> {
+    let width = record.width;
+    let expected = header.record.width;
     if width < header.record.cells.len() {
         return Err(format!(
             "the row has only {width} of {expected} cells. It is cut off, lacks a separator ({separator:?}) or is no payment"
@@ -180,7 +227,7 @@ fn check_shape(header: &Header, record: &Record, is_rectangle: bool) -> Result<(
         ));
     }
     // A row that also omits its last cell has the right width.
-    if let Some(whole) = split_amount(header, record) {
+    if let Some(whole) = split_amount(header, record, separator) {
         return Err(format!(
             "the amount can be {} or {}. Put quotes around it, write it with decimals, or save the file with semicolons",
             excerpt(header.cell(record, Role::Amount)),
@@ -191,10 +238,10 @@ fn check_shape(header: &Header, record: &Record, is_rectangle: bool) -> Result<(
 }
 
 /// Returns the amount together with the next cell, if the two can be one number without quotes, as `1,250.00` and `12,50` can.
-fn split_amount(header: &Header, record: &Record) -> Option<String> {
+fn split_amount(header: &Header, record: &Record, separator: char) -> Option<String> {
     let column = header.column(Role::Amount).filter(|column| record.digit_joints.contains(column))?;
     let rest = record.cell(column + 1);
-    let whole = format!("{}{}{rest}", record.cell(column), header.separator);
+    let whole = format!("{}{separator}{rest}", record.cell(column));
     let is_short = rest.bytes().take_while(u8::is_ascii_digit).count() <= 3;
     (is_short && Number::parse(&whole).is_ok_and(|number| number.is_like_money())).then_some(whole)
 }

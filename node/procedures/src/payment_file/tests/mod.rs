@@ -1,23 +1,33 @@
 //! Tests of the reader, which needs no node.
 
+mod statements;
+mod workbooks;
+
 use super::assets::{ASSET_NAMES_MAX, Currency};
+use super::dates::Day;
 use super::file::Row;
 use super::records::COLUMNS_MAX;
 use super::sheet::ROWS_MAX;
 use super::*;
 use crate::amounts::{AssetArg, Unit};
 use crate::error::{Error, reject};
-use quorate_types::{AccountId, AssetId};
+use quorate_types::{AccountId, AssetId, TimestampMs};
 use std::cell::Cell;
 
 const PAYER: AccountId = AccountId([1; 32]);
 const PAYEE: AccountId = AccountId([0xab; 32]);
+
+/// Returns 10 March 2027.
+fn today() -> Day {
+    Day::of(TimestampMs(1_804_680_000_000))
+}
 
 fn find(name: &AssetArg) -> Result<Currency, Error> {
     let AssetArg::Symbol(symbol) = name else { return reject("no such id") };
     let decimals = match symbol.as_str() {
         "EUR" => 2,
         "KWD" => 3,
+        "GOLD" => 18,
         _ => return reject("no such symbol"),
     };
     Ok(Currency { id: AssetId([decimals; 32]), unit: Unit::new(symbol, decimals) })
@@ -28,7 +38,7 @@ fn paying(symbol: &str) -> Options {
 }
 
 fn read_bytes(bytes: &[u8], options: &Options) -> PaymentFile {
-    PaymentFile::parse(bytes, PAYER, options, &find).unwrap()
+    PaymentFile::parse(bytes, PAYER, options, today(), &find).unwrap()
 }
 
 /// Reads a text in which `@` stands for an address.
@@ -294,7 +304,12 @@ fn a_guessed_encoding_never_decides_a_reference() {
 #[test]
 fn a_wrong_table_is_reported_with_its_row() {
     for (text, problem) in [
-        ("PK\x03\x04", "the file is a workbook"),
+        ("PK\x03\x04", "the workbook is damaged"),
+        ("<?xml version=\"1.0\"?><html/>", "the file is an XML document"),
+        (
+            "\u{feff}<Document xmlns=\"urn:iso:std:iso:20022:tech:xsd:pain.001.001.09\">",
+            "the file is an ISO 20022 message",
+        ),
         ("@,5,A\n", "the file has no header"),
         ("to,amount,reference\n", "a file must have 1 to"),
         ("to,amount\n@,5\n", "row 1: the header has no column \"reference\""),
@@ -401,7 +416,7 @@ fn rows_columns_and_assets_are_limited() {
         find(name)
     };
     let text = format!("to,amount,reference,asset\n{}", rows.concat());
-    PaymentFile::parse(text.as_bytes(), PAYER, &Options::default(), &counting).unwrap();
+    PaymentFile::parse(text.as_bytes(), PAYER, &Options::default(), today(), &counting).unwrap();
     assert_eq!(lookups.get(), ASSET_NAMES_MAX);
 }
 

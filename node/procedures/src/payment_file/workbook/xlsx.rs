@@ -1,0 +1,141 @@
+//! Reads the cells of an `.xlsx` workbook with `calamine`, and the rows' visibility, which that library does not report.
+
+use super::archive::{Archive, attribute};
+use super::cell::{Cell, DISGUISED, STRUCK};
+use super::number_format::NumberFormat;
+use super::{NO_RESULT, Position, Sheets, damaged};
+use crate::payment_file::text::excerpt;
+use calamine::{DataRef, Reader, SheetType, SheetVisible, Style, Xlsx};
+use quick_xml::events::Event;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Cursor;
+
+/// The part that lists the sheets.
+pub(super) const WORKBOOK: &str = "xl/workbook.xml";
+const RELATIONSHIPS: &str = "xl/_rels/workbook.xml.rels";
+
+pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
+    let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
+    let mut paths = sheet_paths(archive)?;
+    let mut formats = BTreeMap::new();
+    for sheet in
+        workbook.sheets_metadata().to_vec().into_iter().filter(|sheet| sheet.typ == SheetType::WorkSheet)
+    {
+        let path = paths.remove(&sheet.name).ok_or_else(|| damaged("a sheet is missing"))?;
+        let hidden_rows = hidden_rows(archive, &path, &sheet.name)?;
+        let mut reader = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
+        sheets.begin(sheet.name, sheet.visible != SheetVisible::Visible)?;
+        while let Some((found, style_id)) = reader.next_cell_with_style_id().map_err(damaged)? {
+            let style = reader.styles().get(style_id);
+            let format = formats.entry(style.map(|_| style_id)).or_insert_with(|| number_format(style));
+            let mut cell = convert(found.get_value(), format);
+            if style.and_then(|style| style.font.as_ref()).is_some_and(|font| font.strikethrough) {
+                cell = cell.doubtful(STRUCK);
+            }
+            let (row_index, column) = found.get_position();
+            let row = row_index as usize + 1;
+            if !cell.text.is_empty() {
+                sheets.add(
+                    Position { row, column: column as usize, is_row_hidden: hidden_rows.contains(&row) },
+                    &cell,
+                )?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn number_format(style: Option<&Style>) -> NumberFormat {
+    let format = style.and_then(|style| style.number_format.as_ref());
+    format.map(|format| NumberFormat::parse(&format.format_code)).unwrap_or_default()
+}
+
+fn convert(value: &DataRef, format: &NumberFormat) -> Cell {
+    let text =
+        |text| if format.changes_text { Cell::text(text).doubtful(DISGUISED) } else { Cell::text(text) };
+    match value {
+        DataRef::Empty => Cell::default(),
+        DataRef::String(own) => text(own),
+        DataRef::SharedString(shared) => text(shared),
+        DataRef::Int(number) => Cell::number(*number as f64, &format.number),
+        DataRef::Float(number) => Cell::number(*number, &format.number),
+        DataRef::Bool(value) => Cell::truth_value(*value),
+        DataRef::DateTime(time) => {
+            let (year, month, day, ..) = time.to_ymd_hms_milli();
+            Cell::date(&format!("{year:04}-{month:02}-{day:02}"))
+        }
+        DataRef::DateTimeIso(time) | DataRef::DurationIso(time) => Cell::date(time),
+        DataRef::Error(error) => Cell::error(&error.to_string()),
+    }
+}
+
+/// Returns the part of each sheet by the sheet's name. No two sheets have the same part.
+fn sheet_paths(archive: &mut Archive) -> Result<BTreeMap<String, String>, String> {
+    let mut names = pairs(archive, WORKBOOK, "sheet", ["id", "name"])?;
+    let mut by_path = BTreeMap::new();
+    for (id, target) in pairs(archive, RELATIONSHIPS, "Relationship", ["Id", "Target"])? {
+        let path = target.strip_prefix('/').map_or_else(|| format!("xl/{target}"), str::to_owned);
+        by_path.extend(names.remove(&id).map(|name| (path, name)));
+    }
+    Ok(by_path.into_iter().map(|(path, name)| (name, path)).collect())
+}
+
+/// Collects two attributes of each element with this name.
+fn pairs(
+    archive: &mut Archive,
+    path: &str,
+    name: &str,
+    [key, value]: [&str; 2],
+) -> Result<BTreeMap<String, String>, String> {
+    let mut pairs = BTreeMap::new();
+    archive.visit(path, &mut |event| {
+        if let Event::Start(element) = event
+            && element.local_name().as_ref() == name
+        {
+            pairs.extend(attribute(&element, key)?.zip(attribute(&element, value)?));
+        }
+        Ok(())
+    })?;
+    Ok(pairs)
+}
+
+/// Returns the numbers of a sheet's hidden rows. Fails if a formula has no stored result, because its cell would seem empty.
+fn hidden_rows(archive: &mut Archive, path: &str, name: &str) -> Result<BTreeSet<usize>, String> {
+    let mut hidden = BTreeSet::new();
+    let mut row = 0_usize;
+    let mut is_text = false;
+    let mut lacks_result = false;
+    let mut is_in_value = false;
+    archive.visit(path, &mut |event| {
+        match event {
+            Event::Start(element) => match element.local_name().as_ref() {
+                "row" => {
+                    row = attribute(&element, "r")?
+                        .map_or(Ok(row.saturating_add(1)), |text| text.parse())
+                        .map_err(damaged)?;
+                    let is_hidden = matches!(attribute(&element, "hidden")?.as_deref(), Some("1" | "true"));
+                    let is_flat = attribute(&element, "ht")?.is_some_and(|height| height.parse() == Ok(0.0));
+                    hidden.extend((is_hidden || is_flat).then_some(row));
+                }
+                "c" => is_text = attribute(&element, "t")?.as_deref() == Some("str"),
+                "f" => lacks_result = true,
+                "v" | "is" => {
+                    is_in_value = true;
+                    // Only text can be an empty result.
+                    lacks_result &= !is_text;
+                }
+                _ => {}
+            },
+            Event::Text(_) if is_in_value => lacks_result = false,
+            Event::End(element) if element.local_name().as_ref() == "c" => {
+                is_in_value = false;
+                if lacks_result {
+                    return Err(format!("a formula in row {row} of the sheet {} {NO_RESULT}", excerpt(name)));
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    })?;
+    Ok(hidden)
+}
