@@ -18,6 +18,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -284,6 +285,23 @@ def a_row_paid_by_hand_does_not_strand_the_others(office: Office) -> None:
     assert office.cents(office.payee) == before + 3_000
 
 
+def a_row_that_is_cancelled_during_a_run_is_reported_as_cancelled(net: Devnet, directory: Path) -> None:
+    """Cancels the first row while the chain's block interval holds it back."""
+    payer, payee = (account["address"] for account in net.manifest["accounts"][:2])
+    signing = ["--key", net.directory / "accounts/demo-1.json"]
+    net.cli("tx", "transfer", "--to", payee, "--amount", "1 UNIT", *signing, "--wait")
+    nonce = int(net.call("account", address=payer)["nonce"])
+    file = directory / "cancelled.csv"
+    file.write_text(f"to,amount,reference\n{payee},2 UNIT,H1\n{payee},3 UNIT,H2\n")
+    with ThreadPoolExecutor() as pool:
+        paying = pool.submit(net.cli, "pay", file, *signing, "--yes", check=False)
+        until("both rows are pending", lambda: int(net.call("pending_nonce", address=payer)["pending_nonce"]) == nonce + 2)
+        net.cli("tx", "cancel", "--nonce", nonce, "--idempotency-key", "H1", *signing, "--wait")
+    for done in (paying.result(), net.cli("pay", file, *signing, "--yes", check=False)):
+        assert done.returncode == 1 and "row 2: the payer has cancelled" in done.stdout, done
+    assert [row["outcome"] for row in results(file)] == ["cancelled", "paid"]
+
+
 def main() -> int:
     """Runs the checks, and returns the exit status."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -305,6 +323,10 @@ def main() -> int:
         ):
             check(office)
             print("ok:", check.__name__.replace("_", " "), flush=True)
+    port = free_ports(options.port, 2)
+    with tempfile.TemporaryDirectory() as name, started(options.program, Path(name, "net"), 1, port, "--block-interval-ms=8000") as net:
+        a_row_that_is_cancelled_during_a_run_is_reported_as_cancelled(net, Path(name))
+        print("ok: a row that is cancelled during a run is reported as cancelled")
     return 0
 
 

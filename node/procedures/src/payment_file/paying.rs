@@ -54,10 +54,19 @@ impl PaymentFile {
                     has_failed = true;
                     std::thread::sleep(RETRY_PAUSE);
                 }
+                Err(error) if self.is_settled_by_chain(session) => {
+                    session.user.progress(&format!("continuing after an error: {error}"));
+                }
                 Err(error) => return Err(error),
             }
         }
         Ok(())
+    }
+
+    /// Checks whether the chain has the outcomes of all rows that an error has left unknown, as it has after their cancellation.
+    fn is_settled_by_chain(&mut self, session: &Session) -> bool {
+        let has_unknown = |file: &Self| file.rows.iter().any(|row| row.outcome == Outcome::Unknown);
+        has_unknown(self) && self.read_history(session).is_ok() && !has_unknown(self)
     }
 
     pub(super) fn check_payable(&self) -> Result<(), Error> {

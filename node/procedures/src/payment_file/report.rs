@@ -139,10 +139,11 @@ impl PaymentFile {
         counts.iter().map(|(outcome, count)| format!("{count} {outcome}")).collect::<Vec<_>>().join(", ")
     }
 
-    /// Returns a line for each row whose transaction has failed or whose reference has turned out to be taken.
+    /// Returns a line for each row whose transaction has failed, or whose reference is cancelled or has turned out to be taken.
     pub fn failures(&self) -> Vec<String> {
-        let failed =
-            self.rows.iter().filter(|row| matches!(row.outcome, Outcome::Failed { .. } | Outcome::Conflict));
+        let failed = self.rows.iter().filter(|row| {
+            matches!(row.outcome, Outcome::Failed { .. } | Outcome::Cancelled | Outcome::Conflict)
+        });
         failed.map(|row| format!("row {}: {}", row.number, row.outcome.details())).collect()
     }
 
