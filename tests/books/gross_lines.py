@@ -208,6 +208,8 @@ def check_wallet_value(books: Books) -> None:
 def check_version_4(books: Books) -> None:
     """Checks mints, burns, forced transfers and holds."""
     net, issuer, holder = books.net, books.admin, books.owners[1]
+    home = net.directory / "validator-0"
+    net.cli("validator", "upgrade", "--home", home, "--out", home / "upgrade.yes", "--key", books.workload.admin_file)
     bond = books.issue("BOND")
     books.send(issuer, step("control_asset", asset=bond, powers=["force", "mint"]))
     inputs = [calldata("mint(address,uint256)", books.model.addresses[holder.address], 9), calldata("burn(uint256)", 4)]

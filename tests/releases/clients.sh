@@ -10,19 +10,25 @@
 set -euo pipefail
 commit=$1 previous=$(realpath "$2") program=$(realpath "$3") examples=$(realpath "$4")
 shift 4
+devnet=$(realpath "$(dirname "$0")/devnet.sh")
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 "$(dirname "$0")/unpack.sh" "$commit" "$work"
 cd "$work"
 mkdir -p mixed/examples
-ln -s "${previous%/*}"/{conformance_adapter,statement} "$examples/key_value" mixed/examples
+ln -s "${previous%/*}"/{conformance_adapter,statement} mixed/examples
 cat >mixed/quorate <<END
 #!/bin/sh
-[ "\$1" != devnet ] || exec "$program" "\$@"
+[ "\$1" != devnet ] || exec "$devnet" "$previous" "$program" "\$@"
 exec "$previous" "\$@"
 END
-chmod +x mixed/quorate
+cat >mixed/examples/key_value <<END
+#!/bin/sh
+[ "\$1" != devnet ] || exec "$devnet" "$previous" "$examples/key_value" "\$@"
+exec "$examples/key_value" "\$@"
+END
+chmod +x mixed/quorate mixed/examples/key_value
 
 python3 -B tests/manual/examples.py mixed/quorate
 CARGO_TARGET_DIR=${previous%/*} tests/sdk/check.sh mixed/quorate -m 'not long' \

@@ -38,7 +38,9 @@ impl Activity for Upgrade {
         }
     }
 
-    fn prepare(&self, world: &World, _: &mut Genesis) -> Result {
+    fn prepare(&self, world: &World, genesis: &mut Genesis) -> Result {
+        // The previous release cannot read a genesis document of a later version.
+        genesis.options.insert("--protocol-version", "3".to_owned());
         for name in &self.nodes {
             world.node(name)?.set_program(programs::PREVIOUS);
         }
