@@ -31,8 +31,12 @@ def chain_id(genesis: Json) -> bytes:
     defaults = {"name": None, "organisation": None, "roles": ["member"], "keys": [], "threshold": 1}
     document = {**genesis, "accounts": [{**defaults, **account} for account in genesis["accounts"]]}
     contracts = document.pop("contracts", None)
+    protocol_version = document.pop("protocol_version", None)
     data = formats.GENESIS.write(document)
-    if genesis["version"] == 5:
+    if genesis["version"] == 6:
+        # The protocol version follows the four bytes of the document's version.
+        data = data[:4] + formats.U16.write(protocol_version) + data[4:]
+    if genesis["version"] >= 5:
         mode = ("off", "deployers", "open").index(contracts["mode"])
         data += bytes([mode]) + formats.U64.write(contracts["evm_chain_id"])
     return bytes(rules.tagged("Genesis", data))
