@@ -13,10 +13,10 @@ use serde_json::Value;
 /// The greatest number of proposals that the upgrade needs.
 const PROPOSALS: usize = 3;
 
-/// Takes the chain to version 4 if a workload has started it with an earlier one. It starts no service.
-pub(crate) fn vote_for_version_4(world: &World) {
+/// Takes the chain of `members` to version 4, unless it has started with that version. It starts no service.
+pub(crate) fn vote_for_version_4(world: &World, members: impl Fn() -> Result<Vec<&'static Node>>) {
     let is_done = |report: &Value| report["complete"] == true || report["remaining"][0]["name"] == "service";
-    upgrade(world, "the vote for version 4", is_done);
+    upgrade(world, "the vote for version 4", members, is_done);
     count("operator: protocol version 4");
 }
 
@@ -38,15 +38,20 @@ pub(crate) fn vote_for_service(world: &World, service: &str) {
 
 /// Upgrades the chain's service to the latest version that the program has.
 pub(crate) fn vote_for_latest_service(world: &World) {
-    upgrade(world, "the upgrade of the service", |report| report["complete"] == true);
+    upgrade(world, "the upgrade of the service", || world.validators(), |report| report["complete"] == true);
     count("operator: service upgraded");
 }
 
 /// Has the members run `quorate validator upgrade`, until `is_done` accepts one of its reports.
-fn upgrade(world: &World, procedure: &str, is_done: fn(&Value) -> bool) {
+fn upgrade(
+    world: &World,
+    procedure: &str,
+    members: impl Fn() -> Result<Vec<&'static Node>>,
+    is_done: fn(&Value) -> bool,
+) {
     let _turn = lock(&TURN);
     persist(world, procedure, || {
-        let members = world.validators()?;
+        let members = members()?;
         for _ in 0..PROPOSALS {
             if decide_next(&members, is_done)? {
                 return Ok(());

@@ -48,7 +48,7 @@ impl Activity for Limits {
     fn run(&self, world: &World) -> Result<Self::Record> {
         let height =
             || persist(world, "reading the height", || Ok(world.node(ARCHIVE)?.client.status()?.height));
-        vote_for_version_4(world);
+        vote_for_version_4(world, || world.validators());
         vote(world, "code_bytes_max", self.code_bytes_max);
         let mut record = Vec::new();
         for &interval_ms in &self.block_intervals_ms {

@@ -16,9 +16,11 @@ use std::net::Ipv4Addr;
 pub const SECOND_GENESIS: &str = "/tmp/second-genesis.json";
 
 /// Starts as many validators as the plan has, with its parameters and shared settings. The chain has these accounts of the
-/// first one, and the one that submits governance proposals.
+/// first one, and the one that submits governance proposals. It starts with protocol version 3.
 pub fn start(world: &World, accounts: &[String]) -> Result<Vec<&'static Node>> {
-    let mut line = format!("genesis merge --name second --parameters {PARAMETERS} --out {SECOND_GENESIS}");
+    let mut line = format!(
+        "genesis merge --name second --protocol-version 3 --parameters {PARAMETERS} --out {SECOND_GENESIS}"
+    );
     let mut nodes = Vec::new();
     for (name, number) in world.plan.validators().iter().zip(10..) {
         let host = Ipv4Addr::new(127, 1, 1, number);

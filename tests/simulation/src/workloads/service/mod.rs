@@ -86,7 +86,7 @@ impl Activity for Service {
     }
 
     fn run(&self, world: &World) -> Result<Record> {
-        vote_for_version_4(world);
+        vote_for_version_4(world, || world.validators());
         require_versions(world)?;
         vote_for_service(world, VERSIONS[0]);
         note(format_args!("the chain runs {}", VERSIONS[0]));

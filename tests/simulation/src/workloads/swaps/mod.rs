@@ -76,13 +76,16 @@ impl Activity for Swaps {
 
     fn prepare(&self, _: &World, genesis: &mut Genesis) -> Result {
         self.accounts().iter().for_each(|name| genesis.add_account(name, "member"));
+        // The votes for version 4 give both chains the first block, without which nothing can be verified.
+        genesis.options.insert("--protocol-version", "3".to_owned());
         Ok(())
     }
 
     fn run(&self, world: &World) -> Result<Record> {
         let random = &mut world.random(Self::NAME);
         let second = second_chain::start(world, &self.accounts())?;
-        vote_for_version_4(world);
+        vote_for_version_4(world, || world.validators());
+        vote_for_version_4(world, || Ok(second.clone()));
         let networks = [
             Network { nodes: world.nodes_in_service(), genesis: GENESIS },
             Network { nodes: second.clone(), genesis: SECOND_GENESIS },

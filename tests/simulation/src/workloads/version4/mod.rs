@@ -100,7 +100,7 @@ impl Activity for Version4 {
     }
 
     fn run(&self, world: &World) -> Result<Expected> {
-        vote_for_version_4(world);
+        vote_for_version_4(world, || world.validators());
         let random = &mut Random(world.random(Self::NAME));
         let sender = &mut Sender::new(world);
         let model = setup::create_assets(sender, random)?;
