@@ -3,7 +3,7 @@
 
 use crate::devnet::Devnet;
 use crate::nodes::Node;
-use crate::program::{DEADLINE, assert_says, fail, succeed, wait_for_within, wait_until};
+use crate::program::{DEADLINE, assert_says, fail, program, succeed, wait_for_within, wait_until};
 use crate::seats::{path, secret};
 use quorate_ledger::{SledStore, Store, Table};
 use quorate_rpc_client::types::sync::{SyncOf, SyncView};
@@ -26,7 +26,8 @@ impl Devnet {
     }
 
     fn pruned() -> Self {
-        let mut devnet = Self::start(4);
+        // The system contracts of version 4 would make a snapshot too large for one to be due every eight blocks.
+        let mut devnet = Self::start_with(program(), 4, "--protocol-version 3");
         devnet.configure(PRUNING);
         devnet.start_again();
         devnet.prune_above(Height(1), 4);
