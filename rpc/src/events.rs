@@ -102,7 +102,7 @@ impl Follower {
             Some(block) => block,
             None => self.api.reads.run(move |reader| find_block(reader, At::Height(height))).await?,
         };
-        let notices = match self.api.limit.clone() {
+        let mut notices = match self.api.limit.clone() {
             _ if !self.filter.covers(height) => Vec::new(),
             Some(limit) if !self.filter.blocks => {
                 let (filter, seen) = (self.filter.clone(), self.at.index);
@@ -113,9 +113,19 @@ impl Follower {
             }
             _ => self.filter.notices(&block.block, &block.receipts, self.at).collect(),
         };
+        if notices.iter().any(Notice::lacks_ids) {
+            notices = self.api.reads.run(move |reader| identified(reader, notices)).await?;
+        }
         self.at = Cursor { height, index: None };
         Ok(Some(notices))
     }
+}
+
+fn identified(reader: &Reader, mut notices: Vec<Notice>) -> Result<Vec<Notice>, ApiError> {
+    for notice in &mut notices {
+        notice.identify(reader).map_err(quorate_ledger::LedgerError::from)?;
+    }
+    Ok(notices)
 }
 
 /// Returns the notices of a block for a narrow credential. `seen` is the index of the last transaction that was processed.

@@ -218,8 +218,7 @@ fn by_hand(paths: &mut Map<String, Value>) {
 fn statement_downloads(paths: &mut Map<String, Value>) {
     let paged = paths.get("/v1/accounts/{address}/statement").map(|path| &path["get"]["parameters"]);
     let mut parameters = paged.and_then(Value::as_array).cloned().unwrap_or_default();
-    parameters
-        .retain(|one| ["address", "asset", "from", "to", "gross"].iter().any(|name| one["name"] == *name));
+    parameters.retain(|one| ["address", "asset", "from", "to"].iter().any(|name| one["name"] == *name));
     let json = json!({ "get": {
         "operationId": "statement_json", "tags": ["read"],
         "summary": "Streams a whole statement as one JSON document, without proofs.",

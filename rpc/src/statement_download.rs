@@ -29,8 +29,9 @@ struct Parameters {
     to: Option<Time>,
     #[serde(default)]
     decimal_comma: bool,
-    #[serde(default)]
-    gross: bool,
+    /// Links of release 0.6.0 have this parameter.
+    #[serde(default, rename = "gross")]
+    _gross: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -104,7 +105,6 @@ async fn download(
     call.asset = parameters.asset;
     call.from = parameters.from;
     call.to = parameters.to;
-    call.gross = parameters.gross;
     // Small pages bound the memory that slow clients hold.
     call.limit = Some(STATEMENT_PAGE_MAX / 4);
 

@@ -15,9 +15,6 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::Path;
 
-const NET_WARNING: &str = "the node has not served gross lines. The statement has no \
-                           references, and shows only the net effect of a contract call, with an inferred counterparty";
-
 /// The format in which a statement is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
@@ -67,9 +64,11 @@ impl StatementPages {
         check: impl Fn(&Statement) -> Result<(), Error>,
     ) -> Result<Self, Error> {
         session.trusted()?;
-        let (mut params, mut whole) = (json!(call), None::<Self>);
-        // The SDK asks for gross lines unless the parameter is present.
-        params["gross"] = json!(call.gross);
+        let mut params = json!(call);
+        if path.is_none() {
+            params["allow_other_payments"] = json!(true);
+        }
+        let mut whole = None::<Self>;
         for (number, saved) in (1..).zip(statement_parts(session.node.clone(), params.clone())) {
             let saved = saved?;
             let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {
@@ -87,11 +86,7 @@ impl StatementPages {
                 session.user.progress(&save_part(path, &params, number, &saved)?.1);
             }
         }
-        let whole = whole.ok_or_else(|| bad_response("it has no proof"))?;
-        if call.gross && !whole.page.gross {
-            session.user.warn(NET_WARNING);
-        }
-        Ok(whole)
+        whole.ok_or_else(|| bad_response("it has no proof"))
     }
 
     /// Converts the value of a verified proof into its statement and the limits of that proof.
@@ -99,10 +94,11 @@ impl StatementPages {
         Self::of(value, Some(Vec::deserialize(&value["unproven"]).map_err(bad_response)?))
     }
 
-    /// Reads a response with a proof, whose gross lines and actions are only in its evidence.
+    /// Reads a response with a proof, whose movements are only in its evidence.
     fn unverified(result: &Value) -> Result<Self, Error> {
         let mut part = Self::of(result, None)?;
-        Evidence::deserialize(&result["evidence"]).map_err(bad_response)?.add_details(&mut part.page);
+        let evidence = Evidence::deserialize(&result["evidence"]).map_err(bad_response)?;
+        evidence.add_movements(&mut part.page).map_err(bad_response)?;
         Ok(part)
     }
 
@@ -234,7 +230,7 @@ impl Writer {
             format!("{}{}", if line.credit { '+' } else { '-' }, line.amount.with_decimals(decimals));
         let counterparty = line.counterparty_text();
         let counterparty =
-            counterparty.as_deref().unwrap_or(if line.contract { "(contract call)" } else { "" });
+            counterparty.as_deref().unwrap_or(if line.remainder { "(contract call)" } else { "" });
         let rest = format!("{counterparty:ADDRESS_COLUMNS$}  {}", display_text(&line.memo));
         let balance = line.balance.with_decimals(decimals);
         let mut row = self.row([time.get(..19).unwrap_or(&time), line.kind(), &amount, &balance, &rest]);

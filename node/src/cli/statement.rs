@@ -39,15 +39,15 @@ pub(crate) struct StatementArgs {
     asset: Option<AssetArg>,
     #[command(flatten)]
     period: Period,
-    /// List each contract call with its net effect, and omit references.
-    #[arg(long)]
-    net: bool,
     #[command(flatten)]
     export: Export,
     /// Also save the statement with its proofs to this file, which `quorate proof verify` checks offline.
     /// Several parts are saved as FILE.part1, FILE.part2 and so on.
     #[arg(long, value_name = "FILE")]
     proof: Option<PathBuf>,
+    /// Save the proof even if its transactions reveal payments between other accounts, such as the other salaries of a payroll.
+    #[arg(long, requires = "proof")]
+    allow_other_payments: bool,
     #[command(flatten)]
     source: Source,
 }
@@ -104,7 +104,7 @@ fn fetch(args: &StatementArgs, session: &Session) -> Result<StatementPages, CliE
     call.address = args.address.find(&session.node)?;
     call.asset = args.asset.as_ref().map(|asset| asset.find(&session.node)).transpose()?;
     (call.from, call.to) = (args.period.from, args.period.to);
-    call.gross = !args.net;
+    call.allow_other_payments = args.allow_other_payments;
     if args.proof.is_none() && session.trust.is_none() {
         return StatementPages::fetch(session, call);
     }

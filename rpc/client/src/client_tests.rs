@@ -134,11 +134,11 @@ fn a_stream_that_breaks_or_overflows_is_opened_again() {
         }
         asked
     });
-    let events = crate::Events::new(&Client::new(&url).unwrap(), "type = block", None).unwrap();
+    let events = crate::Events::new(&Client::new(&url).unwrap(), "type = block", "0".parse().ok()).unwrap();
     let heard: Vec<_> = events.take(3).map(|notice| notice.unwrap().cursor().to_string()).collect();
     assert_eq!(heard, ["1", "2", "3"]);
     let asked = served.join().unwrap();
-    assert!(!asked[0].contains("since") && asked[1].contains("since=1") && asked[2].contains("since=2"));
+    assert!(asked[0].contains("since=0") && asked[1].contains("since=1") && asked[2].contains("since=2"));
 }
 
 /// The response has no `Content-Length`, and is streamed for as long as the client reads it.

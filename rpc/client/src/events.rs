@@ -3,7 +3,7 @@
 use crate::client::Client;
 use crate::error::ClientError;
 use quorate_rpc_types::RpcError;
-use quorate_rpc_types::search::{Cursor, Notice};
+use quorate_rpc_types::search::{Cursor, Notice, PollEvents};
 use std::io::{BufRead, BufReader, Read};
 use std::time::Duration;
 
@@ -43,17 +43,27 @@ struct Message {
 }
 
 impl Events {
-    /// Creates a subscription to the items that match `query`. It connects when you request the first item.
+    /// Creates a subscription to the items that match `query`.
     ///
     /// The query has the syntax of [`TxSearch`](crate::types::search::TxSearch), and `type = block` selects blocks
     /// instead of transactions. The subscription starts after the cursor `since`. With `None`, it starts with the first
-    /// commit after it connects.
+    /// commit after this call.
     ///
     /// # Errors
-    /// Fails only if the URL or the certificates of `client` are invalid, which its constructor has already ruled out.
+    /// Without `since`, fails if the node cannot be reached or rejects the query.
     pub fn new(client: &Client, query: &str, since: Option<Cursor>) -> Result<Self, ClientError> {
+        let cursor = match since {
+            Some(since) => since,
+            None => {
+                let first = client.ask(&PollEvents { query: query.to_owned(), since, wait_ms: 0 })?;
+                // A block can arrive during the request.
+                let before =
+                    |notice: &Notice| Cursor { height: notice.cursor().height.previous(), index: None };
+                first.notices.first().map_or(first.cursor, before)
+            }
+        };
         let client = client.with_connections_of(CONNECTION_MAX)?;
-        Ok(Self { client, query: query.to_owned(), cursor: since, stream: None })
+        Ok(Self { client, query: query.to_owned(), cursor: Some(cursor), stream: None })
     }
 
     /// Returns the position that the subscription has reached. Store it, and pass it to [`Self::new`] to resume later.
@@ -180,7 +190,7 @@ mod tests {
         // The system accepts the connection, and nobody reads from it.
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let client = Client::new(&format!("https://{}", listener.local_addr().unwrap())).unwrap();
-        let mut events = Events::new(&client, "", None).unwrap();
+        let mut events = Events::new(&client, "", "0".parse().ok()).unwrap();
         events.client = client.with_connections_of(Duration::from_millis(200)).unwrap();
 
         let (sender, received) = mpsc::channel();
@@ -192,7 +202,7 @@ mod tests {
     #[test]
     fn a_silent_connection_is_replaced_at_the_time_limit_and_the_stream_resumes() {
         let client = Client::new(&serve_one_block_then_nothing()).unwrap();
-        let mut events = Events::new(&client, "type = block", None).unwrap();
+        let mut events = Events::new(&client, "type = block", "0".parse().ok()).unwrap();
         assert_eq!(events.client.agent.config().timeouts().recv_body, Some(CONNECTION_MAX));
         // The HTTP client uses the real clock, so the rest of the test runs with a shorter limit.
         events.client = client.with_connections_of(Duration::from_millis(200)).unwrap();

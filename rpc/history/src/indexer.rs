@@ -9,7 +9,7 @@ use crate::terms::Term;
 use crate::terms::TermFinder;
 use hashbrown::HashMap;
 use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
-use quorate_rpc_types::movements::GrossStep;
+use quorate_rpc_types::movements::Effects;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
 use quorate_types::state::{Account, Changes, StateKey, StateReader, StateValue};
@@ -167,13 +167,13 @@ impl<'a> Indexer<'a> {
             for term in self.terms.terms_of(&row, transaction, receipt) {
                 term.post(position, &mut self.batch);
             }
-            let entry = rows::Entry { row, steps: GrossStep::all_of(transaction.body(), &receipt.events) };
-            for transfer in entry.steps.iter().flat_map(|step| step.transfers.iter().flatten()) {
+            let effects = Effects::of(transaction.body(), &receipt.events);
+            for transfer in effects.steps.iter().flat_map(|step| step.transfers.iter().flatten()) {
                 for holder in transfer.from.into_iter().chain(transfer.to) {
                     Term::call_transfer(transfer.token, holder).post(position, &mut self.batch);
                 }
             }
-            rows::put(&mut self.batch, position, &entry, receipt);
+            rows::put(&mut self.batch, position, row, effects, receipt);
         }
         for term in Term::of_block(&committed.receipts) {
             term.post(Position::new(header.height, 0), &mut self.batch);

@@ -10,6 +10,7 @@ use crate::store::{Batch, Store};
 use hashbrown::HashMap;
 use quorate_rpc_types::idempotency::{IdempotencyKey, keyed_payments};
 use quorate_rpc_types::movements::TransactionRow;
+use quorate_types::contracts::account_address;
 use quorate_types::receipt::{Event, Receipt, accounts_of};
 use quorate_types::{AccountId, AssetId, Digest, Transaction};
 use std::collections::VecDeque;
@@ -125,6 +126,12 @@ impl TermFinder {
             terms.extend(movement.to.map(|id| known(id, |it| &mut it.receiver, Term::receiver)));
             terms.extend(movement.contract.then(|| Term::asset(movement.asset)));
             for id in movement.from.into_iter().chain(movement.to) {
+                // The receipt of a call does not name a party that has received and paid the same total.
+                terms.extend(
+                    movement
+                        .contract
+                        .then(|| Term::party(id.wallet_address().unwrap_or_else(|| account_address(id)))),
+                );
                 terms.push(if movement.asset == AssetId::NATIVE {
                     known(id, |it| &mut it.native_holding, |id| Term::holding(id, AssetId::NATIVE))
                 } else {

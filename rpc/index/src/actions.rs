@@ -1,4 +1,4 @@
-//! Writes the tables of actions, holds and call transfers, and the accounts of the registry and the escrow.
+//! Writes the tables of actions and holds, and the accounts of the registry and the escrow.
 //!
 //! Logs name a native account or an asset by its reserved Ethereum address. The table `ethereum_addresses` leads back to the id.
 
@@ -7,12 +7,12 @@ use crate::error::IndexError;
 use crate::rows::account_row;
 use crate::store::{Store, parsed};
 use crate::tables::Value::{self, Bool, Id, Null, Number, Text};
-use crate::tables::{ACCOUNTS, ACTIONS, CALL_TRANSFERS, ETHEREUM_ADDRESSES, HOLDS, Row, Table};
-use quorate_rpc_client::types::movements::{Action, ActionKind, CallTransfer};
+use crate::tables::{ACCOUNTS, ACTIONS, ETHEREUM_ADDRESSES, HOLDS, Row, Table};
+use quorate_rpc_client::types::movements::{Action, ActionKind};
 use quorate_rpc_client::types::system_state::{HoldView, PartyView};
 use quorate_types::contracts::{ESCROW, REGISTRY};
 use quorate_types::state::{Account, HoldState, Roles};
-use quorate_types::{Address, AssetId, Digest, Height, Word};
+use quorate_types::{Address, Digest, Height, Word};
 use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 
@@ -29,9 +29,6 @@ pub(crate) fn add_rows(
             ActionFact::SystemContracts(height) => writer.add_system_accounts(height),
             ActionFact::InheritedHold(hold) => writer.add_inherited(&hold),
             ActionFact::Action(height, place, action) => writer.add_action(height, place, *action)?,
-            ActionFact::CallTransfer(height, place, transfer) => {
-                writer.add_call_transfer(height, place, transfer)?
-            }
         }
     }
     Ok(())
@@ -46,7 +43,7 @@ struct Writer<'a> {
 }
 
 /// Reads a column of the rows that exist for some keys.
-fn stored<K: Ord + ToString, V: FromStr>(
+pub(crate) fn stored<K: Ord + ToString, V: FromStr>(
     store: &mut dyn Store,
     table: &Table,
     column: &str,
@@ -87,10 +84,6 @@ impl<'a> Writer<'a> {
                     addresses
                         .extend(action.parties().map(|party| party.ethereum_address).chain(action.token));
                     holds.extend(action.hold);
-                }
-                ActionFact::CallTransfer(_, _, transfer) => {
-                    let named = [Some(transfer.token), transfer.from, transfer.to];
-                    addresses.extend(named.into_iter().flatten().filter(|address| address.is_reserved()));
                 }
             }
         }
@@ -160,30 +153,6 @@ impl<'a> Writer<'a> {
         ]);
         self.changes.put(&ACTIONS, row);
         action.hold.map_or(Ok(()), |id| self.change_hold(id, &action, height))
-    }
-
-    fn add_call_transfer(
-        &mut self,
-        height: Height,
-        place: [usize; 3],
-        transfer: CallTransfer,
-    ) -> Result<(), IndexError> {
-        let id = |address: Address| self.ids.get(&address).map(|id| id.0);
-        let party = |address: Address| id(address).unwrap_or_else(|| address.account().0);
-        let asset = if transfer.token.is_asset() { id(transfer.token) } else { Some(AssetId::NATIVE.0) };
-        let asset = asset.ok_or_else(|| {
-            IndexError::Inconsistent(format!("block {height} moves the unknown asset at {}", transfer.token))
-        })?;
-        let mut row = vec![Value::height(height)];
-        row.extend(place.map(Value::integer));
-        row.extend([
-            Id(asset),
-            Value::optional_id(transfer.from.map(party)),
-            Value::optional_id(transfer.to.map(party)),
-            Number(transfer.amount.0),
-        ]);
-        self.changes.put(&CALL_TRANSFERS, row);
-        Ok(())
     }
 
     fn change_hold(&mut self, id: Word, action: &Action, height: Height) -> Result<(), IndexError> {

@@ -3,7 +3,7 @@
 use crate::private_data::PrivateChange;
 use crate::store::Change;
 use crate::tables::{Row, Table, Value};
-use quorate_rpc_client::types::movements::{Action, CallTransfer};
+use quorate_rpc_client::types::movements::{Action, Movement};
 use quorate_rpc_client::types::system_state::HoldView;
 use quorate_types::contracts::{account_address, asset_address};
 use quorate_types::{AccountId, Address, AssetId, BlockHash, Height, ResultHash};
@@ -17,18 +17,13 @@ pub(crate) struct Link {
     pub(crate) result: ResultHash,
 }
 
-/// A transfer, mint, burn, genesis balance or net effect of a contract call. Its resulting balances are computed when it is written.
+/// A movement or a genesis balance with its position. Its resulting balances are computed when it is written.
 #[derive(Debug)]
-pub(crate) struct Movement {
+pub(crate) struct PlacedMovement {
     pub(crate) height: Height,
     /// The indexes of the transaction and of its event, or `None` for a genesis balance.
-    pub(crate) place: Option<(usize, usize)>,
-    pub(crate) kind: &'static str,
-    pub(crate) asset: AssetId,
-    pub(crate) sender: Option<AccountId>,
-    pub(crate) recipient: Option<AccountId>,
-    pub(crate) amount: u128,
-    pub(crate) memo: Option<Vec<u8>>,
+    pub(crate) place: Option<(usize, u32)>,
+    pub(crate) movement: Movement,
 }
 
 /// A fact from which the indexer derives the accounts that exist without an `account_registered` event.
@@ -44,7 +39,7 @@ pub(crate) enum Implicit {
     Preinstalled(AccountId, Height),
 }
 
-/// A fact from which the indexer derives the tables of actions, holds and call transfers.
+/// A fact from which the indexer derives the tables of actions and holds.
 #[derive(Debug)]
 pub(crate) enum ActionFact {
     /// An Ethereum address is reserved for the account or asset with this id.
@@ -55,8 +50,6 @@ pub(crate) enum ActionFact {
     InheritedHold(Box<HoldView>),
     /// A block has an action. Its place is the index of its transaction, of its event, and within that event.
     Action(Height, [usize; 3], Box<Action>),
-    /// An amount moved during a contract call. Its place is given like that of an action.
-    CallTransfer(Height, [usize; 3], CallTransfer),
 }
 
 impl ActionFact {
@@ -124,14 +117,13 @@ pub(crate) struct Rows {
     pub(crate) blocks: Vec<Row>,
     pub(crate) transactions: Vec<Row>,
     pub(crate) events: Vec<Row>,
-    pub(crate) movements: Vec<Movement>,
-    pub(crate) references: Vec<Row>,
+    pub(crate) movements: Vec<PlacedMovement>,
     pub(crate) changes: Changes,
     /// The facts about accounts that exist without an `account_registered` event, in the order of the chain.
     pub(crate) implicit: Vec<Implicit>,
     /// The changes to collections and private records, in the order of the chain.
     pub(crate) private: Vec<PrivateChange>,
-    /// The facts about actions, holds and call transfers, in the order of the chain.
+    /// The facts about actions and holds, in the order of the chain.
     pub(crate) actions: Vec<ActionFact>,
 }
 
@@ -159,7 +151,6 @@ impl Batch {
         self.rows.transactions.extend(next.rows.transactions);
         self.rows.events.extend(next.rows.events);
         self.rows.movements.extend(next.rows.movements);
-        self.rows.references.extend(next.rows.references);
         self.rows.implicit.extend(next.rows.implicit);
         self.rows.private.extend(next.rows.private);
         self.rows.actions.extend(next.rows.actions);

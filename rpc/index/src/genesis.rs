@@ -1,6 +1,6 @@
 //! Converts the state at height 0 into rows. After a disaster recovery, that is the whole last state of the old chain.
 
-use crate::batch::{ActionFact, Movement, Rows};
+use crate::batch::{ActionFact, PlacedMovement, Rows};
 use crate::error::IndexError;
 use crate::private_data::{collection_row, record_row};
 use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
@@ -10,6 +10,7 @@ use crate::tables::{
     ORGANISATIONS, PRIVATE_RECORDS,
 };
 use quorate_genesis::Genesis;
+use quorate_rpc_client::types::movements::Movement;
 use quorate_rpc_client::types::state::{After, StateCall};
 use quorate_rpc_client::types::system_state::HoldOf;
 use quorate_types::contracts::{ESCROW, SERVICE};
@@ -116,16 +117,11 @@ fn add_holding(rows: &mut Rows, account: AccountId, asset: AssetId, amount: Amou
         rows.changes.put(&FROZEN_HOLDERS, vec![Id(account.0), Id(asset.0), Integer(0)]);
     }
     if amount.0 > 0 {
-        rows.movements.push(Movement {
-            height: Height::ZERO,
-            place: None,
-            kind: "genesis",
-            asset,
-            sender: None,
-            recipient: Some(account),
-            amount: amount.0,
-            memo: None,
-        });
+        let mut movement = Movement::default();
+        movement.to = Some(account);
+        movement.asset = asset;
+        movement.amount = amount;
+        rows.movements.push(PlacedMovement { height: Height::ZERO, place: None, movement });
     }
 }
 

@@ -34,7 +34,7 @@ mod genesis;
 mod implicit_accounts;
 mod libpq;
 mod location;
-mod payments;
+mod movements;
 mod postgres;
 mod private_data;
 mod rows;

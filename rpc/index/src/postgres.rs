@@ -11,7 +11,7 @@ use std::sync::atomic::AtomicBool;
 use tokio_postgres::SimpleQueryMessage;
 use tokio_postgres::types::Type;
 
-const MIGRATIONS: [&str; 6] = [
+const MIGRATIONS: [&str; 7] = [
     include_str!("../migrations/postgres/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/postgres/0003_contracts.sql"),
@@ -20,6 +20,11 @@ const MIGRATIONS: [&str; 6] = [
     concat!(
         include_str!("../migrations/postgres/0006_books.sql"),
         include_str!("../migrations/0006_gross_movements.sql")
+    ),
+    concat!(
+        include_str!("../migrations/0007_movements.sql"),
+        "CREATE OR REPLACE VIEW ",
+        include_str!("../migrations/0007_postings.sql")
     ),
 ];
 /// The statements that start a write transaction. The advisory lock's key is "quorate" in ASCII. The timeouts

@@ -1,16 +1,16 @@
 //! Converts a block into rows.
 //!
-//! Events record what took effect, but omit details such as a memo. Those come from the instruction that emitted the event,
+//! Events record what took effect, but omit details such as a name. Those come from the instruction that emitted the event,
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
-use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, Movement, NO_ORGANISATION, Rows};
-use crate::payments::add_details;
+use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, NO_ORGANISATION, Rows};
+use crate::movements;
 use crate::private_data::PrivateChange;
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
 use quorate_rpc_client::types::account_names::DisplayName;
 use quorate_rpc_client::types::address::visible;
-use quorate_rpc_client::types::movements::{Action, ActionKind, Movement as Moved};
+use quorate_rpc_client::types::movements::{Action, ActionKind};
 use quorate_types::contracts::PREINSTALLED;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::state::{Account, AccountStatus, Asset, DataEntry, Document, Organisation, Roles};
@@ -169,7 +169,6 @@ fn add_transaction(
             Value::json(event),
         ]);
         let step = if needs_instruction(event) { Some(steps.find(|step| emits(step, event))?) } else { None };
-        add_movements(rows, event, step, height, (index, event_index));
         add_implicit(&mut rows.implicit, event, step, height);
         rows.private.extend(PrivateChange::of_event(header, event, step.map(|step| &step.instruction)));
         if let Some(account) = add_actions(&mut rows.actions, event, height, (index, event_index)) {
@@ -182,7 +181,7 @@ fn add_transaction(
             None => apply_event(&mut rows.changes, height, event),
         }
     }
-    add_details(rows, height, index, body, &receipt.events);
+    movements::add(rows, height, index, body, &receipt.events);
     Some(())
 }
 
@@ -190,8 +189,7 @@ fn add_transaction(
 fn needs_instruction(event: &Event) -> bool {
     // There is no wildcard, so that a new kind of event cannot be overlooked.
     match event {
-        Event::Transferred { .. }
-        | Event::OrganisationRegistered { .. }
+        Event::OrganisationRegistered { .. }
         | Event::AccountKeysSet { .. }
         | Event::AssetCreated { .. }
         | Event::DataPut { .. }
@@ -204,6 +202,7 @@ fn needs_instruction(event: &Event) -> bool {
         | Event::AccountRolesSet { .. }
         | Event::AccountStatusSet { .. }
         | Event::AccountOrganisationSet { .. }
+        | Event::Transferred { .. }
         | Event::Minted { .. }
         | Event::Burned { .. }
         | Event::HolderFrozen { .. }
@@ -223,8 +222,7 @@ fn needs_instruction(event: &Event) -> bool {
 fn emits(step: &Step, event: &Event) -> bool {
     matches!(
         (&step.instruction, event),
-        (Instruction::Transfer { .. }, Event::Transferred { .. })
-            | (Instruction::RegisterOrganisation { .. }, Event::OrganisationRegistered { .. })
+        (Instruction::RegisterOrganisation { .. }, Event::OrganisationRegistered { .. })
             | (Instruction::SetAccountKeys { .. }, Event::AccountKeysSet { .. })
             | (Instruction::CreateAsset { .. }, Event::AssetCreated { .. })
             | (Instruction::SetParameters { .. }, Event::ParametersSet { .. })
@@ -233,32 +231,6 @@ fn emits(step: &Step, event: &Event) -> bool {
             | (Instruction::SetCollection { .. }, Event::CollectionSet { .. })
             | (Instruction::PutPrivate { .. }, Event::PrivatePut { .. })
     )
-}
-
-fn add_movements(rows: &mut Rows, event: &Event, step: Option<&Step>, height: Height, place: (usize, usize)) {
-    for Moved { from, to, asset, amount, contract, .. } in Moved::of_event(event) {
-        let kind = match (from, to) {
-            _ if contract => "contract",
-            (None, _) => "mint",
-            (_, None) => "burn",
-            _ => "transfer",
-        };
-        let memo = match step.map(|step| &step.instruction) {
-            Some(Instruction::Transfer { memo, .. }) => Some(memo.to_vec()),
-            _ => None,
-        };
-        let (place, amount) = (Some(place), amount.0);
-        rows.movements.push(Movement {
-            height,
-            place,
-            kind,
-            asset,
-            sender: from,
-            recipient: to,
-            amount,
-            memo,
-        });
-    }
 }
 
 /// Notes an event's actions, and the reserved address of a new account or asset. Returns the account that has left its

@@ -10,7 +10,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-const MIGRATIONS: [&str; 6] = [
+const MIGRATIONS: [&str; 7] = [
     include_str!("../migrations/sqlite/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/sqlite/0003_contracts.sql"),
@@ -19,6 +19,12 @@ const MIGRATIONS: [&str; 6] = [
     concat!(
         include_str!("../migrations/sqlite/0006_books.sql"),
         include_str!("../migrations/0006_gross_movements.sql")
+    ),
+    concat!(
+        include_str!("../migrations/0007_movements.sql"),
+        include_str!("../migrations/sqlite/0007_amounts.sql"),
+        "DROP VIEW postings; CREATE VIEW ",
+        include_str!("../migrations/0007_postings.sql")
     ),
 ];
 /// How long a statement waits for another writer before it fails and the indexer retries.
@@ -78,7 +84,11 @@ fn bind(statement: &mut Statement<'_>, values: &[Value]) -> rusqlite::Result<()>
             Value::Null => statement.raw_bind_parameter(number, rusqlite::types::Null),
             Value::Bool(value) => statement.raw_bind_parameter(number, value),
             Value::Integer(value) => statement.raw_bind_parameter(number, value),
-            Value::Number(value) => statement.raw_bind_parameter(number, value.to_string()),
+            Value::Number(value) => match i64::try_from(*value) {
+                Ok(small) => statement.raw_bind_parameter(number, small),
+                // SQLite would round text to a float. It sorts a blob after every integer, and these by their value.
+                Err(_) => statement.raw_bind_parameter(number, format!("{value:039}").into_bytes()),
+            },
             Value::Id(id) => statement.raw_bind_parameter(number, &*hex::Buffer::<32>::new().format(id)),
             Value::Word(text) => statement.raw_bind_parameter(number, text),
             Value::Text(text) | Value::Json(text) => statement.raw_bind_parameter(number, text),
@@ -205,6 +215,7 @@ impl Store for Sqlite {
     fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>, IndexError> {
         let text = |row: &rusqlite::Row<'_>, index: usize| match row.get_ref(index)? {
             ValueRef::Integer(number) => Ok(number.to_string()),
+            ValueRef::Blob(digits) => Ok(String::from_utf8_lossy(digits).into_owned()),
             _ => row.get(index),
         };
         self.with(|connection| {

@@ -9,7 +9,7 @@ pub(crate) enum Value {
     Null,
     Bool(bool),
     Integer(i64),
-    /// A number that may exceed 63 bits: `NUMERIC` in PostgreSQL and decimal text in SQLite.
+    /// A number that may exceed 63 bits: `NUMERIC` in PostgreSQL and an integer or a blob of digits in SQLite.
     Number(u128),
     /// A hash or key, which is stored as hexadecimal text.
     Id([u8; 32]),
@@ -135,25 +135,7 @@ pub(crate) const MOVEMENTS: Table = Table {
         "recipient_balance",
         "memo",
         "memo_text",
-    ],
-};
-pub(crate) const PAYMENT_REFERENCES: Table = Table {
-    name: "payment_references",
-    key_length: 3,
-    columns: &["height", "tx_index", "event_index", "payer", "reference"],
-};
-pub(crate) const CALL_TRANSFERS: Table = Table {
-    name: "call_transfers",
-    key_length: 4,
-    columns: &[
-        "height",
-        "tx_index",
-        "event_index",
-        "transfer_index",
-        "asset",
-        "sender",
-        "recipient",
-        "amount",
+        "reference",
     ],
 };
 pub(crate) const BALANCES: Table =

@@ -1,34 +1,28 @@
 //! Writes rows inside a transaction. It first completes those that depend on stored values, such as running balances.
 
-use crate::batch::{Changes, Movement, NO_ORGANISATION, Rows};
+use crate::batch::{Changes, NO_ORGANISATION, Rows};
 use crate::error::IndexError;
 use crate::private_data::{PrivateChange, PrivateChangeKind, collection_row, record_row};
 use crate::store::{Change, Store, parsed};
-use crate::tables::Value::{self, Bool, Id, Null, Number};
+use crate::tables::Value::{self, Bool, Id};
 use crate::tables::{
-    ACCOUNTS, ASSETS, BALANCES, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PAYMENT_REFERENCES, PRIVATE_RECORDS,
-    Row, TRANSACTIONS, Table,
+    ACCOUNTS, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PRIVATE_RECORDS, Row, TRANSACTIONS, Table,
 };
-use crate::{actions, implicit_accounts};
+use crate::{actions, implicit_accounts, movements};
 use quorate_types::private::RecordEntry;
-use quorate_types::{AccountId, AssetId, CollectionId, Commitment, TimestampMs};
+use quorate_types::{CollectionId, Commitment, TimestampMs};
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 
 pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError> {
-    let Rows { blocks, transactions, events, movements, references, mut changes, implicit, private, actions } =
-        rows;
+    let Rows { blocks, transactions, events, movements, mut changes, implicit, private, actions } = rows;
     implicit_accounts::write(store, &implicit)?;
-    let movements = settle(store, movements, &mut changes)?;
+    let movements = movements::rows(store, movements, &actions, &mut changes)?;
     add_private_rows(store, &private, &mut changes)?;
     actions::add_rows(store, actions, &mut changes)?;
-    for (table, rows) in [
-        (&BLOCKS, blocks),
-        (&TRANSACTIONS, transactions),
-        (&EVENTS, events),
-        (&MOVEMENTS, movements),
-        (&PAYMENT_REFERENCES, references),
-    ] {
+    for (table, rows) in
+        [(&BLOCKS, blocks), (&TRANSACTIONS, transactions), (&EVENTS, events), (&MOVEMENTS, movements)]
+    {
         if !rows.is_empty() {
             store.append(table, &rows)?;
         }
@@ -45,7 +39,7 @@ pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError>
 }
 
 /// Reads the stored amounts for the given keys. A missing row counts as zero.
-fn amounts<K: Copy + Eq + Hash + Ord>(
+pub(crate) fn amounts<K: Copy + Eq + Hash + Ord>(
     store: &mut dyn Store,
     (table, column): (&Table, &str),
     keys: impl Iterator<Item = K>,
@@ -110,73 +104,4 @@ fn add_private_rows(
         }
     }
     Ok(())
-}
-
-/// Returns the rows of the transfers, mints and burns with their running balances, and adds the new
-/// balances and supplies to `changes`.
-fn settle(
-    store: &mut dyn Store,
-    movements: Vec<Movement>,
-    changes: &mut Changes,
-) -> Result<Vec<Row>, IndexError> {
-    if movements.is_empty() {
-        return Ok(Vec::new());
-    }
-    let balance_key = |(account, asset): (AccountId, AssetId)| vec![Id(account.0), Id(asset.0)];
-    let holders = movements.iter().flat_map(|one| {
-        [one.sender, one.recipient].into_iter().flatten().map(|account| (account, one.asset))
-    });
-    let mut balances = amounts(store, (&BALANCES, "amount"), holders, balance_key)?;
-    let issued = movements.iter().filter(|one| one.sender.is_none() || one.recipient.is_none());
-    let mut supplies =
-        amounts(store, (&ASSETS, "supply"), issued.map(|one| one.asset), |asset| vec![Id(asset.0)])?;
-    let last_id: u64 = parsed(store.first_row("SELECT coalesce(max(id), 0) FROM movements")?.first())?;
-    let mut rows = Vec::with_capacity(movements.len());
-    for (id, movement) in (last_id + 1..).zip(movements) {
-        let Movement { height, asset, sender, recipient, amount, .. } = movement;
-        let apply = |total: &mut u128, operation: fn(u128, u128) -> Option<u128>| {
-            let impossible =
-                || format!("block {height} moves more of asset {asset} than the stored amounts allow");
-            *total = operation(*total, amount).ok_or_else(|| IndexError::Inconsistent(impossible()))?;
-            Ok::<_, IndexError>(Number(*total))
-        };
-        let sender_balance = match sender {
-            Some(sender) => apply(balances.entry((sender, asset)).or_default(), u128::checked_sub)?,
-            None => apply(supplies.entry(asset).or_default(), u128::checked_add).map(|_| Null)?,
-        };
-        let recipient_balance = match recipient {
-            Some(recipient) => apply(balances.entry((recipient, asset)).or_default(), u128::checked_add)?,
-            None => apply(supplies.entry(asset).or_default(), u128::checked_sub).map(|_| Null)?,
-        };
-        rows.push(movement_row(id, movement, sender_balance, recipient_balance));
-    }
-    for ((account, asset), amount) in balances {
-        match amount {
-            0 => changes.delete(&BALANCES, balance_key((account, asset))),
-            _ => changes.put(&BALANCES, vec![Id(account.0), Id(asset.0), Number(amount)]),
-        }
-    }
-    for (asset, supply) in supplies {
-        changes.update(&ASSETS, vec![Id(asset.0)], &[("supply", Number(supply))]);
-    }
-    Ok(rows)
-}
-
-fn movement_row(id: u64, movement: Movement, sender_balance: Value, recipient_balance: Value) -> Row {
-    let memo_text = movement.memo.as_deref().map_or(Null, Value::text_of);
-    vec![
-        Value::integer(id),
-        Value::height(movement.height),
-        movement.place.map_or(Null, |(transaction, _)| Value::integer(transaction)),
-        movement.place.map_or(Null, |(_, event)| Value::integer(event)),
-        Value::Word(movement.kind),
-        Id(movement.asset.0),
-        Value::optional_id(movement.sender.map(|account| account.0)),
-        Value::optional_id(movement.recipient.map(|account| account.0)),
-        Number(movement.amount),
-        sender_balance,
-        recipient_balance,
-        movement.memo.map_or(Null, Value::Bytes),
-        memo_text,
-    ]
 }

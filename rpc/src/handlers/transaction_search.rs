@@ -176,8 +176,12 @@ pub(crate) fn find_match(
     let Some((transaction, receipt)) = one(block, index) else { return Ok(None) };
     let header = &block.block.header;
     let Some(limit) = limit else {
-        let is_match = filter.matches(transaction, receipt);
-        return Ok(is_match.then(|| TransactionAnswer::new(header, index, transaction, receipt)));
+        if !filter.matches(transaction, receipt) {
+            return Ok(None);
+        }
+        let mut answer = TransactionAnswer::new(header, index, transaction, receipt);
+        answer.identify(reader).map_err(quorate_ledger::LedgerError::from)?;
+        return Ok(Some(answer));
     };
     Viewer::with(limit, reader, |viewer| matching(viewer, filter, header, index, (transaction, receipt)))
 }

@@ -73,7 +73,11 @@ pub(super) fn show_transaction(
 ) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
     let at = At::Height(found.height);
     let header = find(reader, at, Reader::header)?;
-    let value = TransactionAnswer::new(&header, found.index, &found.transaction, &found.receipt);
+    let mut value = TransactionAnswer::new(&header, found.index, &found.transaction, &found.receipt);
+    // A verifier rejects a response that has more than its proof shows.
+    if !proven {
+        value.identify(reader).map_err(LedgerError::from)?;
+    }
     let prove = || find(reader, at, |reader, _| reader.prove_transaction(found));
     Ok(BlockAnswer { value, proof: proven.then(prove).transpose()?.map(Box::new) })
 }

@@ -6,7 +6,7 @@
 use super::steps::{is_deadline, signers};
 use super::viewer::Viewer;
 use crate::errors::ApiError;
-use quorate_rpc_types::block::{TransactionAnswer, TransactionView};
+use quorate_rpc_types::block::{ReceiptView, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::{GUARD_STEPS, keyed_payments, unique_marker};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::query_language::Filter;
@@ -19,6 +19,8 @@ use quorate_types::{Header, Instruction, PublicKey, Signature, Step, Transaction
 struct Excerpt {
     steps: Vec<Step>,
     events: Vec<Event>,
+    /// The visible movements of the whole transaction. Those of the excerpt alone could lack a payer or be unbalanced.
+    movements: Vec<Movement>,
 }
 
 impl Excerpt {
@@ -33,19 +35,31 @@ impl Excerpt {
         let or_reference = |(part, event): (Option<Event>, &Event)| {
             part.or_else(|| steps.iter().any(|step| is_written_by(event, step)).then(|| event.clone()))
         };
+        let mut movements = Movement::all_of(body, events);
+        viewer.identify(&mut movements);
+        movements.retain(|movement| is_visible(viewer, movement, has_signed));
         let events = parts.into_iter().zip(events).filter_map(or_reference).collect();
-        Some(Self { steps, events })
+        Some(Self { steps, events, movements })
     }
 
-    fn replace(self, transaction: &mut TransactionView, events: &mut Vec<Event>) {
+    fn replace(self, transaction: &mut TransactionView, receipt: &mut ReceiptView) {
         if self.steps != transaction.instructions {
             // Either can be another party.
             transaction.sponsor = None;
             transaction.signers.clear();
         }
         transaction.instructions = self.steps;
-        *events = self.events;
+        receipt.events = self.events;
+        receipt.movements = None;
+        if receipt.movements_of(transaction) != self.movements {
+            receipt.movements = Some(self.movements);
+        }
     }
+}
+
+fn is_visible(viewer: &Viewer<'_>, movement: &Movement, has_signed: bool) -> bool {
+    (has_signed && !movement.contract)
+        || movement.from.into_iter().chain(movement.to).any(|one| viewer.owns(one))
 }
 
 /// Returns the steps that pay the credential's accounts, and the deadlines. A payment keeps the steps with its reference only if
@@ -106,10 +120,12 @@ fn visible_part(viewer: &Viewer<'_>, event: &Event, has_signed: bool) -> Option<
 /// Removes everything from a transaction and its events that the credential may not see. Returns `false` if it may not see
 /// the transaction at all, and the caller must then drop it.
 #[must_use]
-pub(super) fn cut(viewer: &Viewer<'_>, transaction: &mut TransactionView, events: &mut Vec<Event>) -> bool {
+pub(super) fn cut(viewer: &Viewer<'_>, transaction: &mut TransactionView, receipt: &mut ReceiptView) -> bool {
     let body = transaction.body_without_chain();
-    let Some(excerpt) = body.and_then(|body| Excerpt::of(viewer, &body, events)) else { return false };
-    excerpt.replace(transaction, events);
+    let Some(excerpt) = body.and_then(|body| Excerpt::of(viewer, &body, &receipt.events)) else {
+        return false;
+    };
+    excerpt.replace(transaction, receipt);
     true
 }
 
@@ -143,7 +159,7 @@ pub(crate) fn matching(
         return Ok(None);
     }
     let mut answer = TransactionAnswer::new(header, index, transaction, receipt);
-    excerpt.replace(&mut answer.transaction, &mut answer.committed.receipt.events);
+    excerpt.replace(&mut answer.transaction, &mut answer.committed.receipt);
     Ok(Some(answer))
 }
 
@@ -165,9 +181,7 @@ pub(crate) fn check_query(viewer: &Viewer<'_>, filter: &Filter) -> Result<(), Ap
 /// Removes everything from the row of a list that the credential may not see.
 pub(crate) fn cut_row(viewer: &Viewer<'_>, row: &mut TransactionRow) {
     let has_sent = viewer.owns(row.sender);
-    let is_own =
-        |movement: &Movement| movement.from.into_iter().chain(movement.to).any(|one| viewer.owns(one));
-    row.movements.retain(|movement| (has_sent && !movement.contract) || is_own(movement));
+    row.movements.retain(|movement| is_visible(viewer, movement, has_sent));
     row.actions.retain(|action| action.parties().any(|party| viewer.owns_party(party)));
     if !has_sent {
         row.documents.clear();
@@ -183,9 +197,11 @@ mod tests {
     use super::*;
     use crate::narrow::viewer::tests::State;
     use crate::rights::AccountLimit;
+    use quorate_rpc_types::block::Outcome;
     use quorate_rpc_types::idempotency::IdempotencyKey;
     use quorate_types::codec::Bytes;
-    use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce};
+    use quorate_types::contracts::BalanceChange;
+    use quorate_types::{AccountId, Address, Amount, AssetId, ChainId, Nonce};
 
     const PAYER: AccountId = AccountId([1; 32]);
     const OWN: AccountId = AccountId([2; 32]);
@@ -223,6 +239,42 @@ mod tests {
         let excerpt = excerpt.unwrap()?;
         assert_eq!(excerpt.events, events_of(&excerpt.steps));
         Some(excerpt.steps)
+    }
+
+    #[test]
+    fn a_wallet_sees_the_payer_of_a_call_whose_step_is_hidden() {
+        let (wallet, asset) = (Address([5; 20]), AssetId::NATIVE);
+        let call =
+            Instruction::CallContract { address: wallet, value: Amount(5), gas: 1, input: Bytes::default() };
+        let body = TransactionBody::new(ChainId([7; 32]), PAYER, Nonce(0), vec![call]).unwrap();
+        let change = |account, before, after| BalanceChange {
+            account,
+            asset,
+            before: Amount(before),
+            after: Amount(after),
+        };
+        let balances = List::new(vec![change(PAYER, 9, 4), change(wallet.account(), 0, 5)]).unwrap();
+        let ran = Event::ContractRan {
+            gas_used: 1,
+            created: None,
+            contracts: List::default(),
+            logs: List::default(),
+            balances,
+        };
+        let mut transaction = TransactionView::from(&stand_in(&body, &body.instructions).unwrap());
+        let mut receipt = ReceiptView {
+            status: Outcome::Success,
+            error: None,
+            instruction: None,
+            events: vec![ran],
+            movements: None,
+        };
+        let (limit, state) = (AccountLimit::Accounts([wallet.account()].into()), State::default());
+        assert!(
+            Viewer::with(&limit, &state, |viewer| Ok(cut(viewer, &mut transaction, &mut receipt))).unwrap()
+        );
+        let seen: Vec<_> = receipt.movements_of(&transaction).iter().map(|one| (one.from, one.to)).collect();
+        assert_eq!((transaction.instructions, seen), (vec![], vec![(Some(PAYER), Some(wallet.account()))]));
     }
 
     #[test]

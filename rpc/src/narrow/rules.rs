@@ -175,11 +175,15 @@ fn cut_transaction(
     let missing = || not_found("committed transaction", height);
     let mut answer =
         result.map_err(|error| if matches!(error, ApiError::NotFound { .. }) { missing() } else { error })?;
-    if !cut(viewer, &mut answer.value.transaction, &mut answer.value.committed.receipt.events) {
+    if !cut(viewer, &mut answer.value.transaction, &mut answer.value.committed.receipt) {
         return Err(missing());
     }
     if answer.proof.as_deref().is_some_and(|proof| !may_see_proof(viewer, proof)) {
         return Err(refusal(TRANSACTION_PROOF));
+    }
+    if answer.proof.is_some() {
+        // Nothing was cut, and a verifier rejects a response that has more than its proof shows.
+        answer.value.committed.receipt.movements = None;
     }
     Ok(answer)
 }
@@ -227,7 +231,7 @@ fn cut_status(
 ) -> Result<TxStatusView, ApiError> {
     let mut status = result?;
     let is_visible = match (&mut status.transaction, &mut status.committed) {
-        (Some(transaction), Some(committed)) => cut(viewer, transaction, &mut committed.receipt.events),
+        (Some(transaction), Some(committed)) => cut(viewer, transaction, &mut committed.receipt),
         (Some(transaction), None) => viewer.may_send(transaction.account),
         (None, _) => false,
     };

@@ -4,6 +4,7 @@ use crate::errors::ApiError;
 use crate::rights::AccountLimit;
 use quorate_ledger::LedgerError;
 use quorate_rpc_types::address::visible;
+use quorate_rpc_types::movements::Movement;
 use quorate_rpc_types::system_state::PartyView;
 use quorate_types::state::{Account, StateError, StateKey, StateReader};
 use quorate_types::state::{ContractReader, has_consented};
@@ -84,6 +85,11 @@ impl<'a> Viewer<'a> {
             self.failure.set(Some(error));
             false
         })
+    }
+
+    /// Adds the ids that movements lack.
+    pub(crate) fn identify(&self, movements: &mut [Movement]) {
+        self.unless_failed(Movement::identify_all(movements, self.state).map(|()| true));
     }
 
     /// Returns whether the credential may read an account.

@@ -10,6 +10,7 @@ pub use ethereum::parse_id_or_hash;
 
 use crate::Call;
 use crate::call::{At, Provable, call, is_false};
+use crate::movements::Movement;
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
@@ -291,6 +292,10 @@ pub struct ReceiptView {
     /// The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a
     /// contract call.
     pub events: Vec<Event>,
+    /// The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use the
+    /// field for `movements`, which is always complete.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub movements: Option<Vec<Movement>>,
 }
 
 /// The position and receipt of a committed transaction, as returned by `broadcast_tx_commit`.
@@ -412,7 +417,7 @@ impl From<&Receipt> for ReceiptView {
             ReceiptStatus::Success => (Outcome::Success, None, None),
             ReceiptStatus::Failed { instruction, error } => (Outcome::Failed, Some(error), Some(instruction)),
         };
-        Self { status, error, instruction, events: receipt.events.to_vec() }
+        Self { status, error, instruction, events: receipt.events.to_vec(), movements: None }
     }
 }
 

@@ -1,14 +1,22 @@
 //! Summaries of transactions, with the amounts that they moved.
+//!
+//! A [`Movement`] is the one kind of line in all books: receipts, events, webhooks, lists, statements, SQL and the explorer.
+//! [`Effects`] holds the facts that a receipt records, and derives the movements from them.
 
 mod actions;
-mod contract_calls;
-mod gross;
+mod call_movements;
+mod effects;
+mod names;
+mod net_changes;
 mod system_logs;
+#[cfg(test)]
+mod tests;
 
 pub use actions::{Action, ActionKind};
-pub use gross::{CallTransfer, GrossStep};
+pub use effects::{CallTransfer, Effects, StepEffects};
+pub use names::Owners;
 
-use crate::block::TransactionAnswer;
+use crate::block::{ReceiptView, TransactionAnswer, TransactionView};
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::Bytes;
@@ -16,8 +24,8 @@ use quorate_types::instruction::MEMO_BYTES_MAX;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::text::shown;
 use quorate_types::{
-    AccountId, Amount, AssetId, Digest, Header, Height, Instruction, Step, TimestampMs, Transaction,
-    TransactionId,
+    AccountId, Amount, AssetId, Digest, Header, Height, Instruction, TimestampMs, Transaction,
+    TransactionBody, TransactionId,
 };
 use serde::{Deserialize, Serialize};
 
@@ -55,9 +63,9 @@ pub struct TransactionRow {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Movement {
-    /// The account that was debited, or `null` if the amount was minted or a contract call has no single payer.
+    /// The account that was debited, or `null` if the amount was minted or is a `remainder`.
     pub from: Option<AccountId>,
-    /// The account that was credited, or `null` if the amount was burned or a contract call has no single payee.
+    /// The account that was credited, or `null` if the amount was burned or is a `remainder`.
     pub to: Option<AccountId>,
     /// The asset.
     pub asset: AssetId,
@@ -65,14 +73,20 @@ pub struct Movement {
     pub amount: Amount,
     /// The memo of a transfer, in hexadecimal. It is empty if there is none.
     pub memo: Bytes<MEMO_BYTES_MAX>,
-    /// Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
-    /// `false`.
+    /// The payer's or the minter's reference, which is its idempotency key. The field is omitted if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+    /// Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`.
     #[serde(default, skip_serializing_if = "crate::call::is_false")]
     pub contract: bool,
+    /// Whether this is one side of the native amounts that contracts paid during a call. The chain does not record who paid
+    /// whom, so either `from` or `to` is `null`. The field is omitted if it is `false`.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub remainder: bool,
 }
 
-/// The byte that precedes the encoding of a contract call's movement (moved amount). Other movements start
-/// with the 0 or 1 of an option, so history indexes of earlier releases stay readable.
+/// The byte that precedes the encoding of a contract call's net change. Other movements start with the 0 or 1 of an option.
+/// Only [`Effects::net`] is ever encoded, which has neither references nor remainders.
 const CONTRACT_PREFIX: u8 = 2;
 
 impl BorshSerialize for Movement {
@@ -90,47 +104,51 @@ impl BorshDeserialize for Movement {
         let contract = first == [CONTRACT_PREFIX];
         let mut fields = Read::chain(&first[usize::from(contract)..], reader);
         let (from, to, asset, amount, memo) = BorshDeserialize::deserialize_reader(&mut fields)?;
-        Ok(Self { from, to, asset, amount, memo, contract })
+        Ok(Self { from, to, asset, amount, memo, contract, ..Self::default() })
     }
 }
 
 impl Movement {
-    /// Returns the transfers, mints and burns that an event reports, without the memo of a transfer.
+    /// Returns the movements of a committed transaction in order, given the events in its receipt.
+    ///
+    /// A receipt can lack the id of an account or asset that a contract call left with unchanged balances. Its Ethereum
+    /// address then stands in for it until [`Self::identify`] replaces that.
     #[must_use]
-    pub fn of_event(event: &Event) -> Vec<Self> {
-        let (from, to, asset, amount) = match *event {
-            Event::Transferred { from, to, asset, amount } => (Some(from), Some(to), asset, amount),
-            Event::Minted { asset, to, amount } => (None, Some(to), asset, amount),
-            Event::Burned { asset, from, amount } => (Some(from), None, asset, amount),
-            Event::ContractRan { ref balances, .. } => return contract_calls::movements(balances),
-            _ => return Vec::new(),
-        };
-        vec![Self { from, to, asset, amount, ..Self::default() }]
+    pub fn all_of(body: &TransactionBody, events: &[Event]) -> Vec<Self> {
+        Effects::of(body, events).movements(body.account)
     }
 
-    /// Returns the movements (amounts transferred, minted or burned) of a committed transaction, given its
-    /// instructions and the events in its receipt.
+    /// Returns the type by which a query finds the movement: `transferred`, `minted` or `burned`.
     #[must_use]
-    pub fn all_of(steps: &[Step], events: &[Event]) -> Vec<Self> {
-        // Each transfer instruction causes exactly one event, and the events are in the order of the instructions.
-        let mut memos = steps.iter().filter_map(|step| match &step.instruction {
-            Instruction::Transfer { memo, .. } => Some(memo.clone()),
-            _ => None,
-        });
-        let mut movements: Vec<_> = events.iter().flat_map(Self::of_event).collect();
-        for transfer in movements.iter_mut().filter(|one| !one.contract && one.from.and(one.to).is_some()) {
-            transfer.memo = memos.next().unwrap_or_default();
+    pub const fn kind(&self) -> &'static str {
+        match (self.from, self.to) {
+            (None, _) if !self.remainder => "minted",
+            (_, None) if !self.remainder => "burned",
+            _ => "transferred",
         }
-        movements
+    }
+
+    /// Returns whether the amount left or reached an account.
+    #[must_use]
+    pub fn involves(&self, account: AccountId) -> bool {
+        self.from == Some(account) || self.to == Some(account)
+    }
+}
+
+impl ReceiptView {
+    /// Returns every amount that this receipt's transaction moved.
+    #[must_use]
+    pub fn movements_of(&self, transaction: &TransactionView) -> Vec<Movement> {
+        let derived = || Some(Movement::all_of(&transaction.body_without_chain()?, &self.events));
+        self.movements.clone().or_else(derived).unwrap_or_default()
     }
 }
 
 impl TransactionAnswer {
-    /// Returns every amount that the transaction moved. That includes mints, burns and the
-    /// net effects of contract calls. The list is empty if the transaction failed.
+    /// Returns every amount that the transaction moved, as statements list them. The list is empty if the transaction failed.
     #[must_use]
     pub fn movements(&self) -> Vec<Movement> {
-        Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)
+        self.committed.receipt.movements_of(&self.transaction)
     }
 
     /// Returns the transaction's forced transfers, changes of holds and other actions of protocol version 4.
@@ -157,7 +175,7 @@ impl TransactionRow {
             sender: transaction.body().account,
             success: receipt.status == ReceiptStatus::Success,
             instructions: steps.iter().map(|step| type_name(&step.instruction).to_owned()).collect(),
-            movements: Movement::all_of(steps, &receipt.events),
+            movements: Movement::all_of(transaction.body(), &receipt.events),
             documents: receipt.events.iter().filter_map(document).collect(),
             actions: Action::all_of(transaction.body().account, &receipt.events),
         }

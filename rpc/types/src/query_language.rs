@@ -18,13 +18,14 @@
 //! must all match the same event. If there is such a condition, that event must also name each account that
 //! did not act itself. Only `account` and `height` may appear with several values, except that
 //! `type = transaction` can accompany another type. An action of protocol version 4 is matched like an event.
+//! The types `transferred`, `minted` and `burned` match the movements of contract calls too.
 
 use crate::block::TransactionAnswer;
 use crate::idempotency::{IdempotencyKey, keyed_payments};
-use crate::movements::{Action, ActionKind};
+use crate::movements::{Action, ActionKind, Movement, Owners};
 use crate::search::{Cursor, Notice};
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
-use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction};
+use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction, TransactionBody};
 use std::str::FromStr;
 
 /// The maximum length of a query, in bytes.
@@ -137,6 +138,13 @@ impl Filter {
         let touched: Vec<_> =
             self.accounts.iter().chain(&self.parties).filter(|account| !acts(account)).collect();
         let is_private = self.collection.is_some() || self.commitment.is_some();
+        if self.data.is_none()
+            && self.hold.is_none()
+            && !is_private
+            && self.matches_call(body, receipt, &touched)
+        {
+            return true;
+        }
         let actions = || receipt.events.iter().flat_map(|event| Action::of_logs(event.logs()));
         if self.needs_action() || self.asset.is_some() {
             let needs_event = self.event.is_some() || self.data.is_some() || is_private;
@@ -164,6 +172,25 @@ impl Filter {
                     .is_none_or(|data| event.data_key().is_some_and(|key| key.starts_with(data)))
                 && (!is_private || self.matches_private_data(event))
                 && touched.iter().all(|account| event.all_accounts().any(|one| one == **account))
+        })
+    }
+
+    /// Returns whether the query asks for a type of movement, and a contract call has caused one that matches.
+    fn matches_call(&self, body: &TransactionBody, receipt: &Receipt, parties: &[&AccountId]) -> bool {
+        let Some(wanted @ ("transferred" | "minted" | "burned")) = self.event.as_deref() else {
+            return false;
+        };
+        if !receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. })) {
+            return false;
+        }
+        let mut owners = Owners::default();
+        self.asset.into_iter().for_each(|asset| owners.add_asset(asset));
+        parties.iter().for_each(|party| owners.add_account(**party));
+        Movement::all_of(body, &receipt.events).into_iter().any(|mut movement| {
+            movement.identify(&|address| owners.get(address));
+            movement.kind() == wanted
+                && self.asset.is_none_or(|asset| asset == movement.asset)
+                && parties.iter().all(|party| movement.involves(**party))
         })
     }
 

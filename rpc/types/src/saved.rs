@@ -73,9 +73,10 @@ impl SavedProof {
     /// Complete the file with [`Self::add_ends`] and, for the `file` method, with [`Self::add_writer`].
     #[must_use]
     pub fn new(method: &str, mut params: Value, answer: Result<Value, RpcError>) -> Self {
-        if method == StatementOf::METHOD {
-            // A proof file has no such parameter. Its evidence records it instead.
-            params.as_object_mut().and_then(|params| params.remove("gross"));
+        if let Some(params) = params.as_object_mut().filter(|_| method == StatementOf::METHOD) {
+            // Neither changes what the file proves, and the verifiers of earlier releases reject them.
+            params.remove("gross");
+            params.remove("allow_other_payments");
         }
         let (result, error) = match answer {
             Ok(result) => (Some(result), None),
@@ -124,6 +125,26 @@ impl SavedProof {
     #[must_use]
     pub fn variable(&self) -> Option<&str> {
         self.variable.as_deref()
+    }
+
+    /// Checks that the proof of a statement reveals no payments between other accounts. Every other proof passes.
+    ///
+    /// # Errors
+    /// Returns a message that gives the number of such payments, and the ways to continue.
+    pub fn check_no_other_payments(&self) -> Result<(), String> {
+        let count = || {
+            let call = self.call::<StatementOf>().ok().filter(|_| self.method == StatementOf::METHOD)?;
+            let evidence: Evidence = json::read(self.result.as_ref()?.get("evidence")?).ok()?;
+            Some(evidence.other_payments(call.address))
+        };
+        match count() {
+            None | Some(0) => Ok(()),
+            Some(count) => Err(format!(
+                "the proof would reveal payments of other accounts ({count} in all), because it contains whole transactions. \
+                 Choose another period, or set allow_other_payments (--allow-other-payments in `quorate statement`) if \
+                 the file's readers may see them"
+            )),
+        }
     }
 
     /// Returns the shared folder and the file that the response describes, without verifying them. Returns `None` if
@@ -329,11 +350,10 @@ impl SavedProof {
         let proof = self.proof()?;
         let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;
         let evidence: Evidence = json::read(evidence).map_err(unsound)?;
-        let mut statement = evidence.verify(&self.call()?, trusted)?;
+        let statement = evidence.verify(&self.call()?, trusted)?;
         agreed((), matches!(proof.content, Content::Header) && evidence.latest() == Some(&proof.block))?;
-        let value = serde_json::to_value(&statement).map_err(unsound)?;
+        let value = serde_json::to_value(evidence.outline(&statement)?).map_err(unsound)?;
         let mut proven = self.agreed(Verified::new(value, &proof), false)?;
-        evidence.add_details(&mut statement);
         proven.value = serde_json::to_value(&statement).map_err(unsound)?;
         if let Some(fields) = proven.value.as_object_mut() {
             let mut limits = evidence.unproven(&statement);

@@ -6,6 +6,7 @@ use crate::movements::Action;
 use crate::movements::Movement;
 use crate::node::Trust;
 use crate::state::{first_page, from_one, per_page};
+use quorate_types::state::{StateError, StateReader};
 use quorate_types::{BlockHash, Height, TimestampMs};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
@@ -235,8 +236,7 @@ pub enum Notice {
 struct WithMovements<'a> {
     #[serde(flatten)]
     transaction: &'a TransactionAnswer,
-    /// Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-    /// payments of contract calls.
+    /// Every amount that the transaction moved with its payer, payee, memo and reference, as statements list them.
     #[cfg_attr(feature = "schema", schemars(skip_serializing_if = "Vec::is_empty"))]
     movements: Vec<Movement>,
     /// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
@@ -267,6 +267,23 @@ impl Notice {
         match self {
             Self::Transaction { transaction, .. } => transaction.actions(),
             Self::Block { .. } => Vec::new(),
+        }
+    }
+
+    /// Returns whether a transaction's movements [lack ids](TransactionAnswer::lacks_ids).
+    #[must_use]
+    pub fn lacks_ids(&self) -> bool {
+        matches!(self, Self::Transaction { transaction, .. } if transaction.lacks_ids())
+    }
+
+    /// Adds the ids that a transaction's movements lack from a node's state.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn identify(&mut self, state: &dyn StateReader) -> Result<(), StateError> {
+        match self {
+            Self::Transaction { transaction, .. } => transaction.identify(state),
+            Self::Block { .. } => Ok(()),
         }
     }
 

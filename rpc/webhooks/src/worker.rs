@@ -84,7 +84,15 @@ impl Worker<'_> {
 
     fn deliver(&self, block: &CommittedBlock, after: Cursor) -> Result<(), Failure> {
         let header = &block.block.header;
-        for notice in self.target.filter.notices(&block.block, &block.receipts, after) {
+        for mut notice in self.target.filter.notices(&block.block, &block.receipts, after) {
+            if notice.lacks_ids() {
+                let ledger = self.ledger.read().unwrap_or_else(PoisonError::into_inner);
+                let reader =
+                    ledger.as_ref().ok_or_else(|| Failure::new("the ledger is being replaced".to_owned()))?;
+                notice
+                    .identify(reader)
+                    .map_err(|error| Failure::new(format!("cannot read the state: {error}")))?;
+            }
             let pending = Pending { cursor: notice.cursor(), timestamp_ms: header.timestamp_ms };
             if !self.slot.record(&self.target, |status| status.progress.pending = Some(pending)) {
                 return Ok(());

@@ -93,7 +93,7 @@ fn asks_for(text: &str, method: &str, params: &Value) -> bool {
     let asked = |params: &Value| {
         let mut params = params.clone();
         if let Some(params) = params.as_object_mut() {
-            params.retain(|name, _| name != "prove" && name != "gross");
+            params.retain(|name, _| !["prove", "gross", "allow_other_payments"].contains(&name.as_str()));
         }
         params
     };

@@ -226,6 +226,9 @@ fn movement(movement: &Movement, units: &Units) -> String {
     if !movement.memo.is_empty() {
         lines.push(format!("    memo  {}", display_text(&movement.memo)));
     }
+    lines.extend(
+        movement.reference.iter().map(|key| format!("    reference  {}", display_text(key.as_bytes()))),
+    );
     lines.join("\n")
 }
 

@@ -10,7 +10,6 @@ use maud::{Markup, html};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
 };
-use quorate_rpc_types::movements::GrossStep;
 use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::Event;
 use quorate_types::state::asset_id;
@@ -18,19 +17,6 @@ use quorate_types::{AccountId, Instruction, Step, TransactionBody};
 
 /// Steps with their positions in the transaction.
 type Numbered<'a> = Vec<(usize, &'a Step)>;
-
-/// A movement with the reference of its payment.
-pub(crate) struct Moved {
-    pub(crate) movement: Movement,
-    pub(crate) reference: Option<String>,
-}
-
-impl Moved {
-    /// Sets the reference if the amount left its payer, because anybody can put a guard around another account's step.
-    fn name(&mut self, payer: AccountId, reference: &impl ToString) {
-        self.reference = (self.movement.from == Some(payer)).then(|| reference.to_string());
-    }
-}
 
 /// The steps of one transaction.
 pub(crate) struct Steps<'a> {
@@ -80,32 +66,16 @@ impl<'a> Steps<'a> {
         self.payments.iter().any(|payment| payment.payer == *namespace && payment.key.entry_key() == *key)
     }
 
-    /// Returns the movements that the events of the transaction's receipt report, with the references that statements give them.
-    pub(crate) fn moved(&self, events: &[Event]) -> Vec<Moved> {
-        let movements = Movement::all_of(&self.body.instructions, events).into_iter();
-        let mut all: Vec<_> = movements.map(|movement| Moved { movement, reference: None }).collect();
-        if !self.payments.is_empty() {
-            let mut rest = all.iter_mut();
-            for step in GrossStep::all_of(self.body, events) {
-                for moved in rest.by_ref().take(step.net_movements as usize) {
-                    if let Some((payer, reference)) = &step.reference {
-                        moved.name(*payer, reference);
-                    }
-                }
-            }
-        }
-        all
-    }
-
     /// Returns the transfers, mints and burns that the steps cause if they succeed. The effects of contract calls are left out.
-    pub(crate) fn requested(&self) -> Vec<Moved> {
+    pub(crate) fn requested(&self) -> Vec<Movement> {
         let requested = |(position, step): (usize, &Step)| {
-            let movement = requested_by(self.body.actor(step), &step.instruction)?;
-            let mut moved = Moved { movement, reference: None };
-            if let Some(payment) = self.payments.iter().find(|payment| payment.steps.contains(&position)) {
-                moved.name(payment.payer, &payment.key);
-            }
-            Some(moved)
+            let actor = self.body.actor(step);
+            let mut movement = requested_by(actor, &step.instruction)?;
+            // Anybody can put a guard around another account's step.
+            let payment =
+                self.payments.iter().find(|one| one.payer == actor && one.steps.contains(&position));
+            movement.reference = payment.map(|payment| payment.key.to_string());
+            Some(movement)
         };
         self.body.instructions.iter().enumerate().filter_map(requested).collect()
     }

@@ -6,15 +6,15 @@ use crate::components::formatting::{block_link, count, memo, moment, reference_l
 use crate::components::instructions_and_events::{CONDITION, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
-use crate::components::steps::{Moved, Steps};
+use crate::components::steps::Steps;
 use maud::{Markup, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::movements::Action;
-use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_types::instruction::{Instruction, Step};
-use quorate_types::receipt::{Event, ExecutionError};
-use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionBody, TransactionId};
+use quorate_types::receipt::ExecutionError;
+use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionId};
 
 /// The maximum number of movements (amounts transferred, minted or burned) that a list shows for one
 /// transaction. The transaction's page shows all.
@@ -36,7 +36,7 @@ pub(crate) struct Summary {
     status: Markup,
     /// The reason why the transaction failed, if the list has it.
     error: Option<ExecutionError>,
-    movements: Vec<Moved>,
+    movements: Vec<Movement>,
     /// The reference that is shown if there are no movements.
     first_reference: Option<IdempotencyKey>,
     documents: Vec<Digest>,
@@ -46,11 +46,6 @@ pub(crate) struct Summary {
 impl Summary {
     /// Summarises a pending transaction with the transfers, mints and burns that it requests.
     pub(crate) fn pending(transaction: &TransactionView) -> Self {
-        Self::of_view(transaction, None)
-    }
-
-    /// Summarises a transaction with the movements that `events` report, or without events with those that it requests.
-    fn of_view(transaction: &TransactionView, events: Option<&[Event]>) -> Self {
         let steps = &transaction.instructions;
         let digest = |step: &Step| match step.instruction {
             Instruction::AnchorDocument { digest, .. } => Some(digest),
@@ -72,31 +67,21 @@ impl Summary {
         if let Some(body) = transaction.body_without_chain() {
             let steps = Steps::of(&body);
             summary.read_steps(&steps);
-            summary.movements = events.map_or_else(|| steps.requested(), |events| steps.moved(events));
+            summary.movements = steps.requested();
         }
         summary
     }
 
     /// Takes the types and the real payer from the transaction's steps, and leaves out the internal ones.
-    fn read_steps(&mut self, steps: &Steps<'_>) {
+    pub(crate) fn read_steps(&mut self, steps: &Steps<'_>) {
         self.sender = steps.owner();
         self.kinds = steps.kinds();
         self.first_reference = steps.first_reference();
     }
 
-    /// Adds the details that a row of a list lacks. Movements that a filter has removed from the row stay removed.
-    pub(crate) fn complete(&mut self, body: &TransactionBody, events: &[Event]) {
-        let steps = Steps::of(body);
-        self.read_steps(&steps);
-        let mut all = steps.moved(events).into_iter();
-        for kept in &mut self.movements {
-            kept.reference = all.find(|one| one.movement == kept.movement).and_then(|one| one.reference);
-        }
-    }
-
     /// Removes the movements with other references, if any has this one.
     pub(crate) fn keep_reference(&mut self, wanted: &str) {
-        let matches = |moved: &Moved| moved.reference.as_deref() == Some(wanted);
+        let matches = |movement: &Movement| movement.reference.as_deref() == Some(wanted);
         if self.movements.iter().any(matches) {
             self.movements.retain(matches);
         }
@@ -139,10 +124,9 @@ impl Summary {
     /// Returns the cells of each table row of this transaction. With a `viewpoint`, only the amounts moved to
     /// or from that account are shown.
     fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Markup; 4]> {
-        let concerns =
-            |one: &&Moved| viewpoint.is_none() || [one.movement.from, one.movement.to].contains(&viewpoint);
-        let movements: Vec<_> = self.movements.iter().filter(concerns).collect();
-        let row = |one: &&Moved| match viewpoint {
+        let mut movements = identified(labels, &self.movements);
+        movements.retain(|one| viewpoint.is_none_or(|account| one.involves(account)));
+        let row = |one: &Movement| match viewpoint {
             Some(account) => directed_cells(labels, account, one),
             None => party_cells(labels, one),
         };
@@ -181,7 +165,8 @@ impl Summary {
 impl From<&TransactionAnswer> for Summary {
     fn from(answer: &TransactionAnswer) -> Self {
         let receipt = &answer.committed.receipt;
-        let mut summary = Self::of_view(&answer.transaction, Some(&receipt.events));
+        let mut summary = Self::pending(&answer.transaction);
+        summary.movements = answer.movements();
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
@@ -203,12 +188,7 @@ impl From<&TransactionRow> for Summary {
             kinds: row.instructions.iter().map(|name| kind_of_type(name)).collect(),
             status: outcome(row.success),
             error: None,
-            movements: row
-                .movements
-                .iter()
-                .cloned()
-                .map(|movement| Moved { movement, reference: None })
-                .collect(),
+            movements: row.movements.clone(),
             first_reference: None,
             documents: row.documents.clone(),
             actions: row.actions.clone(),
@@ -220,42 +200,55 @@ fn outcome(success: bool) -> Markup {
     html! { @if success { span.ok { "✓ success" } } @else { span.bad { "✗ failed" } } }
 }
 
-/// Links to the payer or payee of a moved amount. Without an account, it names the contract call, or else
-/// shows `otherwise`.
-fn party(labels: &Labels<'_>, account: Option<AccountId>, contract: bool, otherwise: &str) -> Markup {
-    let otherwise = if contract { "Contract call" } else { otherwise };
-    account.map_or_else(|| html! { span.tag { (otherwise) } }, |account| labels.account(account))
+/// Links to the payer or payee of a movement. Without an account, it says why there is none.
+fn party(labels: &Labels<'_>, account: Option<AccountId>, movement: &Movement) -> Markup {
+    let reason = match movement.from {
+        _ if movement.remainder => "Contract call",
+        None => "Minted",
+        Some(_) => "Burned",
+    };
+    account.map_or_else(|| html! { span.tag { (reason) } }, |account| labels.account(account))
 }
 
-fn memo_cell(moved: &Moved) -> Markup {
-    html! { (memo(&moved.movement.memo)) (reference_line(moved.reference.as_ref())) }
+fn memo_cell(movement: &Movement) -> Markup {
+    html! { (memo(&movement.memo)) (reference_line(movement.reference.as_ref())) }
 }
 
-fn party_cells(labels: &Labels<'_>, moved: &Moved) -> [Markup; 4] {
-    let movement = &moved.movement;
+fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
     [
-        party(labels, movement.from, movement.contract, "Minted"),
-        party(labels, movement.to, movement.contract, "Burned"),
+        party(labels, movement.from, movement),
+        party(labels, movement.to, movement),
         labels.amount_cell("", movement.amount, movement.asset),
-        memo_cell(moved),
+        memo_cell(movement),
     ]
 }
 
-fn directed_cells(labels: &Labels<'_>, account: AccountId, moved: &Moved) -> [Markup; 4] {
-    let movement = &moved.movement;
+fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) -> [Markup; 4] {
     let (class, direction, sign, other) = match (movement.from == Some(account), movement.to == Some(account))
     {
-        (true, true) => ("tag", "Self", "", party(labels, movement.to, movement.contract, "")),
-        (true, false) => ("tag warn", "Out", "−", party(labels, movement.to, movement.contract, "Burned")),
-        (false, _) => ("tag ok", "In", "+", party(labels, movement.from, movement.contract, "Minted")),
+        (true, true) => ("tag", "Self", "", movement.to),
+        (true, false) => ("tag warn", "Out", "−", movement.to),
+        (false, _) => ("tag ok", "In", "+", movement.from),
     };
     let amount = labels.amount_cell(sign, movement.amount, movement.asset);
-    [html! { span class=(class) { (direction) } }, other, amount, memo_cell(moved)]
+    [
+        html! { span class=(class) { (direction) } },
+        party(labels, other, movement),
+        amount,
+        memo_cell(movement),
+    ]
+}
+
+/// Returns movements with the ids that their receipt lacks. If those cannot be read, the page shows Ethereum addresses.
+fn identified(labels: &Labels<'_>, movements: &[Movement]) -> Vec<Movement> {
+    let mut movements = movements.to_vec();
+    Movement::identify_all(&mut movements, labels).ok();
+    movements
 }
 
 /// Shows all amounts that one transaction transferred, minted or burned.
-pub(crate) fn movements(labels: &Labels<'_>, movements: &[Moved]) -> Markup {
-    table("", PARTIES, movements.iter().map(|moved| party_cells(labels, moved)))
+pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Markup {
+    table("", PARTIES, identified(labels, movements).iter().map(|movement| party_cells(labels, movement)))
 }
 
 /// Shows a list of transactions. With a `viewpoint`, it shows directions and counterparties for that account.

@@ -10,7 +10,6 @@ use crate::components::forms::{asset_field, form, order_field, period_fields};
 use crate::components::instructions_and_events::status_tag;
 use crate::components::labels::Labels;
 use crate::components::layout;
-use crate::components::steps::Moved;
 use crate::components::transaction_table::movements;
 use crate::context::Explorer;
 use crate::extractors::{Segment, UrlQuery, parse_id};
@@ -80,8 +79,7 @@ pub(crate) async fn transaction(
 
 fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Markup {
     let committed = &answer.committed;
-    let moved: Vec<_> =
-        answer.movements().into_iter().map(|movement| Moved { movement, reference: None }).collect();
+    let moved = answer.movements();
     let outcome = html! {
         @if let Some(error) = committed.receipt.error { span.bad { "✗ failed: " (error) } }
         @else { span.ok { "✓ success" } }

@@ -108,7 +108,6 @@ async fn statement(
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;
     call.limit = Some(STATEMENT_PAGE_MAX);
-    call.gross = true;
     // A page's cursor is the number of movements to skip, a dash, and the API's cursor.
     let cursor = filters.cursor().unwrap_or_default();
     let (skipped, from) = cursor.split_once('-').unwrap_or(("0", &cursor));
@@ -246,13 +245,12 @@ fn totals(statement: &Statement, is_whole: bool) -> Markup {
 fn downloads(
     labels: &Labels<'_>,
     address: AccountId,
-    selection: &Filters,
+    filters: &Filters,
     print_view: Option<String>,
 ) -> Markup {
-    let filters = selection.clone().with("gross", true);
     let file = format!("/v1/accounts/{address}/statement");
     let csv = format!("{file}.csv");
-    let (proof, verify) = verify::urls("statement", &filters.clone().with("address", address).query_string());
+    let (proof, verify) = verify::statement_urls(&filters.clone().with("address", address));
     html! {
         p.neighbours.pager.downloads {
             @if let Some(url) = print_view { a href=(url) { "Print view" } } @else {

@@ -19,6 +19,7 @@ use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_ledger::TransactionRecord;
+use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::{Event, ExecutionError, ReceiptStatus};
 use quorate_types::{AccountId, Height, PublicKey, TimestampMs, TransactionId};
 
@@ -66,7 +67,7 @@ pub(crate) fn body(
 ) -> Markup {
     let body = record.transaction.body();
     let steps = Steps::of(body);
-    let moved = steps.moved(&record.receipt.events);
+    let moved = Movement::all_of(body, &record.receipt.events);
     let transfers = tokens::transfers_section(labels, &record.receipt);
     let actions = actions::section(labels, body.account, &record.receipt.events);
     html! {

@@ -8,6 +8,7 @@ use crate::components::formatting::looked_from;
 use crate::components::forms::{asset_field, form, missing_history, order_field, text_field};
 use crate::components::labels::Labels;
 use crate::components::pager::Pager;
+use crate::components::steps::Steps;
 use crate::components::transaction_table::{Summary, transactions};
 use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
@@ -213,7 +214,7 @@ fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow) -> Summary 
     if row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"])
         && let Ok(Some(record)) = reader.transaction(row.id)
     {
-        summary.complete(record.transaction.body(), &record.receipt.events);
+        summary.read_steps(&Steps::of(record.transaction.body()));
     }
     if let Some(wanted) = filters.get("reference") {
         summary.keep_reference(wanted);

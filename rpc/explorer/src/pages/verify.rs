@@ -12,6 +12,7 @@ use crate::filters::Filters;
 use crate::security_headers::POLICY;
 use crate::static_files::{Asset, MODULE, STYLE, VERIFIER, VERIFY};
 use axum::extract::{RawQuery, State};
+use axum::http::StatusCode;
 use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -22,11 +23,21 @@ use quorate_types::AccountId;
 use serde_json::json;
 use std::sync::LazyLock;
 
+/// The parameter with which a statement's proof may reveal payments between other accounts.
+const ALLOW_OTHERS: &str = "allow_other_payments";
+
 /// Returns the URL that downloads the proof of a call, and the URL of the page that verifies that proof.
 pub(crate) fn urls(method: &str, query: &str) -> (String, String) {
     let proof = format!("/explorer/proofs/{method}?{query}");
     let verify = serde_urlencoded::to_string([("proof", &proof)]).unwrap_or_default();
     (proof, format!("/explorer/verify?{verify}"))
+}
+
+/// Returns the [`urls`] of a statement. Verifying it saves no file, so that proof may have payments of other accounts.
+pub(crate) fn statement_urls(filters: &Filters) -> (String, String) {
+    let (proof, _) = urls(StatementOf::METHOD, &filters.query_string());
+    let (_, verify) = urls(StatementOf::METHOD, &filters.clone().with(ALLOW_OTHERS, true).query_string());
+    (proof, verify)
 }
 
 /// Links to the proof of a call and to its verification.
@@ -50,9 +61,27 @@ pub(crate) async fn proof(
         Ok(saved) => saved,
         Err(error) => return statement_parts(&query, &error).ok_or_else(|| error.into()),
     };
+    let filters: Filters = serde_urlencoded::from_str(&query).unwrap_or_default();
+    if filters.get(ALLOW_OTHERS) != Some("true") && saved.check_no_other_payments().is_err() {
+        return Ok(other_payments(filters));
+    }
     let name = (method == StatementOf::METHOD).then(|| statement_file_name(&query)).flatten();
     let name = name.unwrap_or_else(|| format!("quorate-{method}.json"));
     Ok(attachment(&name, "application/json", json!(saved).to_string()))
+}
+
+/// Asks before the download of a statement's proof that reveals payments between other accounts.
+fn other_payments(filters: Filters) -> Response {
+    let (proof, _) = statement_urls(&filters.with(ALLOW_OTHERS, true));
+    let content = html! {
+        h1 { "This proof reveals other accounts' payments" }
+        p {
+            "A proof contains whole transactions, and some of these also pay other accounts, as a payroll does. Everybody "
+            "who gets the file can read those payments."
+        }
+        p.neighbours { a href=(proof) { "Download it with the other payments" } }
+    };
+    (StatusCode::CONFLICT, layout::page("Other accounts' payments", &content)).into_response()
 }
 
 /// Offers the two parts of a statement that is too large for one proof. Returns `None` for any other error.
@@ -61,7 +90,7 @@ fn statement_parts(query: &str, error: &ExplorerError) -> Option<Response> {
     let time: Time = message.split_once("Split the period at ")?.1.split(' ').next()?.parse().ok()?;
     let filters: Filters = serde_urlencoded::from_str(query).ok()?;
     let part = |name: &str, bound| {
-        let (proof, verify) = urls(StatementOf::METHOD, &filters.clone().with(bound, time).query_string());
+        let (proof, verify) = statement_urls(&filters.clone().with(bound, time));
         html! {
             h2 { (name) " " (time) }
             p.neighbours { a href=(proof) { "JSON with proofs" } a href=(verify) { "Verify in the browser" } }

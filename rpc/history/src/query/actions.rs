@@ -1,12 +1,11 @@
-//! Finds the accounts and assets that actions and gross lines name by their reserved Ethereum addresses.
+//! Finds the accounts and assets that actions and movements name by their reserved Ethereum addresses.
 
 use super::Query;
 use crate::error::Result;
-use quorate_rpc_types::movements::{Action, GrossStep, TransactionRow};
+use quorate_rpc_types::movements::{Action, Movement, TransactionRow};
 use quorate_rpc_types::statement::Statement;
-use quorate_types::contracts::{ESCROW, account_address};
+use quorate_types::contracts::ESCROW;
 use quorate_types::state::ContractReader;
-use quorate_types::{AccountId, Amount};
 
 impl Query<'_> {
     /// Returns the identified actions of a transaction that can belong to a statement. One call can have thousands of others.
@@ -19,36 +18,17 @@ impl Query<'_> {
         Ok(self.identified(row)?.actions)
     }
 
-    /// Appends the gross lines of a transaction to a statement. Returns the balance after them, if they fit `balance`.
-    pub(super) fn append_gross(
-        &self,
-        statement: &mut Statement,
-        row: &TransactionRow,
-        steps: &[GrossStep],
-        balance: Amount,
-    ) -> Result<Option<Amount>> {
-        let mut failure = None;
-        let balance = statement.append_gross(row, steps, balance, &mut |address| {
-            let link = self.reader.link(address).map_err(|error| failure = Some(error));
-            link.ok()?.map(|id| AccountId(id.0))
-        });
-        failure.map_or(Ok(balance), |error| Err(error.into()))
-    }
-
-    /// Returns the native accounts that a transaction's logs name as counterparties of a statement's gross lines.
-    pub(super) fn call_parties(
-        &self,
-        statement: &Statement,
-        row: &TransactionRow,
-        steps: &[GrossStep],
-        balance: Amount,
-    ) -> Result<Vec<AccountId>> {
-        let mut gross = Statement::default();
-        (gross.account, gross.asset) = (statement.account, statement.asset);
-        self.append_gross(&mut gross, row, steps, balance)?;
-        let parties =
-            gross.movements.iter().filter(|line| line.contract).filter_map(|line| line.counterparty);
-        Ok(parties.filter(|party| account_address(*party).is_reserved()).collect())
+    /// Adds the ids that a transaction's movements lack, and the references of mints, which release 0.6.0 did not index.
+    pub(super) fn complete_movements(&self, row: &mut TransactionRow) -> Result<()> {
+        let is_bare_mint = |one: &Movement| one.from.is_none() && !one.contract && one.reference.is_none();
+        let has_guard = row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"]);
+        if has_guard
+            && row.movements.iter().any(is_bare_mint)
+            && let Some(found) = self.reader.block(row.height)?.and_then(|block| block.transaction(row.index))
+        {
+            row.movements = Movement::all_of(found.transaction.body(), &found.receipt.events);
+        }
+        Ok(Movement::identify_all(&mut row.movements, self.reader)?)
     }
 
     /// Adds the missing ids to a transaction's actions. A link is permanent, so the latest state serves every height.

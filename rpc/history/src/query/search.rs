@@ -11,8 +11,8 @@ use quorate_rpc_types::lists::{ListTransactions, Order, Page};
 use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::Cursor;
-use quorate_types::AccountId;
 use quorate_types::contracts::account_address;
+use quorate_types::{AccountId, AssetId};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -39,8 +39,6 @@ impl<'a> Filter<'a> {
             )));
         }
         let mut terms: Vec<_> = words.iter().map(|word| Term::word(word)).collect();
-        terms.extend(call.sender.map(Term::sender));
-        terms.extend(call.receiver.map(Term::receiver));
         terms.extend(call.digest.map(Term::document));
         terms.extend(call.reference.as_ref().map(Term::reference));
         terms.extend(call.token_holder.map(Term::token_holder));
@@ -55,7 +53,14 @@ impl<'a> Filter<'a> {
         terms.extend(call.action.map(Term::action).into_iter().chain(call.hold.map(Term::hold)));
         let mut groups: Vec<_> = terms.into_iter().map(|term| vec![term]).collect();
         groups.extend(call.account.map(|id| vec![Term::account(id), Term::party(account_address(id))]));
-        groups.extend(call.asset.map(|id| vec![Term::asset(id), Term::token(Action::token_of(id))]));
+        // A call's movement is indexed under the Ethereum address of an account or asset whose id its receipt lacks.
+        let with_stand_in = |id| [id, account_address(id).account()];
+        groups.extend(call.sender.map(|id| with_stand_in(id).map(Term::sender).into()));
+        groups.extend(call.receiver.map(|id| with_stand_in(id).map(Term::receiver).into()));
+        groups.extend(call.asset.map(|id| {
+            let token = Action::token_of(id);
+            vec![Term::asset(id), Term::token(token), Term::asset(AssetId(token.account().0))]
+        }));
         Ok(Self { call, words, groups })
     }
 
@@ -233,10 +238,13 @@ impl Query<'_> {
                 page.next = Some(cursor_before(position, reverse));
                 break;
             }
-            match intersection
+            let mut step = intersection
                 .as_mut()
-                .map_or_else(|| scan.examine(position), |lists| lists.examine(position))?
-            {
+                .map_or_else(|| scan.examine(position), |lists| lists.examine(position))?;
+            if let Step::Found(row) = &mut step {
+                self.complete_movements(row)?;
+            }
+            match step {
                 Step::End => break,
                 Step::Skip(next) => position = next,
                 Step::Found(row) if !filter.accepts(&row) => position = position.step(reverse),

@@ -7,11 +7,11 @@ use crate::rows;
 use crate::terms::{Postings, Term};
 use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::statement::{
-    BalanceAt, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, balance_of,
+    AlwaysTrue, BalanceAt, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, balance_of,
 };
 use quorate_types::codec::{decode, encode};
+use quorate_types::contracts::account_address;
 use quorate_types::{Amount, AssetId, Height};
-use quorate_types::{contracts::ESCROW, contracts::account_address, state::ContractReader};
 
 /// A page of an account statement ends early once it has this many movements (debits and credits) and actions,
 /// because one transaction can have many.
@@ -33,7 +33,7 @@ impl Progress {
     fn checksum(&self, call: &StatementOf) -> [u8; 16] {
         let period = (call.from.map(|from| from.start()), call.to.map(|to| to.end()));
         let request = encode(&(self, call.address, call.asset.unwrap_or(AssetId::NATIVE), period));
-        short_hash(8, &[&request, if call.gross { b"gross" } else { b"" }])
+        short_hash(8, &[&request, b"gross"])
     }
 
     fn to_cursor(self, call: &StatementOf) -> String {
@@ -48,13 +48,9 @@ impl Progress {
 }
 
 /// Returns the search terms of the transactions that have a line in a statement.
-pub(super) fn terms_of(statement: &Statement, gross: bool) -> Vec<Term> {
-    let holding = Term::holding(statement.account, statement.asset);
-    if gross {
-        let (token, holder) = (Action::token_of(statement.asset), account_address(statement.account));
-        return vec![holding, Term::call_transfer(token, holder)];
-    }
-    vec![holding]
+pub(super) fn terms_of(statement: &Statement) -> [Term; 2] {
+    let in_calls = Term::call_transfer(Action::token_of(statement.asset), account_address(statement.account));
+    [Term::holding(statement.account, statement.asset), in_calls]
 }
 
 /// Returns the first position at or after `target` in any of the lists.
@@ -108,12 +104,6 @@ impl Query<'_> {
         let resumed = call.cursor.as_ref().map(|cursor| Progress::from_cursor(cursor, call)).transpose()?;
         let mut statement =
             self.balances(call, resumed.map(|progress| (progress.closing, progress.period_ended)))?;
-        if self.state_at(statement.closing.height)?.code_hash(ESCROW)?.is_some() {
-            statement.lists_actions = true;
-        }
-        if call.gross {
-            statement.start_gross();
-        }
         let mut progress = resumed.unwrap_or(Progress {
             closing: statement.closing.height,
             period_ended: statement.period_ended,
@@ -122,21 +112,16 @@ impl Query<'_> {
         });
 
         let list = |term| Postings::new(store, Some(term), Position::end_of(progress.closing), false);
-        let mut postings: Vec<_> = terms_of(&statement, call.gross).into_iter().map(list).collect();
+        let mut postings = terms_of(&statement).map(list);
         let mut next = seek_any(&mut postings, Position::new(progress.next.0, progress.next.1))?;
         let mut balance = Some(progress.balance);
         let mut room = PAGE_MOVEMENTS;
         for _ in 0..limit {
             let Some(position) = next.filter(|_| statement.movements.len() < room) else { break };
-            let entry = rows::entry(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
-            let after = match balance {
-                Some(before) if call.gross => {
-                    self.append_gross(&mut statement, &entry.row, &entry.steps, before)?
-                }
-                _ => balance.and_then(|before| statement.append(&entry.row, before)),
-            };
-            balance = after;
-            for action in self.actions_for(&statement, entry.row)? {
+            let mut row = rows::get(store, position)?.ok_or_else(|| self.pruned(Some(store)))?;
+            self.complete_movements(&mut row)?;
+            balance = balance.and_then(|before| statement.append(&row, before));
+            for action in self.actions_for(&statement, row)? {
                 statement.add_action(position.height(), position.index(), action);
                 room = room.saturating_sub(1);
             }
@@ -155,6 +140,7 @@ impl Query<'_> {
         };
         let mut answer = StatementAnswer::default();
         answer.statement = statement;
+        answer.gross = Some(AlwaysTrue);
         if let Some(position) = next {
             progress.next = (position.height(), position.index());
             progress.balance = balance;

@@ -7,14 +7,14 @@ use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
 use quorate_ledger::MerklePaths;
 use quorate_rpc_types::Time;
-use quorate_rpc_types::movements::GrossStep;
-use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::statement::{
     BlockEvidence, Boundary, Counters, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer,
     StatementOf, balance_of,
 };
 use quorate_types::block::Header;
 use quorate_types::codec::encode;
+use quorate_types::contracts::account_address;
 use quorate_types::proof::{Content, Proof};
 use quorate_types::receipt::receipts_root;
 use quorate_types::state::{StateKey, StateReader};
@@ -30,6 +30,10 @@ const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 /// The first protocol version that has contracts.
 const CONTRACTS_VERSION: u16 = 3;
+
+fn mismatch() -> HistoryError {
+    damaged("the indexed movements of a statement do not match the blocks")
+}
 
 impl Query<'_> {
     /// Returns the error for a proof that exceeds a limit in `block`. Clients read the time after "Split the period at".
@@ -62,7 +66,7 @@ impl Query<'_> {
             let reason = "a statement with a proof is not divided into pages. Remove `cursor` and `limit`";
             return Err(HistoryError::Invalid(reason.to_owned()));
         }
-        let mut statement = self.balances(call, None)?;
+        let statement = self.balances(call, None)?;
         let (opening, first) = (statement.opening.height, self.reader.first_block());
         if opening == self.height {
             let reason = "no proof is available, because the chain has no block at or after the start of the period. \
@@ -74,13 +78,12 @@ impl Query<'_> {
             return Err(HistoryError::Pruned { first: first.next(), last: self.reader.tip().height });
         }
         let mut evidence = Evidence::default();
-        evidence.gross = call.gross;
         evidence.opening = self.boundary(&statement, statement.opening.height, false)?;
-        evidence.closing = self.boundary(&statement, statement.closing.height, evidence.gross)?;
+        evidence.closing = self.boundary(&statement, statement.closing.height, true)?;
         let latest = evidence.latest().cloned().ok_or_else(|| self.pruned(None))?;
-        (evidence.blocks, evidence.parties) = self.prove_movements(&mut statement, evidence.gross)?;
+        (evidence.blocks, evidence.parties) = self.prove_movements(&statement)?;
         let mut answer = StatementAnswer::default();
-        answer.statement = statement;
+        answer.statement = self.past()?.note_damage(evidence.outline(&statement).map_err(|_| mismatch()))?;
         answer.proof = Some(Box::new(Proof { block: latest, content: Content::Header }));
         answer.evidence = Some(Box::new(evidence));
         Ok(answer)
@@ -113,11 +116,11 @@ impl Query<'_> {
     }
 
     /// Returns the transactions of an account statement's period that changed its balance, that debited the
-    /// account in any asset, or that it sent. `gross` adds the calls that moved the balance without a net effect.
-    fn positions(&self, statement: &Statement, gross: bool) -> Result<Vec<Position>> {
+    /// account in any asset, or that it sent.
+    fn positions(&self, statement: &Statement) -> Result<Vec<Position>> {
         let store = self.past()?;
         let mut positions = BTreeSet::new();
-        for term in terms_of(statement, gross).into_iter().chain([Term::sender(statement.account)]) {
+        for term in terms_of(statement).into_iter().chain([Term::sender(statement.account)]) {
             let mut postings =
                 Postings::new(store, Some(term), Position::end_of(statement.closing.height), false);
             let mut next = Position::new(statement.opening.height.next(), 0);
@@ -134,24 +137,14 @@ impl Query<'_> {
         Ok(positions.into_iter().collect())
     }
 
-    /// Appends the period's debits and credits to an account statement, and returns their proofs and the native parties of
-    /// their actions and gross lines. The statement gets neither, because verifiers derive them from the proofs and reject
-    /// a statement that has them.
-    fn prove_movements(
-        &self,
-        statement: &mut Statement,
-        gross: bool,
-    ) -> Result<(Vec<BlockEvidence>, Vec<AccountId>)> {
+    /// Returns the proofs of a statement's transactions, and the native parties of its actions and of its calls' movements.
+    fn prove_movements(&self, statement: &Statement) -> Result<(Vec<BlockEvidence>, Vec<AccountId>)> {
         let store = self.past()?;
-        let mismatch = || damaged("the indexed movements of a statement do not match the blocks");
         let deadline = Instant::now() + EVIDENCE_TIME;
-        let mut balance = statement.opening.balance;
         let mut blocks = Vec::new();
         let mut parties = BTreeSet::<AccountId>::new();
         let mut bytes = 0;
-        for positions in
-            self.positions(statement, gross)?.chunk_by(|one, other| one.height() == other.height())
-        {
+        for positions in self.positions(statement)?.chunk_by(|one, other| one.height() == other.height()) {
             let committed = self.reader.block(positions[0].height())?.ok_or_else(|| self.pruned(None))?;
             let mut evidence = BlockEvidence::new(committed.certified(), Vec::new());
             bytes += encode(&evidence.block).len();
@@ -160,13 +153,17 @@ impl Query<'_> {
             for position in positions {
                 let proof = store.note_damage(prove(position.index()).ok_or_else(mismatch))?;
                 let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
-                let row =
+                let mut row =
                     TransactionRow::new(&committed.block.header, position.index(), transaction, receipt);
-                if gross {
-                    let steps = GrossStep::all_of(transaction.body(), &receipt.events);
-                    parties.extend(self.call_parties(statement, &row, &steps, balance)?);
-                }
-                balance = store.note_damage(statement.append(&row, balance).ok_or_else(mismatch))?;
+                Movement::identify_all(&mut row.movements, self.reader)?;
+                let is_line = |one: &&Movement| {
+                    one.contract && one.asset == statement.asset && one.involves(statement.account)
+                };
+                let named = row.movements.iter().filter(is_line).flat_map(|one| [one.from, one.to]).flatten();
+                parties
+                    .extend(named.filter(|party| {
+                        *party != statement.account && account_address(*party).is_reserved()
+                    }));
                 bytes += transaction.bytes().len();
                 bytes +=
                     encode(&(receipt, &proof.transaction_path, &proof.receipt_path, &row.movements)).len();
@@ -183,7 +180,6 @@ impl Query<'_> {
             }
             blocks.push(evidence);
         }
-        let proven = (blocks, parties.into_iter().collect());
-        store.note_damage((balance == statement.closing.balance).then_some(proven).ok_or_else(mismatch))
+        Ok((blocks, parties.into_iter().collect()))
     }
 }

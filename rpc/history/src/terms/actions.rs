@@ -16,7 +16,7 @@ impl Term {
         Self(short_hash(65, &[&id.0]))
     }
 
-    /// Returns the search term for transactions with an action that names this party. A receipt can lack the party's id.
+    /// Returns the search term for transactions with an action or a call's movement that names this party. A receipt can lack the party's id.
     pub(crate) fn party(address: Address) -> Self {
         Self(short_hash(66, &[&address.0]))
     }

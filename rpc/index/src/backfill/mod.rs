@@ -1,7 +1,8 @@
 //! Fills new tables and columns from the rows that an earlier release has written.
 
 mod actions;
-mod books;
+mod movements;
+mod names;
 mod stored;
 
 use crate::error::IndexError;
@@ -12,8 +13,11 @@ pub(crate) fn run(store: &mut dyn Store, applied: u64) -> Result<(), IndexError>
     if (1..actions::SCHEMA_VERSION).contains(&applied) {
         actions::run(store)?;
     }
-    if (1..books::SCHEMA_VERSION).contains(&applied) {
-        books::run(store)?;
+    if (1..names::SCHEMA_VERSION).contains(&applied) {
+        names::run(store)?;
+    }
+    if (1..movements::SCHEMA_VERSION).contains(&applied) {
+        movements::run(store)?;
     }
     Ok(())
 }

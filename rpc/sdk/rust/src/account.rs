@@ -87,7 +87,9 @@ impl Client {
             return Err(Error::new(ErrorKind::IdempotencyConflict, message));
         }
         match payment.status {
-            Status::Committed(answer) => Ok(Some(Receipt { repeated: true, ..(*answer).into() })),
+            Status::Committed(answer) => {
+                Ok(Some(Receipt { repeated: true, ..self.receipt_of(*answer).await }))
+            }
             status => Err(Error::already_executed(status.into())),
         }
     }
@@ -100,7 +102,7 @@ impl Client {
     ) -> Result<Receipt, Error> {
         let receipt = &answer.committed.receipt;
         if receipt.status == Executed::Success {
-            return Ok(answer.into());
+            return Ok(self.receipt_of(answer).await);
         }
         if !is_repetition(receipt) || IdempotencyKey::of(body).is_none() {
             return Err(Error::failed(&body.instructions, answer.into()));

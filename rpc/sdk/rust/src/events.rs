@@ -39,18 +39,27 @@ fn order(cursor: Cursor) -> (Height, u64) {
 impl Client {
     /// Returns a stream of the transactions that match a query in the syntax of `tx_search`, or of blocks for `type = block`.
     ///
-    /// The stream starts after `since`. With `None`, it starts at the latest block when it is first polled.
-    #[must_use]
-    pub fn events(&self, query: &str, since: Option<Cursor>) -> Events {
-        Events {
+    /// The stream starts after `since`. With `None`, it has every event that is committed after this call has returned.
+    ///
+    /// # Errors
+    /// Without `since`, fails as [`Self::poll_events`] does.
+    pub async fn events(&self, query: &str, since: Option<Cursor>) -> Result<Events, Error> {
+        let mut events = Events {
             client: self.clone(),
             query: query.to_owned(),
+            since,
             cursor: since,
             saved: since,
             page: VecDeque::new(),
             end: since,
             checkpoint: None,
+        };
+        if since.is_none() {
+            let first = self.poll_events(query, None).await?;
+            events.page = first.notices.into();
+            events.end = Some(first.cursor);
         }
+        Ok(events)
     }
 
     /// Returns the next page of events, and waits some seconds if there are none. It retries after temporary errors.
@@ -132,7 +141,8 @@ impl Client {
                 if !filter.matches(&one.transaction.0, &one.receipt.0) {
                     return Err(unasked());
                 }
-                let proven = call.replay(&proof)?;
+                let mut proven = call.replay(&proof)?;
+                proven.identify_like(transaction);
                 let cursor = Cursor { height: proven.committed.height, index: Some(proven.committed.index) };
                 Notice::Transaction { cursor, transaction: Box::new(proven) }
             }
@@ -158,6 +168,7 @@ impl Client {
 pub struct Events {
     client: Client,
     query: String,
+    since: Option<Cursor>,
     /// The position of the last event that was returned, or of the end of the last page.
     cursor: Option<Cursor>,
     saved: Option<Cursor>,
@@ -176,7 +187,7 @@ impl Events {
     /// Fails if the position cannot be loaded.
     pub fn resuming(self, mut checkpoint: impl Checkpoint) -> Result<Self, Error> {
         let saved = checkpoint.load()?;
-        let cursor = saved.or(self.cursor).or(Some(Cursor { height: Height::ZERO, index: None }));
+        let cursor = saved.or(self.since).or(Some(Cursor { height: Height::ZERO, index: None }));
         Ok(Self {
             cursor,
             saved,

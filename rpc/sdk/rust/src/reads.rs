@@ -161,19 +161,25 @@ impl Client {
     /// Calls a method with a proof, and collects everything that `quorate proof verify` needs to check it offline.
     ///
     /// For a receipt, use the method `tx` with the parameter `id`. The proof is verified if the client has a genesis
-    /// document. The proof of a statement is for gross lines, unless `gross` is `false`.
+    /// document.
     ///
     /// # Errors
-    /// Fails if no node gives a valid response.
+    /// Fails if no node gives a valid response. The proof of a statement also fails if it reveals payments between other
+    /// accounts, unless the parameter `allow_other_payments` is `true`.
     pub async fn proof(&self, method: &str, mut params: Value) -> Result<SavedProof, Error> {
-        params
-            .as_object_mut()
-            .ok_or_else(|| Error::invalid("the parameters must be an object"))?
-            .insert("prove".into(), true.into());
-        if method == "statement" && params["gross"].is_null() {
-            params["gross"] = true.into();
+        let fields =
+            params.as_object_mut().ok_or_else(|| Error::invalid("the parameters must be an object"))?;
+        fields.insert("prove".into(), true.into());
+        let is_allowed = fields.remove("allow_other_payments").is_some_and(|value| value == true);
+        if method == "statement" {
+            // A node of release 0.6.0 would omit the calls that have no net effect.
+            fields.insert("gross".into(), true.into());
         }
-        self.on_any_node(|node| self.proof_at_node(node, method, &params)).await
+        let saved = self.on_any_node(|node| self.proof_at_node(node, method, &params)).await?;
+        if !is_allowed {
+            saved.check_no_other_payments().map_err(Error::invalid)?;
+        }
+        Ok(saved)
     }
 
     async fn proof_at_node(&self, node: usize, method: &str, params: &Value) -> Result<SavedProof, Error> {

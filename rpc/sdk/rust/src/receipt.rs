@@ -1,6 +1,7 @@
 //! The receipt that a successful call to send a transaction returns.
 
-use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView};
+use crate::client::Client;
+use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView, Tx};
 use quorate_rpc_types::movements::{Action, Movement};
 use quorate_types::TimestampMs;
 use quorate_types::contracts::Log;
@@ -23,11 +24,10 @@ pub struct Receipt {
 }
 
 impl Receipt {
-    /// Returns every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-    /// payments of contract calls.
+    /// Returns every amount that the transaction moved with its payer, payee, memo and reference, as statements list them.
     #[must_use]
     pub fn movements(&self) -> Vec<Movement> {
-        Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)
+        self.committed.receipt.movements_of(&self.transaction)
     }
 
     /// Returns the transaction's forced transfers, changes of holds and other actions of protocol version 4.
@@ -54,6 +54,19 @@ impl Receipt {
     /// Returns the logs that contracts emitted, in order.
     pub fn logs(&self) -> impl Iterator<Item = &Log> {
         self.committed.receipt.events.iter().flat_map(Event::logs)
+    }
+}
+
+impl Client {
+    /// Returns the receipt of a successful transaction. If no node supplies the ids that its movements lack, they keep Ethereum
+    /// addresses, because an error could make the caller pay again.
+    pub(crate) async fn receipt_of(&self, mut answer: TransactionAnswer) -> Receipt {
+        if answer.lacks_ids()
+            && let Ok(named) = self.ask(&Tx { id: answer.committed.id, prove: false }).await
+        {
+            answer.identify_like(&named.value);
+        }
+        answer.into()
     }
 }
 

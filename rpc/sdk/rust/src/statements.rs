@@ -48,7 +48,7 @@ impl WholeStatement {
         let result = &json!(saved)["result"];
         let mut statement = Statement::deserialize(result).map_err(Error::unverified)?;
         let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
-        evidence.add_details(&mut statement);
+        evidence.add_movements(&mut statement).map_err(Error::unverified)?;
         let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
         let mut unproven = evidence.unproven(&statement);
         unproven.extend(evidence.opening.unproven(latest));
@@ -66,15 +66,16 @@ impl WholeStatement {
 
 impl Client {
     /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
-    /// the client has a genesis document. The fields `cursor`, `limit`, `prove` and `gross` are ignored. The
-    /// statement has gross lines. To read a long statement in constant memory,
-    /// or one with net lines, use [`Self::list`]. For verified net lines, call [`Self::proof`] with `"gross": false`.
+    /// the client has a genesis document. The fields `cursor`, `limit` and `prove` are ignored. To read a
+    /// long statement in constant memory, use [`Self::list`].
     ///
     /// # Errors
     /// Fails if no node has the history of the whole period. A verifying client also fails if the account's
     /// transactions in a single block are too large for a proof.
     pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
-        (call.cursor, call.limit, call.prove, call.gross) = (None, None, false, true);
+        (call.cursor, call.limit, call.prove) = (None, None, false);
+        // The caller gets only the account's own lines, and no proof file.
+        call.allow_other_payments = self.is_verifying();
         if let Some(light) = self.light_client() {
             let (saved, mut rest) = self.statement_part(json!(call)).await?;
             let mut whole = WholeStatement::read_verified(&saved, light.epoch())?;
@@ -97,13 +98,14 @@ impl Client {
     }
 
     /// Returns the proof of an account statement or, if it is too large for one, the proofs of consecutive periods,
-    /// oldest first. They are verified if the client has a genesis document. The fields `cursor`, `limit`, `prove` and
-    /// `gross` are ignored.
+    /// oldest first. They are verified if the client has a genesis document. The fields `cursor`, `limit` and `prove`
+    /// are ignored.
     ///
     /// # Errors
-    /// Fails in the same cases as [`Self::statement`] does for a verifying client.
+    /// Fails in the same cases as [`Self::statement`] does for a verifying client. Also fails if a proof reveals payments
+    /// between other accounts, unless `allow_other_payments` is set.
     pub async fn statement_proofs(&self, mut call: StatementOf) -> Result<Vec<SavedProof>, Error> {
-        (call.cursor, call.limit, call.prove, call.gross) = (None, None, false, true);
+        (call.cursor, call.limit, call.prove) = (None, None, false);
         let (mut proofs, mut rest) = (Vec::new(), Some(json!(call)));
         while let Some(period) = rest {
             let saved;

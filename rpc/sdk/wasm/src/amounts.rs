@@ -2,8 +2,8 @@
 
 use crate::tasks::{Outcome, argument};
 use quorate_sdk::Asset;
-use quorate_sdk::api::movements::{Action, Movement};
-use quorate_sdk::types::Step;
+use quorate_sdk::api::block::ReceiptView;
+use quorate_sdk::api::movements::Action;
 use quorate_sdk::types::receipt::Event;
 use serde_json::{Value, json};
 
@@ -13,11 +13,10 @@ pub(crate) fn read(arguments: &Value) -> Outcome {
     Ok(json!(asset.read_amount(&text, argument(arguments, "strict")?)?))
 }
 
-/// Returns the movements of a committed transaction with these `instructions` and `events`.
+/// Returns the movements of a committed `transaction` with this `receipt`.
 pub(crate) fn movements(arguments: &Value) -> Outcome {
-    let steps: Vec<Step> = argument(arguments, "instructions")?;
-    let events: Vec<Event> = argument(arguments, "events")?;
-    Ok(json!(Movement::all_of(&steps, &events)))
+    let receipt: ReceiptView = argument(arguments, "receipt")?;
+    Ok(json!(receipt.movements_of(&argument(arguments, "transaction")?)))
 }
 
 /// Returns the actions of a committed transaction with this `sender` and these `events`.

@@ -24,7 +24,9 @@ fn node(history: bool, change: impl FnOnce(&mut ServerConfig)) -> Node {
 fn a_download_joins_all_pages_and_a_past_state_has_a_proof() {
     let node = node(true, |_| {});
     let path = format!("/v1/accounts/{}/statement", bob());
-    let whole = get(&node, &format!("{path}?limit=1000")).json();
+    let mut whole = get(&node, &format!("{path}?limit=1000&gross=false")).json();
+    // Clients of release 0.6.0 send and expect this flag.
+    assert_eq!(whole.as_object_mut().unwrap().remove("gross"), Some(json!(true)));
     assert_eq!(
         (whole["movements"].as_array().unwrap().len(), &whole["closing"]["balance"]),
         (600, &json!("600"))

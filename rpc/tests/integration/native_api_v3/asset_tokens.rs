@@ -74,7 +74,8 @@ fn lists_and_proven_statements_include_a_holder_that_a_call_created() {
     assert_eq!(other["items"], json!([]));
 
     let lines = |holder: Address, asset| {
-        let statement = chain.proven("statement", json!({ "address": holder.account(), "asset": asset }));
+        let params = json!({ "address": holder.account(), "asset": asset, "allow_other_payments": true });
+        let statement = chain.proven("statement", params);
         columns(&statement["movements"], &["credit", "counterparty", "balance"])
     };
     assert_eq!(lines(FIRST, euro), json!([[true, payer.account(), "50"]]));

@@ -1,5 +1,4 @@
-//! Tests that the net balance changes of contract calls are listed as movements, each with a payer, a payee
-//! and an amount.
+//! Tests the movements of contract calls.
 
 use crate::native_api_v3::chain::{BURNER, Chain, call, id, pay, payments, wallet};
 use quorate_rpc_types::movements::Movement;
@@ -17,7 +16,7 @@ fn latest(chain: &Chain) -> Value {
 }
 
 #[test]
-fn a_counterparty_is_named_only_if_it_follows_from_the_balances() {
+fn a_counterparty_is_named_only_if_the_chain_records_it() {
     let (mut chain, payer) = Chain::with_payer();
     let (sender, contract) = (wallet().address().account(), payer.account());
     let (first, second) = (Address([1; 20]), Address([2; 20]));
@@ -25,21 +24,15 @@ fn a_counterparty_is_named_only_if_it_follows_from_the_balances() {
     assert_eq!(latest(&chain), json!([[sender, contract, "100"]]));
 
     chain.send(0, call(payer, 0, &payments(&[(first, 10), (second, 20)])));
-    assert_eq!(latest(&chain), json!([[contract, one, "10"], [contract, two, "20"]]));
+    assert_eq!(latest(&chain), json!([[contract, null, "30"], [null, one, "10"], [null, two, "20"]]));
 
-    let sorted = |mut movements: Value| {
-        movements.as_array_mut().unwrap().sort_by_key(|one| one[2].as_str().unwrap().parse::<u8>().unwrap());
-        movements
-    };
     chain.send(0, call(payer, 3, &payments(&[(first, 10)])));
-    assert_eq!(sorted(latest(&chain)), json!([[id(0), one, "3"], [contract, one, "7"]]));
-
-    chain.send(0, call(payer, 1, &payments(&[(first, 2), (second, 3)])));
-    let expected = json!([[id(0), null, "1"], [null, one, "2"], [null, two, "3"], [contract, null, "4"]]);
-    assert_eq!(sorted(latest(&chain)), expected);
+    assert_eq!(latest(&chain), json!([[id(0), contract, "3"], [contract, null, "10"], [null, one, "10"]]));
 
     chain.commit(chain.ethereum(None, 6, &hex::decode(BURNER).unwrap()));
-    assert_eq!(latest(&chain), json!([[sender, null, "6"]]));
+    let burned = latest(&chain);
+    let burner = &burned[0][1];
+    assert_eq!(burned, json!([[sender, burner, "6"], [burner, null, "6"]]));
 
     let holders = chain.ask("list_holders", &json!({ "id": AssetId::NATIVE }));
     let amount = |row: &Value| row["amount"].as_str().unwrap().parse::<u32>().unwrap();
@@ -53,8 +46,8 @@ fn queries_find_an_account_that_only_a_contract_paid() {
     let payee = Address([1; 20]);
     let paid = chain.send(0, call(payer, 0, &payments(&[(payee, 10)]))).transaction;
     chain.send(0, pay(id(1), 1));
-    for query in [format!("account = {payee}"), format!("account = {payee} AND asset = {}", AssetId::NATIVE)]
-    {
+    let conditions = ["", &format!("asset = {}", AssetId::NATIVE), "type = transferred"];
+    for query in conditions.map(|condition| format!("{condition} AND account = {payee}")) {
         let found = chain.ask("tx_search", &json!({ "query": query }));
         assert_eq!(found["transactions"][0]["id"], json!(paid), "{query}");
         let polled = chain.ask("poll_events", &json!({ "query": query, "since": "0" }));

@@ -40,11 +40,8 @@ fn assert_complete(params: &Value, answer: &Value, movements: usize) {
         (verified["movements"].as_array().unwrap(), verified["unproven"].as_array().unwrap());
     assert_eq!(lines.len(), movements);
     let has_calls = lines.iter().any(|line| line["contract"] == true);
-    assert_eq!(limits.len(), usize::from(has_calls));
-    assert!(
-        limits.iter().all(|limit| limit.to_string().contains("counterparties are inferred")),
-        "{limits:?}"
-    );
+    assert!(!has_calls || limits.len() == 1);
+    assert!(limits.iter().all(|limit| limit.to_string().contains("paid the same total")), "{limits:?}");
     for subset in 1..1 << movements {
         let error = verify("statement", params, &omit(answer, subset)).unwrap_err();
         assert!(error.contains("omitted"), "{subset:b}: {error}");

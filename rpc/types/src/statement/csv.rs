@@ -1,5 +1,6 @@
 //! Writes account statements as CSV for spreadsheets.
 
+use super::spreadsheet::{is_converted, is_formula};
 use super::{Line, Statement};
 use crate::address::visible;
 use crate::movements::display_text;
@@ -8,16 +9,14 @@ use quorate_types::{Amount, Height, TimestampMs};
 /// A CSV dialect for account statements. Write [`Self::opening`], then [`Self::movements`] for each page,
 /// then [`Self::closing`].
 ///
-/// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number. A statement
-/// that lists actions has the further column `details`. One with gross lines has that column and three more.
+/// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Csv {
     decimal_comma: bool,
 }
 
 const COLUMNS: &str = "date,time_utc,type,counterparty,memo,amount,balance,symbol,exact_amount,exact_balance,height,\
-                       transaction,account,asset";
-const GROSS_COLUMNS: &str = ",details,reference,account_address,counterparty_address";
+                       transaction,account,asset,details,reference,account_address,counterparty_address";
 
 impl Csv {
     /// Creates a dialect with decimal points and commas between fields, or with decimal commas and semicolons between
@@ -33,13 +32,7 @@ impl Csv {
         let opening = &statement.opening;
         let row =
             self.row(statement, "opening balance", statement.from_ms, opening.height, opening.balance, None);
-        let further = match (statement.gross, statement.lists_actions) {
-            (true, _) => GROSS_COLUMNS,
-            (false, true) => ",details",
-            (false, false) => "",
-        };
-        let columns = COLUMNS.to_owned() + further;
-        format!("\u{feff}{}\r\n{row}", columns.replace(',', self.separator()))
+        format!("\u{feff}{}\r\n{row}", COLUMNS.replace(',', self.separator()))
     }
 
     /// Returns one row for each debit or credit on a page of an account statement.
@@ -83,8 +76,11 @@ impl Csv {
         let amount =
             line.map(|line| format!("{}{}", if line.credit { "" } else { "-" }, number(line.amount)));
         // Spreadsheets round numbers to 15 digits, so the amounts are repeated as text.
-        let exact = |number: &str| Self::text_cell(&format!("{symbol} {number}"));
-        let mut fields = vec![
+        let exact = |number: &str| {
+            Self::quoted(&format!("{symbol} {number}"), !symbol.starts_with(char::is_alphabetic))
+        };
+        let reference = line.and_then(|line| line.reference.as_ref());
+        let fields = [
             time.get(..10).unwrap_or_default().to_owned(),
             time.get(11..19).unwrap_or_default().to_owned(),
             kind.to_owned(),
@@ -99,20 +95,11 @@ impl Csv {
             line.map(|line| Self::id_cell(&line.transaction.to_string())).unwrap_or_default(),
             statement.account.bech32m(),
             Self::id_cell(&statement.asset.to_string()),
+            line.map(|line| Self::text_cell(&line.details(statement.decimals))).unwrap_or_default(),
+            reference.map(|key| Self::text_cell(&display_text(key.as_bytes()))).unwrap_or_default(),
+            visible(statement.account),
+            line.and_then(Line::counterparty_text).unwrap_or_default(),
         ];
-        if statement.lists_actions || statement.gross {
-            fields.push(
-                line.map(|line| Self::text_cell(&line.details(statement.decimals))).unwrap_or_default(),
-            );
-        }
-        if statement.gross {
-            let reference = line.and_then(|line| line.reference.as_ref());
-            fields.push(
-                reference.map(|key| Self::text_cell(&display_text(key.as_bytes()))).unwrap_or_default(),
-            );
-            fields.push(visible(statement.account));
-            fields.push(line.and_then(Line::counterparty_text).unwrap_or_default());
-        }
         fields.join(self.separator()) + "\r\n"
     }
 
@@ -150,12 +137,15 @@ impl Csv {
         }
     }
 
-    /// Quotes a user's text. An apostrophe precedes text that does not start with a letter, because a spreadsheet could
-    /// take it for a formula, a number or a date.
+    /// Quotes a user's text. An apostrophe precedes text that a spreadsheet would evaluate, or convert to a number or date.
     #[must_use]
     pub fn text_cell(text: &str) -> String {
+        Self::quoted(text, is_formula(text) || is_converted(text))
+    }
+
+    fn quoted(text: &str, is_guarded: bool) -> String {
         let mut field = String::from('"');
-        if text.chars().next().is_some_and(|first| !first.is_alphabetic()) {
+        if is_guarded {
             field.push('\'');
         }
         // A spreadsheet that expects the other separator ignores the quotes and starts a new cell after it.

@@ -5,11 +5,10 @@
 //! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce. From
 //! protocol version 3, an omitted debit in another account's transaction shows in a second counter.
 
-mod details;
+mod lines;
 
 use super::counters::{COUNTING_VERSION, Counters};
-use super::{BalanceAt, Statement, StatementOf, balance_of};
-use crate::movements::TransactionRow;
+use super::{AlwaysTrue, BalanceAt, Statement, StatementOf, balance_of};
 use quorate_types::codec::List;
 use quorate_types::proof::{
     Content, EntryProof, LightClient, Proof, ProofError, ProvenState, TransactionProof,
@@ -36,10 +35,10 @@ pub struct Evidence {
     /// an address is a hash of the account's own. The field is omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub parties: Vec<AccountId>,
-    /// Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net effect. The
-    /// field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
-    pub gross: bool,
+    /// Makes a verifier of release 0.6.0 list the real payers, as later ones always do.
+    #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(skip))]
+    gross: AlwaysTrue,
 }
 
 /// The proof of the state at a point in time.
@@ -159,7 +158,7 @@ const UNCOUNTED_DEBITS: &str = "A debit in a transaction that this account co-si
 
 impl Evidence {
     /// Returns a sentence for each claim of the account statement `statement` that this evidence cannot
-    /// prove. Call it with the result of [`Self::verify`], after [`Self::add_details`].
+    /// prove. Call it with the result of [`Self::verify`].
     #[must_use]
     pub fn unproven(&self, statement: &Statement) -> Vec<&'static str> {
         // The protocol version never decreases, so the first block of the period decides.
@@ -167,7 +166,7 @@ impl Evidence {
             self.opening.next.as_ref().is_some_and(|first| first.header.version >= COUNTING_VERSION);
         let mut limits = statement.unproven();
         limits.retain(|limit| !is_counted || *limit != UNCOUNTED_DEBITS);
-        limits.extend(details::unproven(self, statement));
+        limits.extend(lines::unproven(self, statement));
         limits
     }
 
@@ -178,7 +177,7 @@ impl Evidence {
     }
 
     /// Verifies the evidence, and returns the account statement that it proves for `call`. [`Self::unproven`]
-    /// lists the limits of the proof, and [`Self::add_details`] adds gross lines and actions.
+    /// lists the limits of the proof.
     ///
     /// # Errors
     /// Fails if a proof is invalid, if the balances are not those of the period, or if transactions are missing.
@@ -200,7 +199,8 @@ impl Evidence {
 
         let before = Counters::read(&opening, call.address, self.opening.version()).map_err(unreadable)?;
         let after = Counters::read(&closing, call.address, self.closing.version()).map_err(unreadable)?;
-        let proven = self.append_movements(&mut statement, trusted)?;
+        let proven = self.verify_transactions(&statement, trusted)?;
+        self.add_movements(&mut statement)?;
         require(
             before.sent.checked_add(proven.sent) == Some(after.sent),
             "a transaction that the account sent in the period is omitted",
@@ -212,22 +212,12 @@ impl Evidence {
         Ok(statement)
     }
 
-    /// Adds the gross lines and the actions of the proven transactions to the result of [`Self::verify`].
-    ///
-    /// A response with a proof has neither, because it must equal the result of [`Self::verify`].
-    pub fn add_details(&self, statement: &mut Statement) {
-        details::add(self, statement);
-    }
-
-    /// Appends the proven debits and credits to an account statement, checks that they lead to the closing
-    /// balance, and counts their transactions.
-    fn append_movements(
+    /// Verifies and counts the transactions of a statement.
+    fn verify_transactions(
         &self,
-        statement: &mut Statement,
+        statement: &Statement,
         trusted: &LightClient,
     ) -> Result<Counters, ProofError> {
-        const UNBALANCED: &str = "a movement is omitted, so the movements do not lead to the closing balance";
-        let mut balance = statement.opening.balance;
         let mut previous = (statement.opening.height, u32::MAX);
         let mut counted = Counters::default();
         for BlockEvidence { block, transactions } in &self.blocks {
@@ -242,17 +232,14 @@ impl Evidence {
                     return Err(ProofError::Other(what.to_owned()));
                 }
                 previous = position;
-                let row = TransactionRow::new(&block.header, position.1, &one.transaction.0, &one.receipt.0);
-                counted.sent += u64::from(row.sender == statement.account);
+                let sender = one.transaction.0.body().account;
+                counted.sent += u64::from(sender == statement.account);
                 if block.header.version >= COUNTING_VERSION {
-                    let debited =
-                        quorate_types::receipt::debited_by_others(row.sender, &one.receipt.0.events);
+                    let debited = quorate_types::receipt::debited_by_others(sender, &one.receipt.0.events);
                     counted.debited_by_others += u64::from(debited.contains(&statement.account));
                 }
-                balance = statement.append(&row, balance).ok_or_else(|| incomplete(UNBALANCED))?;
             }
         }
-        require(balance == statement.closing.balance, UNBALANCED)?;
         Ok(counted)
     }
 }

@@ -6,22 +6,25 @@
 mod counters;
 mod csv;
 mod evidence;
-mod gross;
+mod spreadsheet;
+mod wire_flag;
 
 pub use counters::Counters;
 pub use csv::Csv;
 pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
+pub use wire_flag::AlwaysTrue;
 
 use crate::address::visible;
 use crate::call::call;
 use crate::error::RpcError;
 use crate::movements::Action;
-use crate::movements::{Movement, TransactionRow};
+use crate::movements::TransactionRow;
 use crate::time::Time;
 use quorate_types::codec::Bytes;
+use quorate_types::contracts::{account_address, asset_address};
 use quorate_types::instruction::MEMO_BYTES_MAX;
 use quorate_types::proof::Proof;
-use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, Amount, AssetId, Height, TimestampMs, TransactionId};
 use serde::{Deserialize, Serialize};
 
@@ -51,13 +54,18 @@ call! {
         /// The maximum number of transactions on the page, from 1 to 1,000. The default is 100.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         limit: Option<u32>,
-        /// Whether to return the whole statement with its proof. It cannot be combined with `cursor` or `limit`.
+        /// Whether to return the whole statement with its proof, which only a verifier can read. It cannot be combined
+        /// with `cursor` or `limit`.
         #[serde(default, skip_serializing_if = "crate::call::is_false")]
         prove: bool,
-        /// Whether to list each recorded transfer within a contract call instead of the call's net effect, and to add references
-        /// and addresses with a checksum. With `prove`, the movements stay net, and the verifier derives the gross ones.
+        /// Whether a proof file may reveal payments between other accounts, such as the other salaries of a payroll. The SDKs,
+        /// the commands and the explorer refuse such a file by default.
         #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        gross: bool,
+        allow_other_payments: bool,
+        /// Makes a node of release 0.6.0 list the real payers, as later ones always do.
+        #[serde(default)]
+        #[cfg_attr(feature = "schema", schemars(skip))]
+        gross: AlwaysTrue,
     }
 }
 
@@ -69,6 +77,10 @@ pub struct StatementAnswer {
     /// The statement. Its balances are those of the whole period on every page.
     #[serde(flatten)]
     pub statement: Statement,
+    /// Makes a client of release 0.6.0 show references. It is absent if the response has a proof.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(skip))]
+    pub gross: Option<AlwaysTrue>,
     /// The cursor of the next page. It is absent on the last page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
@@ -106,14 +118,7 @@ pub struct Statement {
     pub opening: BalanceAt,
     /// The balance after the last block before the end of the period.
     pub closing: BalanceAt,
-    /// Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is `false`. A
-    /// response with a proof lists none, because the verifier derives them from the evidence.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
-    pub lists_actions: bool,
-    /// Whether the movements are gross lines with their references. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
-    pub gross: bool,
-    /// The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`.
+    /// The account's address with a checksum, as `quorate1…` or `0x…`. It is absent if the response has a proof.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account_address: Option<String>,
     /// The movements, oldest first. A transfer from the account to itself appears as a debit and a credit.
@@ -148,8 +153,7 @@ pub struct Line {
     pub transaction: TransactionId,
     /// `true` if the amount was added to the balance, and `false` if it was subtracted.
     pub credit: bool,
-    /// The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a contract call
-    /// is not known.
+    /// The other account of a transfer, or `null` if the amount was minted or burned, or is a `remainder`.
     pub counterparty: Option<AccountId>,
     /// The amount in the asset's smallest unit.
     pub amount: Amount,
@@ -157,23 +161,21 @@ pub struct Line {
     pub balance: Amount,
     /// The memo of a transfer, in hexadecimal. It is empty if there is none.
     pub memo: Bytes<MEMO_BYTES_MAX>,
-    /// Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net effect. The
-    /// field is omitted if it is `false`.
+    /// Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`.
     #[serde(default, skip_serializing_if = "crate::call::is_false")]
     pub contract: bool,
-    /// Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no counterparty. The
-    /// field is present only with `gross`, and omitted if it is `false`.
+    /// Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties the chain does
+    /// not record. The field is omitted if it is `false`.
     #[serde(default, skip_serializing_if = "crate::call::is_false")]
     pub remainder: bool,
-    /// The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If `counterparty` is
+    /// The counterparty's address with a checksum, as `quorate1…` or `0x…`. If `counterparty` is
     /// `null`, it is the Ethereum address of a native account that the node has not named.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterparty_address: Option<String>,
-    /// The payer's reference for the payment, which is its idempotency key. It is present only with `gross`.
+    /// The payer's or the minter's reference, which is its idempotency key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
-    /// The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect, their
-    /// amounts can differ from it. The field is omitted if there are none.
+    /// The forced transfers, holds, mints and burns behind a contract call's movement. The field is omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<Action>,
 }
@@ -193,7 +195,10 @@ impl Line {
     /// Returns the kind of movement in one word: `received`, `sent`, `minted` or `burned`.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
-        match (self.counterparty.is_some() || self.contract, self.credit) {
+        match (
+            self.counterparty.is_some() || self.counterparty_address.is_some() || self.remainder,
+            self.credit,
+        ) {
             (true, true) => "received",
             (true, false) => "sent",
             (false, true) => "minted",
@@ -225,6 +230,7 @@ impl Statement {
         let Some(StateValue::Asset(asset)) = closing.get(&StateKey::Asset(id))? else { return Ok(None) };
         Ok(Some(Self {
             account: call.address,
+            account_address: Some(visible(call.address)),
             asset: id,
             symbol: asset.symbol.to_string(),
             decimals: asset.decimals,
@@ -238,12 +244,10 @@ impl Statement {
     /// Appends the debits and credits of a transaction that concern this account statement, given the balance
     /// before it. Returns the balance after it, or `None` if that would be negative or overflow.
     #[must_use]
-    pub fn append(&mut self, row: &TransactionRow, balance: Amount) -> Option<Amount> {
-        self.append_net(row, &row.movements, balance)
-    }
-
-    fn append_net(&mut self, row: &TransactionRow, net: &[Movement], mut balance: Amount) -> Option<Amount> {
-        for movement in net.iter().filter(|movement| movement.asset == self.asset) {
+    pub fn append(&mut self, row: &TransactionRow, mut balance: Amount) -> Option<Amount> {
+        for movement in row.movements.iter().filter(|movement| movement.asset == self.asset) {
+            let is_identified =
+                |account: &AccountId| movement.unidentified().all(|one| one.account() != *account);
             for (credit, own, counterparty) in
                 [(false, movement.from, movement.to), (true, movement.to, movement.from)]
             {
@@ -258,12 +262,14 @@ impl Statement {
                 };
                 self.movements.push(Line {
                     credit,
-                    counterparty,
-                    counterparty_address: counterparty.filter(|_| self.gross).map(visible),
+                    counterparty: counterparty.filter(is_identified),
+                    counterparty_address: counterparty.map(visible),
                     amount,
                     balance,
                     memo: movement.memo.clone(),
+                    reference: movement.reference.clone(),
                     contract: movement.contract,
+                    remainder: movement.remainder,
                     ..Line::of(row)
                 });
             }
@@ -296,6 +302,19 @@ impl Statement {
         }
     }
 
+    /// Returns whether contract calls can have moved this statement's balance up to `state`. A link is permanent, and calls
+    /// cannot reach an asset or a native account without one.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn is_open_to_calls(&self, state: &impl StateReader) -> Result<bool, StateError> {
+        let address = account_address(self.account);
+        if address.is_reserved() && state.link(address)?.is_none() {
+            return Ok(false);
+        }
+        Ok(self.asset == AssetId::NATIVE || state.link(asset_address(self.asset))?.is_some())
+    }
+
     /// Appends the statement of the next period. Fails unless that starts where this one ends.
     pub fn join(&mut self, later: Self) -> Result<(), &'static str> {
         if self.closing != later.opening {
@@ -304,8 +323,6 @@ impl Statement {
         self.to_ms = later.to_ms;
         self.period_ended = later.period_ended;
         self.closing = later.closing;
-        self.lists_actions |= later.lists_actions;
-        self.gross &= later.gross;
         self.movements.extend(later.movements);
         Ok(())
     }

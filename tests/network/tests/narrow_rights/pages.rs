@@ -114,7 +114,7 @@ pub(super) fn try_routes(world: &World, calls: &BTreeSet<String>) {
         ("/explorer".to_owned(), format!("/explorer/accounts/{own}")),
         (format!("/explorer/accounts/{own}"), world.payroll_id()),
         (format!("/explorer/accounts/{own}/statement?asset={asset}"), world.last.clone()),
-        (format!("/v1/accounts/{own}/statement.csv?asset={asset}&gross=true"), world.last.clone()),
+        (format!("/v1/accounts/{own}/statement.csv?asset={asset}"), world.last.clone()),
         (format!("/explorer/transactions/{}", world.payroll_id()), world.bank.to_string()),
         (format!("/explorer/transactions/{}", world.last), "300".to_owned()),
     ] {

@@ -4,8 +4,10 @@ use super::chain::{Block, Chain};
 use super::questions::{Filter, Question, Subject};
 use crate::Result;
 use crate::world::timeline::fail;
+use quorate_rpc_types::address::visible;
 use quorate_rpc_types::block::{CommittedView, Outcome, TransactionView};
 use quorate_rpc_types::history::{BalancePoint, Series};
+use quorate_rpc_types::idempotency::keyed_payments;
 use quorate_rpc_types::lists::{BlockRow, Order, Page};
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::statement::{Line, StatementAnswer};
@@ -130,9 +132,12 @@ fn lines<'a>(blocks: impl Iterator<Item = &'a Block>, account: AccountId, mut ba
     for block in blocks {
         for (transaction, at) in block.transactions().filter(|(_, at)| at.receipt.status == Outcome::Success)
         {
-            for step in &transaction.instructions {
+            let payments =
+                transaction.body_without_chain().map(|body| keyed_payments(&body)).unwrap_or_default();
+            for (position, step) in transaction.instructions.iter().enumerate() {
                 let Instruction::Transfer { to, amount, memo, .. } = &step.instruction else { continue };
                 let from = step.actor.unwrap_or(transaction.account);
+                let payment = payments.iter().find(|one| one.payer == from && one.steps.contains(&position));
                 for (credit, own, other) in [(false, from, *to), (true, *to, from)] {
                     if own != account {
                         continue;
@@ -143,6 +148,8 @@ fn lines<'a>(blocks: impl Iterator<Item = &'a Block>, account: AccountId, mut ba
                     (line.height, line.index, line.transaction) = (at.height, at.index, at.id);
                     (line.credit, line.counterparty) = (credit, Some(other));
                     (line.amount, line.balance, line.memo) = (*amount, balance, memo.clone());
+                    line.counterparty_address = Some(visible(other));
+                    line.reference = payment.map(|payment| payment.key.to_string());
                     lines.push(line);
                 }
             }

@@ -56,12 +56,19 @@ pub fn ask<T: DeserializeOwned>(node: &Node, method: &str, params: &Value, needs
 
 fn ask_with_proof(node: &Node, method: &str, params: &Value) -> std::result::Result<Value, ClientError> {
     let genesis = || Ok(quorate_genesis::Genesis::from_json(&std::fs::read_to_string(GENESIS)?)?);
-    let saved = node.client.save_proof(method, params.clone())?;
-    if let Err(error) = saved.verify(or_fail("reading the genesis document", genesis()).to_light_client()) {
-        fail("wrong-proof", format_args!("{} has not proven {method} {params}: {error}", node.name));
+    let is_statement = method == "statement";
+    let mut request = params.clone();
+    if is_statement {
+        request["allow_other_payments"] = json!(true);
     }
+    let saved = node.client.save_proof(method, request)?;
+    let verified = saved.verify(or_fail("reading the genesis document", genesis()).to_light_client());
+    let verified = verified.unwrap_or_else(|error| {
+        fail("wrong-proof", format_args!("{} has not proven {method} {params}: {error}", node.name))
+    });
     count(format_args!("proof: {method}"));
-    Ok(json!(saved)["result"].take())
+    // Only the verifier derives a proven statement's lines.
+    Ok(if is_statement { verified.value } else { json!(saved)["result"].take() })
 }
 
 /// Fails unless the error is a truthful response to a valid request, which was sent at the time `asked`.

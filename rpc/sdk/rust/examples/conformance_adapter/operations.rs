@@ -103,6 +103,14 @@ async fn payments(client: &Client, op: &str, request: &Request) -> Result<Value,
             receipt(me.send(vec![step], request.options()?).await?)
         }
         "send" => receipt(me.send(payment()?.steps()?, payment()?.options()?).await?),
+        "first_event" => {
+            let mut stream = client.events(&format!("account = {}", request.text("address")?), None).await?;
+            me.send(payment()?.steps()?, payment()?.options()?).await?;
+            let Notice::Transaction { transaction, .. } = stream.next().await? else {
+                return Err(unknown(op));
+            };
+            json!(transaction.committed.id)
+        }
         "send_many" => {
             let mut all = Vec::new();
             for payment in request.get::<Vec<Request>>("payments")? {
@@ -238,7 +246,7 @@ async fn private_data(client: &Client, op: &str, request: &Request) -> Result<Va
 
 async fn events(client: &Client, request: &Request) -> Result<Value, Error> {
     let query = format!("type = transaction AND account = {}", request.text("address")?);
-    let mut stream = client.events(&query, request.get("since")?);
+    let mut stream = client.events(&query, request.get("since")?).await?;
     if let Some(path) = request.get::<Option<String>>("checkpoint")? {
         stream = stream.resuming(FileCheckpoint::new(path))?;
     }

@@ -25,6 +25,7 @@ fn movement(one: &Movement) -> Value {
         "asset": one.asset,
         "units": one.amount,
         "memo": String::from_utf8_lossy(&one.memo),
+        "reference": one.reference,
         "contract": one.contract,
     })
 }

@@ -1,16 +1,14 @@
-//! Converts the net balance changes of a contract call into movements, each with a payer, a payee and an
-//! amount.
+//! Pairs the balance changes of a contract call, in the form that proof files and the history index store.
 //!
-//! A receipt does not record who paid whom. The counterparty is named only if it follows from the balances, which is
-//! when one account paid everybody or one account received everything.
+//! The pairs say nothing about who paid whom. Only each account's total is meaningful.
 
 use super::Movement;
 use quorate_types::contracts::BalanceChange;
 use quorate_types::{AccountId, Amount, AssetId};
 
-/// Returns the movements of each asset. Debits without a payee precede credits without a payer, and exceed them by the
+/// Returns the net changes of each asset. Debits without a payee precede credits without a payer, and exceed them by the
 /// amount that the call burned.
-pub(super) fn movements(changes: &[BalanceChange]) -> Vec<Movement> {
+pub(super) fn of_call(changes: &[BalanceChange]) -> Vec<Movement> {
     let mut assets = Vec::new();
     for change in changes {
         if !assets.contains(&change.asset) {

@@ -1,0 +1,98 @@
+//! Derives the movements of schema version 7 from the stored transactions. Earlier versions have only the net effect of a
+//! contract call, and no references.
+
+use super::stored::{IDS_PER_PAGE, from_json};
+use crate::batch::Rows;
+use crate::error::IndexError;
+use crate::movements;
+use crate::store::{Store, parsed};
+use crate::tables::ASSETS;
+use crate::tables::Value::{Id, Number};
+use crate::writer::write;
+use quorate_types::receipt::Event;
+use quorate_types::{AssetId, ChainId, Height, Nonce, TransactionBody};
+use std::collections::BTreeMap;
+
+/// The schema version whose migration needs this backfill.
+pub(super) const SCHEMA_VERSION: u64 = 7;
+/// The number of transactions that are read at a time. One can have 4 MiB of logs.
+const TRANSACTIONS_PER_PAGE: usize = 100;
+
+/// A transaction's height and its index in the block.
+type Place = (u64, usize);
+
+pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+    return_to_genesis(store)?;
+    replay(store)
+}
+
+/// Deletes all later movements, and sets the balances and supplies to those at height 0.
+fn return_to_genesis(store: &mut dyn Store) -> Result<(), IndexError> {
+    store.execute(
+        "DELETE FROM movements WHERE height > 0; UPDATE assets SET supply = 0; DELETE FROM balances; \
+         INSERT INTO balances (account, asset, amount) SELECT recipient, asset, amount FROM movements",
+    )?;
+    let mut supplies = BTreeMap::<AssetId, u128>::new();
+    let mut after = 0_u64;
+    loop {
+        let page = store.rows(&format!(
+            "SELECT id, asset, amount FROM movements WHERE id > {after} ORDER BY id LIMIT {IDS_PER_PAGE}"
+        ))?;
+        if page.is_empty() {
+            break;
+        }
+        for row in page {
+            after = parsed(row.first())?;
+            let supply = supplies.entry(parsed(row.get(1))?).or_default();
+            *supply = supply.saturating_add(parsed(row.get(2))?);
+        }
+    }
+    let mut rows = Rows::default();
+    for (asset, supply) in supplies {
+        rows.changes.update(&ASSETS, vec![Id(asset.0)], &[("supply", Number(supply))]);
+    }
+    write(store, rows)
+}
+
+fn replay(store: &mut dyn Store) -> Result<(), IndexError> {
+    let mut after: Place = (0, 0);
+    loop {
+        let transactions = store.rows(&format!(
+            "SELECT height, tx_index, sender, instructions FROM transactions WHERE (height, tx_index) > {after:?} AND succeeded \
+             ORDER BY height, tx_index LIMIT {TRANSACTIONS_PER_PAGE}"
+        ))?;
+        let Some(last) = transactions.last() else { return Ok(()) };
+        let last = place(last)?;
+        let mut events = BTreeMap::<Place, Vec<Event>>::new();
+        for row in store.rows(&format!(
+            "SELECT height, tx_index, data FROM events WHERE (height, tx_index) > {after:?} AND (height, tx_index) <= {last:?} \
+             ORDER BY height, tx_index, event_index"
+        ))? {
+            events.entry(place(&row)?).or_default().push(from_json(row.get(2))?);
+        }
+        let mut rows = Rows::default();
+        for row in &transactions {
+            let (height, index) = place(row)?;
+            let events = events.remove(&(height, index)).unwrap_or_default();
+            movements::add(&mut rows, Height(height), index, &body(row)?, &events);
+        }
+        write(store, rows)?;
+        after = last;
+    }
+}
+
+fn place(row: &[String]) -> Result<Place, IndexError> {
+    Ok((parsed(row.first())?, parsed(row.get(1))?))
+}
+
+/// Returns a body with a stored transaction's sender and instructions. Its movements depend on nothing else in it.
+fn body(row: &[String]) -> Result<TransactionBody, IndexError> {
+    Ok(TransactionBody {
+        chain: ChainId([0; 32]).into(),
+        account: parsed(row.get(2))?,
+        nonce: Nonce::ZERO,
+        valid_until: Height::ZERO,
+        sponsor: None,
+        instructions: from_json(row.get(3))?,
+    })
+}

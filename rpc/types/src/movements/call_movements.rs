@@ -1,0 +1,75 @@
+//! Derives the movements of one contract call.
+//!
+//! Each recorded transfer is a movement. The call's net changes still decide the balances, and a remainder covers any
+//! difference, so no log can unbalance the books.
+
+use super::{CallTransfer, Movement, Owners};
+use quorate_types::contracts::ESCROW;
+use quorate_types::{AccountId, Amount, AssetId};
+use std::collections::BTreeMap;
+
+/// A balance during a call. Both amounts are lower than the real ones by the same unknown amount.
+#[derive(Clone, Copy, Default)]
+struct Balance {
+    current: u128,
+    closing: u128,
+}
+
+type Holding = (AssetId, AccountId);
+
+/// Returns the movements of a call with these recorded transfers and net changes. They never overdraw a balance.
+pub(super) fn of(transfers: &[CallTransfer], net: &[Movement], owners: &Owners) -> Vec<Movement> {
+    let mut balances = BTreeMap::<Holding, Balance>::new();
+    for change in net {
+        if let Some(from) = change.from {
+            let balance = balances.entry((change.asset, from)).or_default();
+            balance.current = balance.current.saturating_add(change.amount.0);
+        }
+        if let Some(to) = change.to {
+            let balance = balances.entry((change.asset, to)).or_default();
+            balance.closing = balance.closing.saturating_add(change.amount.0);
+        }
+    }
+    let mut movements = Vec::new();
+    for transfer in transfers {
+        let asset = owners.asset(transfer.token);
+        let from = transfer.from.map(|address| owners.account(address));
+        let to = transfer.to.map(|address| owners.account(address));
+        let amount = transfer.amount;
+        if let Some(from) = from {
+            let balance = balances.entry((asset, from)).or_default();
+            let shortfall = amount.0.saturating_sub(balance.current);
+            // Only a hold's funding can be a recorded debit that follows an unrecorded credit.
+            if shortfall > 0 && asset == AssetId::NATIVE && transfer.to == Some(ESCROW) {
+                movements.push(remainder(None, Some(from), asset, shortfall));
+            } else {
+                balance.closing = balance.closing.saturating_add(shortfall);
+            }
+            balance.current = balance.current.saturating_sub(amount.0);
+        }
+        if let Some(to) = to {
+            let balance = balances.entry((asset, to)).or_default();
+            balance.current = balance.current.saturating_add(amount.0);
+        }
+        movements.push(Movement { from, to, asset, amount, contract: true, ..Movement::default() });
+    }
+    for (&(asset, account), balance) in balances.iter().filter(|(_, one)| one.current > one.closing) {
+        movements.push(remainder(Some(account), None, asset, balance.current - balance.closing));
+    }
+    for (&(asset, account), balance) in balances.iter().filter(|(_, one)| one.current < one.closing) {
+        movements.push(remainder(None, Some(account), asset, balance.closing - balance.current));
+    }
+    movements
+}
+
+fn remainder(from: Option<AccountId>, to: Option<AccountId>, asset: AssetId, units: u128) -> Movement {
+    Movement {
+        from,
+        to,
+        asset,
+        amount: Amount(units),
+        contract: true,
+        remainder: true,
+        ..Movement::default()
+    }
+}
