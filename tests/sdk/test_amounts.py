@@ -105,11 +105,11 @@ def test_movements_agree_with_the_statement(devnet: SdkDevnet, client: Client, m
     token_payment = bank.call(client.contract(asset), "transfer", me, asset("25.00"))
     # JavaScript rounds this height to a number that is not a valid height.
     steps_of_bank = [steps.require_height_below(2**64 - 1), steps.mint(me, asset("3.00")), steps.transfer(me, asset("1.00"), memo="Zürich")]
-    mixed = bank.send(steps_of_bank)
+    mixed = bank.send(steps_of_bank, idempotency_key="MOVED-1")
     with pytest.raises(errors.TransactionFailed):
         me.send([steps.transfer(bank, asset("1.00")), steps.transfer(bank, asset("99.00"))])
     last = me.send([steps.burn(asset("0.50"))])
-    assert (token_payment.transfers, [one.units for one in mixed.transfers]) == ([], [100])
+    assert [[one.units for one in receipt.movements] for receipt in (token_payment, mixed)] == [[2500], [300, 100]]
 
     events = []
     for event in client.events(account=me, since=str(token_payment.height - 1)):
@@ -122,12 +122,14 @@ def test_movements_agree_with_the_statement(devnet: SdkDevnet, client: Client, m
     assert booked == [(True, 2500, "", True), (True, 300, "", False), (True, 100, "Zürich", False), (False, 50, "", False)]
     assert booked == [(line.credit, line.amount.units, line.memo, line.contract) for line in lines]
 
+    assert [one.reference for one in movements] == [line.reference for line in lines] == [None, "MOVED-1", "MOVED-1", None]
+
     notices = devnet.rest(f"/v1/events/poll?query=account%3D{me.address}&since={token_payment.height - 1}")["notices"]
-    rows = [[one.sender and one.sender.hex, one.to and one.to.hex, one.asset, str(one.units), one.memo, one.contract] for one in movements]
+    rows = [[one.sender and one.sender.hex, one.to and one.to.hex, one.asset, str(one.units), one.memo, one.reference] for one in movements]
     for sdk in map(adapter_of, SDKS):
         sdk.use(devnet)
         followed = sdk.events(address=me, count=len(events), since=str(token_payment.height - 1))
-        fields = ("from", "to", "asset", "units", "memo", "contract")
+        fields = ("from", "to", "asset", "units", "memo", "reference")
         assert [[one[name] for name in fields] for event in followed for one in event["movements"]] == rows
     sent = [[one["from"], one["to"], one["asset"], one["amount"]] for notice in notices for one in notice["movements"]]
     assert sent == [row[:4] for row in rows]

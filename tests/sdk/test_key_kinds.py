@@ -75,7 +75,7 @@ def test_a_multisig_account_collects_one_signature_of_each_kind(devnet, client, 
     (assertion := tmp_path / "assertion.json").write_text(json.dumps({"response": response}))
     devnet.cli("tx", "attach", path, "--signer", passkey, "--assertion", assertion)
     devnet.cli("tx", "submit", path, "--wait")
-    assert client.submit(TransactionFile.load(path)).transfers[0].units == 7
+    assert client.submit(TransactionFile.load(path)).movements[0].units == 7
 
 
 def test_the_api_assembles_each_kind_and_a_node_rejects_a_p256_signature_as_a_passkeys(devnet, client, tmp_path):

@@ -318,6 +318,6 @@ def test_a_secured_sale_and_its_payment_happen_together_or_not_at_all(parties):
     fails(errors.TransactionFailed, "record_not_current", buyer.client.submit, sale)
     assert (balances(parties), buyer.read(asset)[0]) == (before, seller.account.address)
 
-    price = buyer.client.submit(signed_sale(7)).transfers[0].units
+    price = buyer.client.submit(signed_sale(7)).movements[0].units
     assert (balances(parties), buyer.read(asset)[0]) == ([before[0] + price, before[1] - price], buyer.account.address)
     seller.verify_properties(asset, buyer.prove_properties(asset), "red", 3)

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from quorate import AsyncClient, Client, Proof, errors, steps
+from quorate import AsyncClient, Client, Proof, Signer, errors, steps
 
 from network import EXAMPLES, Proxy, run
 
@@ -46,15 +46,10 @@ def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_p
     assert json.loads(printed)["unproven"] == part.unproven
 
 
-def test_net_lines_remain_available_with_and_without_a_proof(devnet, client, books):
-    net = client.proof("statement", address=books.me, asset=books.chf.id, gross=False).verify_statement(devnet.genesis)
-    assert (net.verified, net.gross, [one.reference for one in net.movements]) == (True, False, [None] * 3)
-    assert ["reference" in line for line in client.api.iter_statement(books.me, books.chf.id)] == [False] * 3
-
-
 def test_a_statement_has_references(devnet, client, books):
     whole = client.statement(books.me, books.chf)
-    assert (whole.gross, [one.reference for one in whole.movements]) == (True, ["CHF-1", None, None])
+    assert [one.reference for one in whole.movements] == ["CHF-1", None, None]
+    assert [line.get("reference") for line in client.api.iter_statement(books.me, books.chf.id)] == ["CHF-1", None, None]
     assert {one.counterparty_address for one in whole.movements} == {str(devnet.admin.address)}
 
 
@@ -136,3 +131,25 @@ def test_the_rust_example_prints_a_statement_and_a_list(devnet, books):
     assert "received 1000, balance 1000" in printed
     assert "not proven: " in printed
     assert all(receipt.id in printed for receipt in books.receipts)
+
+
+def test_a_payee_saves_a_payroll_only_on_request(devnet, client):
+    payee, colleague = (Signer.generate().address for _ in range(2))
+    payer = client.account(devnet.fund())
+    payer.send([steps.transfer(one, client.native.units(1)) for one in (payee, colleague)])
+    with pytest.raises(errors.InvalidInput, match="allow_other_payments"):
+        next(client.statement_proofs(payee))
+    (proof,) = client.statement_proofs(payee, allow_other_payments=True)
+    assert proof.verify_statement(devnet.genesis).movements == client.statement(payee).movements
+
+
+def test_an_async_stream_starts_when_it_is_opened(devnet):
+    async def first_event():
+        async with AsyncClient(devnet.urls) as client:
+            payer = client.account(devnet.fund())
+            stream = client.events(account=payer)
+            receipt = await payer.transfer(devnet.other, client.native.units(1))
+            return receipt.id, (await asyncio.wait_for(anext(stream), 60)).id
+
+    paid, received = asyncio.run(first_event())
+    assert paid == received

@@ -31,6 +31,7 @@ def movements_of(committed):
             "asset": one.asset,
             "units": str(one.units),
             "memo": one.memo,
+            "reference": one.reference,
             "contract": one.contract,
         }
         for one in committed.movements
@@ -161,6 +162,11 @@ class Operations:
     def events(self, address, count, **options):
         events = itertools.islice(self.client.events(account=address, **options), count)
         return [{"id": event.id, "movements": movements_of(event)} for event in events]
+
+    def first_event(self, key, address, payment):
+        stream = self.client.events(account=address)
+        self.send(key, payment)
+        return next(stream).id
 
     def deploy(self, key, artifact, arguments):
         return self._account(key).deploy(Path(artifact), *arguments)[0].address

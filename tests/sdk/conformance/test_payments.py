@@ -19,6 +19,7 @@ def test_a_repeated_payment_returns_the_first_receipt_and_other_steps_conflict(s
     first = sdk.transfer(amount="5", **payment)
     (moved,) = first["movements"]
     assert (moved["from"], moved["to"], moved["units"], moved["memo"]) == (payer.address.hex, devnet.other.address.hex, "5", memo)
+    assert moved["reference"] == "INV-7"
     sdk.use(devnet, *devnet.urls[::-1])
     again = sdk.transfer(amount="5", **payment)
     assert (again["id"], again["repeated"], first["repeated"]) == (first["id"], True, False)

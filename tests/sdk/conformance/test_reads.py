@@ -114,6 +114,27 @@ def test_events_resume_from_a_checkpoint_on_another_node(sdk, devnet, payer, rec
         memos(devnet.urls[0], 1, checkpoint=tmp_path / "unmounted" / "cursor")
 
 
+def pay_one_unit(*payees):
+    return {"steps": [{"type": "transfer", "to": one, "asset": "00" * 32, "amount": "1", "memo": ""} for one in payees]}
+
+
+def test_a_stream_starts_when_it_is_opened(sdk, devnet, payer, key):
+    first = sdk.first_event(key=key, address=payer, payment=pay_one_unit(devnet.other.address.hex))
+    assert [first] == sdk.transactions(sender=payer)
+
+
+def test_a_payee_saves_the_payments_of_others_only_on_request(sdk, devnet, key, tmp_path):
+    payee, colleague = (devnet.fund().address.hex for _ in range(2))
+    sdk.send(key=key, payment=pay_one_unit(payee, colleague))
+    assert sdk.statement(address=payee)["verified"]
+    with fails("invalid_input"):
+        sdk.statement_proofs(address=payee, genesis=devnet.genesis)
+    with fails("invalid_input"):
+        sdk.prove(method="statement", params={"address": payee}, file=tmp_path / "proof")
+    sdk.prove(method="statement", params={"address": payee, "allow_other_payments": True}, file=tmp_path / "proof")
+    assert sdk.verify(file=tmp_path / "proof", genesis=devnet.genesis)["value"]["closing"]["balance"] == "1001"
+
+
 def test_a_stream_warns_once_and_continues_after_an_outage(sdk, devnet, payer):
     requests = itertools.count()
     with Proxy(devnet.urls[0], lambda _, forward: forward() if next(requests) >= 8 else None) as proxy:

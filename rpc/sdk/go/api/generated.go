@@ -2247,6 +2247,10 @@ type ResultOf struct {
 	// The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a
 	// contract call.
 	Events []Event `json:"events"`
+
+	// The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use
+	// the field for `movements`, which is always complete.
+	Movements []Movement `json:"movements,omitzero"`
 }
 
 // Outcome is the outcome of a committed transaction. - `success`: All instructions of the transaction took effect. -
@@ -2478,6 +2482,34 @@ type BalanceChange struct {
 	After Amount `json:"after"`
 }
 
+// Movement is an amount that was transferred, minted, burned or moved by a contract call.
+type Movement struct {
+	// The account that was debited, or `null` if the amount was minted or is a `remainder`.
+	From *AccountID `json:"from"`
+
+	// The account that was credited, or `null` if the amount was burned or is a `remainder`.
+	To *AccountID `json:"to"`
+
+	// The asset.
+	Asset AssetID `json:"asset"`
+
+	// The amount in the asset's smallest unit.
+	Amount Amount `json:"amount"`
+
+	// The memo of a transfer, as raw bytes and not as hexadecimal digits. It is empty if there is none.
+	Memo Bytes `json:"memo"`
+
+	// The payer's or the minter's reference, which is its idempotency key. The field is omitted if there is none.
+	Reference *string `json:"reference,omitzero"`
+
+	// Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`.
+	Contract bool `json:"contract,omitzero"`
+
+	// Whether this is one side of the native amounts that contracts paid during a call. The chain does not record who paid
+	// whom, so either `from` or `to` is `null`. The field is omitted if it is `false`.
+	Remainder bool `json:"remainder,omitzero"`
+}
+
 // HeaderViewAnswer is the response to a request for a committed block, transaction or receipt.
 type HeaderViewAnswer struct {
 	// The hash of the block.
@@ -2597,6 +2629,10 @@ type ReceiptView struct {
 	// The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a
 	// contract call.
 	Events []Event `json:"events"`
+
+	// The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use
+	// the field for `movements`, which is always complete.
+	Movements []Movement `json:"movements,omitzero"`
 }
 
 // TransactionAnswerAnswer is the response to a request for a committed block, transaction or receipt.
@@ -2888,28 +2924,6 @@ func (u *Notice) UnmarshalJSON(data []byte) error {
 		}
 		return nil
 	})
-}
-
-// Movement is an amount that was transferred, minted, burned or moved by a contract call.
-type Movement struct {
-	// The account that was debited, or `null` if the amount was minted or a contract call has no single payer.
-	From *AccountID `json:"from"`
-
-	// The account that was credited, or `null` if the amount was burned or a contract call has no single payee.
-	To *AccountID `json:"to"`
-
-	// The asset.
-	Asset AssetID `json:"asset"`
-
-	// The amount in the asset's smallest unit.
-	Amount Amount `json:"amount"`
-
-	// The memo of a transfer, as raw bytes and not as hexadecimal digits. It is empty if there is none.
-	Memo Bytes `json:"memo"`
-
-	// Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
-	// `false`.
-	Contract bool `json:"contract,omitzero"`
 }
 
 // Action is a forced transfer, a mint or burn by a call, a change of a hold, or an account's departure from its
@@ -3360,14 +3374,7 @@ type StatementAnswer struct {
 	// The balance after the last block before the end of the period.
 	Closing BalanceAt `json:"closing"`
 
-	// Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is
-	// `false`. A response with a proof lists none, because the verifier derives them from the evidence.
-	ListsActions bool `json:"lists_actions,omitzero"`
-
-	// Whether the movements are gross lines with their references. The field is omitted if it is `false`.
-	Gross bool `json:"gross,omitzero"`
-
-	// The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`.
+	// The account's address with a checksum, as `quorate1…` or `0x…`. It is absent if the response has a proof.
 	AccountAddress *string `json:"account_address,omitzero"`
 
 	// The movements, oldest first. A transfer from the account to itself appears as a debit and a credit.
@@ -3412,8 +3419,7 @@ type Line struct {
 	// `true` if the amount was added to the balance, and `false` if it was subtracted.
 	Credit bool `json:"credit"`
 
-	// The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a contract
-	// call is not known.
+	// The other account of a transfer, or `null` if the amount was minted or burned, or is a `remainder`.
 	Counterparty *AccountID `json:"counterparty"`
 
 	// The amount in the asset's smallest unit.
@@ -3425,23 +3431,22 @@ type Line struct {
 	// The memo of a transfer, as raw bytes and not as hexadecimal digits. It is empty if there is none.
 	Memo Bytes `json:"memo"`
 
-	// Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net
-	// effect. The field is omitted if it is `false`.
+	// Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`.
 	Contract bool `json:"contract,omitzero"`
 
-	// Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no
-	// counterparty. The field is present only with `gross`, and omitted if it is `false`.
+	// Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties the
+	// chain does not record. The field is omitted if it is `false`.
 	Remainder bool `json:"remainder,omitzero"`
 
-	// The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If
-	// `counterparty` is `null`, it is the Ethereum address of a native account that the node has not named.
+	// The counterparty's address with a checksum, as `quorate1…` or `0x…`. If `counterparty` is `null`, it is the Ethereum
+	// address of a native account that the node has not named.
 	CounterpartyAddress *string `json:"counterparty_address,omitzero"`
 
-	// The payer's reference for the payment, which is its idempotency key. It is present only with `gross`.
+	// The payer's or the minter's reference, which is its idempotency key.
 	Reference *string `json:"reference,omitzero"`
 
-	// The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect,
-	// their amounts can differ from it. The field is omitted if there are none.
+	// The forced transfers, holds, mints and burns behind a contract call's movement. The field is omitted if there are
+	// none.
 	Actions []Action `json:"actions,omitzero"`
 }
 
@@ -3460,10 +3465,6 @@ type Evidence struct {
 	// The native accounts that the transactions' logs name only by their Ethereum addresses. They need no proof, because
 	// such an address is a hash of the account's own. The field is omitted if there are none.
 	Parties []AccountID `json:"parties,omitzero"`
-
-	// Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net
-	// effect. The field is omitted if it is `false`.
-	Gross bool `json:"gross,omitzero"`
 }
 
 // Boundary is the proof of the state at a point in time.
@@ -5375,8 +5376,7 @@ type TransactionNotice struct {
 	// The decoded transaction.
 	Transaction TransactionView `json:"transaction"`
 
-	// Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-	// payments of contract calls.
+	// Every amount that the transaction moved with its payer, payee, memo and reference, as statements list them.
 	Movements []Movement `json:"movements,omitzero"`
 
 	// The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none.
@@ -6314,10 +6314,9 @@ type StatementParams struct {
 	// The maximum number of transactions on the page, from 1 to 1,000. The default is 100.
 	Limit uint64 `json:"limit,omitzero"`
 
-	// Whether to list each recorded transfer within a contract call instead of the call's net effect, and to add
-	// references and addresses with a checksum. With `prove`, the movements stay net, and the verifier derives the gross
-	// ones.
-	Gross bool `json:"gross,omitzero"`
+	// Whether a proof file may reveal payments between other accounts, such as the other salaries of a payroll. The SDKs,
+	// the commands and the explorer refuse such a file by default.
+	AllowOtherPayments bool `json:"allow_other_payments,omitzero"`
 }
 
 // TraceTxParams has the parameters of the method trace_tx.

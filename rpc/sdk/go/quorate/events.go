@@ -49,7 +49,7 @@ func (f FileCheckpoint) Save(_ context.Context, cursor api.Cursor) error {
 }
 
 // Stream selects events. It starts after the checkpoint's cursor, or else after Since. Without either, it starts at the
-// first block if it has a checkpoint, and otherwise at the block that is the latest when the loop begins.
+// first block if it has a checkpoint, and otherwise with the call that opens it, which waits for a node.
 type Stream struct {
 	Account    *Address   // An account that the transactions must involve, or nil for all.
 	Query      string     // Further conditions, in the syntax of tx_search.
@@ -86,16 +86,26 @@ func follow[T any](ctx context.Context, d *driver, kind string, stream Stream, h
 	if stream.Account != nil {
 		query += " AND account = " + stream.Account.Hex()
 	}
-	return sequence(func(yield func(T) bool) (err error) {
-		position := stream
+	poll := func(since api.Cursor) (eventPage, error) {
+		return run[eventPage](ctx, d, "poll_events", object{"query": query, "since": optional(since)})
+	}
+	var first eventPage
+	var openErr error
+	if stream.Since == "" && stream.Checkpoint == nil {
+		first, openErr = poll("")
+	}
+	return sequence(func(yield func(T) bool) error {
+		position, err := stream, openErr
 		if stream.Checkpoint != nil {
 			position.Since, err = stream.Checkpoint.Load(ctx)
 			position.Since = cmp.Or(position.Since, stream.Since, "0")
 		}
 		for err == nil {
-			var page eventPage
-			if page, err = run[eventPage](ctx, d, "poll_events", object{"query": query, "since": optional(position.Since)}); err != nil {
-				return err
+			page := first
+			if position.Since != "" {
+				if page, err = poll(position.Since); err != nil {
+					return err
+				}
 			}
 			for _, notice := range page.Notices {
 				actual, cursor := head(notice)

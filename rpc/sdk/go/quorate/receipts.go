@@ -20,7 +20,7 @@ func (c Committed) Succeeded() bool { return c.Receipt.Status == api.OutcomeSucc
 
 // Movements returns every amount that the transaction transferred, minted, burned or moved in a contract call.
 func (c Committed) Movements() ([]api.Movement, error) {
-	return offline[[]api.Movement]("movements", object{"instructions": c.Transaction.Instructions, "events": c.Receipt.Events})
+	return offline[[]api.Movement]("movements", object{"transaction": c.Transaction, "receipt": c.Receipt})
 }
 
 // Actions returns the forced transfers, changes of holds and other actions that explain the movements.

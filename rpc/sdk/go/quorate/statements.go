@@ -16,12 +16,13 @@ type Statement struct {
 }
 
 // Statement returns a whole statement from a node that keeps history. [Methods.IterStatement] needs less memory.
-// A time is a year, month, day or instant in RFC 3339, such as "2026-03". Cursor, Limit and Gross are ignored.
+// A time is a year, month, day or instant in RFC 3339, such as "2026-03". Cursor and Limit are ignored.
 func (c *Client) Statement(ctx context.Context, query api.StatementParams) (*Statement, error) {
 	return run[*Statement](ctx, c.driver, "statement", object{"params": query})
 }
 
 // StatementProofs yields the proof of a statement or, if it is too large for one, the proofs of consecutive periods.
+// A proof that reveals payments between other accounts is an error, unless AllowOtherPayments is set.
 func (c *Client) StatementProofs(ctx context.Context, query api.StatementParams) iter.Seq2[Proof, error] {
 	type part struct {
 		Proof Proof

@@ -1542,6 +1542,8 @@ export interface ResultOf {
   instruction: number | null;
   /** The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a contract call. */
   events: Array<Event>;
+  /** The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use the field for `movements`, which is always complete. */
+  movements?: Array<Movement> | null;
 }
 
 /** The outcome of a committed transaction. - `success`: All instructions of the transaction took effect. - `failed`: An instruction failed, so none took effect. The transaction still used up its nonce. */
@@ -1573,6 +1575,26 @@ export interface BalanceChange {
   before: Amount;
   /** The balance after the call, in the asset's smallest unit. */
   after: Amount;
+}
+
+/** An amount that was transferred, minted, burned or moved by a contract call. */
+export interface Movement {
+  /** The account that was debited, or `null` if the amount was minted or is a `remainder`. */
+  from: AccountId | null;
+  /** The account that was credited, or `null` if the amount was burned or is a `remainder`. */
+  to: AccountId | null;
+  /** The asset. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+  /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
+  memo: string;
+  /** The payer's or the minter's reference, which is its idempotency key. The field is omitted if there is none. */
+  reference?: string | null;
+  /** Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
+  contract?: boolean;
+  /** Whether this is one side of the native amounts that contracts paid during a call. The chain does not record who paid whom, so either `from` or `to` is `null`. The field is omitted if it is `false`. */
+  remainder?: boolean;
 }
 
 /** The response to a request for a committed block, transaction or receipt. */
@@ -1664,6 +1686,8 @@ export interface ReceiptView {
   instruction: number | null;
   /** The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a contract call. */
   events: Array<Event>;
+  /** The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use the field for `movements`, which is always complete. */
+  movements?: Array<Movement> | null;
 }
 
 /** The response to a request for a committed block, transaction or receipt. */
@@ -1819,22 +1843,6 @@ export interface EventsView {
 
 /** A notification to a subscriber about a committed transaction or block. */
 export type Notice = TransactionNotice | BlockNotice;
-
-/** An amount that was transferred, minted, burned or moved by a contract call. */
-export interface Movement {
-  /** The account that was debited, or `null` if the amount was minted or a contract call has no single payer. */
-  from: AccountId | null;
-  /** The account that was credited, or `null` if the amount was burned or a contract call has no single payee. */
-  to: AccountId | null;
-  /** The asset. */
-  asset: AssetId;
-  /** The amount in the asset's smallest unit. */
-  amount: Amount;
-  /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
-  memo: string;
-  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
-  contract?: boolean;
-}
 
 /** A forced transfer, a mint or burn by a call, a change of a hold, or an account's departure from its organisation. Fields that do not apply are omitted. A party's `account` is `null` if only its reserved Ethereum address is known. */
 export interface Action {
@@ -2156,11 +2164,7 @@ export interface StatementAnswer {
   opening: BalanceAt;
   /** The balance after the last block before the end of the period. */
   closing: BalanceAt;
-  /** Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is `false`. A response with a proof lists none, because the verifier derives them from the evidence. */
-  lists_actions?: boolean;
-  /** Whether the movements are gross lines with their references. The field is omitted if it is `false`. */
-  gross?: boolean;
-  /** The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. */
+  /** The account's address with a checksum, as `quorate1…` or `0x…`. It is absent if the response has a proof. */
   account_address?: string | null;
   /** The movements, oldest first. A transfer from the account to itself appears as a debit and a credit. */
   movements: Array<Line>;
@@ -2194,7 +2198,7 @@ export interface Line {
   transaction: TransactionId;
   /** `true` if the amount was added to the balance, and `false` if it was subtracted. */
   credit: boolean;
-  /** The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a contract call is not known. */
+  /** The other account of a transfer, or `null` if the amount was minted or burned, or is a `remainder`. */
   counterparty: AccountId | null;
   /** The amount in the asset's smallest unit. */
   amount: Amount;
@@ -2202,15 +2206,15 @@ export interface Line {
   balance: Amount;
   /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
   memo: string;
-  /** Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net effect. The field is omitted if it is `false`. */
+  /** Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
   contract?: boolean;
-  /** Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no counterparty. The field is present only with `gross`, and omitted if it is `false`. */
+  /** Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties the chain does not record. The field is omitted if it is `false`. */
   remainder?: boolean;
-  /** The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If `counterparty` is `null`, it is the Ethereum address of a native account that the node has not named. */
+  /** The counterparty's address with a checksum, as `quorate1…` or `0x…`. If `counterparty` is `null`, it is the Ethereum address of a native account that the node has not named. */
   counterparty_address?: string | null;
-  /** The payer's reference for the payment, which is its idempotency key. It is present only with `gross`. */
+  /** The payer's or the minter's reference, which is its idempotency key. */
   reference?: string | null;
-  /** The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect, their amounts can differ from it. The field is omitted if there are none. */
+  /** The forced transfers, holds, mints and burns behind a contract call's movement. The field is omitted if there are none. */
   actions?: Array<Action>;
 }
 
@@ -2224,8 +2228,6 @@ export interface Evidence {
   blocks: Array<BlockEvidence>;
   /** The native accounts that the transactions' logs name only by their Ethereum addresses. They need no proof, because such an address is a hash of the account's own. The field is omitted if there are none. */
   parties?: Array<AccountId>;
-  /** Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net effect. The field is omitted if it is `false`. */
-  gross?: boolean;
 }
 
 /** The proof of the state at a point in time. */
@@ -3800,7 +3802,7 @@ export interface TransactionNotice {
   timestamp_ms: TimestampMs;
   /** The decoded transaction. */
   transaction: TransactionView;
-  /** Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of contract calls. */
+  /** Every amount that the transaction moved with its payer, payee, memo and reference, as statements list them. */
   movements?: Array<Movement>;
   /** The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are none. */
   actions?: Array<Action>;
@@ -4668,7 +4670,7 @@ export interface Methods {
   /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
   simulate_tx: { params: { tx: string }; result: SimulatedView };
   /** Returns an account's opening balance, movements and closing balance for one asset and period. The node must have `history` turned on. */
-  statement: { params: { address: AddressLike; asset?: string; from?: string; to?: string; cursor?: string; limit?: number; gross?: boolean }; result: StatementAnswer };
+  statement: { params: { address: AddressLike; asset?: string; from?: string; to?: string; cursor?: string; limit?: number; allow_other_payments?: boolean }; result: StatementAnswer };
   /** Returns the node's identity, latest block and consensus status. */
   status: { params: Record<string, never>; result: Status };
   /** Returns the range of blocks and the state snapshots that the node stores, and its sync progress. */

@@ -14,7 +14,7 @@ import { Receipt, TransactionEvent } from "./records.js";
 import { type PaymentRequest, type ReferenceState, type RequestReview, type RequestedPayment, paymentJson, requestOf, reviewOf } from "./requests.js";
 import { Signer } from "./signers.js";
 import type { CompilerOutput, SolidityArgument } from "./solidity.js";
-import { Statement, type StatementJson, type StatementOptions } from "./statement.js";
+import { Statement, type StatementJson, type StatementOptions, type StatementProofOptions } from "./statement.js";
 import { type Approvals, Description, TransactionFile } from "./transaction-file.js";
 import { Address, type AddressLike, Amount, Asset, type AssetJson, assetId } from "./values.js";
 import { Vault, type VaultOptions } from "./vault.js";
@@ -152,9 +152,10 @@ export class Client {
   }
 
   /** Yields the proof of a statement or, if it is too large for one, the proofs of consecutive periods, oldest first. */
-  async *statementProofs(address: AddressLike, options: StatementOptions = {}): AsyncGenerator<Proof, void> {
-    checkNames(options, ["asset", "from", "to"]);
-    let params: object | null = { address, asset: options.asset && assetId(options.asset), from: options.from, to: options.to };
+  async *statementProofs(address: AddressLike, options: StatementProofOptions = {}): AsyncGenerator<Proof, void> {
+    checkNames(options, ["asset", "from", "to", "allowOtherPayments"]);
+    const { asset, from, to, allowOtherPayments } = options;
+    let params: object | null = { address, asset: asset && assetId(asset), from, to, allow_other_payments: allowOtherPayments };
     while (params) {
       const part = (await this.#driver.run("statement_part", { params })) as { proof: string; rest: object | null };
       yield new Proof(part.proof);
@@ -325,17 +326,20 @@ export class Client {
   }
 
   /**
-   * Yields the matching committed transactions, in chain order and without end.
+   * Opens a stream of the matching committed transactions, in chain order and without end.
    *
    * The stream starts after the checkpoint's cursor, or else after `since`. Without either, it starts at the first block if
-   * there is a checkpoint, and otherwise at the block that is the latest when you ask for the first event. An event's cursor
-   * is stored when you ask for the next event, so the last event can come again after a crash or a `break`.
+   * there is a checkpoint, and otherwise with this call. An event's cursor is stored when you ask for the next event, so the
+   * last event can come again after a crash or a `break`.
    *
    * @param options
    */
-  async *events({ account, query, ...options }: EventOptions = {}): AsyncGenerator<TransactionEvent, never> {
+  events({ account, query, ...options }: EventOptions = {}): AsyncGenerator<TransactionEvent, never> {
     const conditions = ["type = transaction", query, account === undefined ? "" : `account = ${new Address(account)}`];
-    const notices = this.#notices(conditions.filter(Boolean).join(" AND "), options);
+    return this.#events(this.#open(conditions.filter(Boolean).join(" AND "), options));
+  }
+
+  async *#events(notices: AsyncGenerator<api.Notice, never>): AsyncGenerator<TransactionEvent, never> {
     for (;;) {
       const notice = (await notices.next()).value;
       if (notice.type !== "transaction") throw new InvalidInput("use client.blocks() to follow blocks");
@@ -343,18 +347,27 @@ export class Client {
     }
   }
 
-  /** Yields the committed blocks, and resumes as {@link events} does. */
+  /** Opens a stream of the committed blocks, which starts and resumes as that of {@link events} does. */
   blocks(options: StreamOptions = {}): AsyncGenerator<api.BlockNotice, never> {
-    return this.#notices("type = block", options) as AsyncGenerator<api.BlockNotice, never>;
+    return this.#open("type = block", options) as AsyncGenerator<api.BlockNotice, never>;
   }
 
-  async *#notices(query: string, options: StreamOptions): AsyncGenerator<api.Notice, never> {
+  #open(query: string, options: StreamOptions): AsyncGenerator<api.Notice, never> {
+    const startsNow = options.since === undefined && options.checkpoint === undefined;
+    const first = startsNow ? this.#driver.run("poll_events", { query }, [], options.signal) : undefined;
+    // The stream may never be read. Otherwise its first read throws the error.
+    first?.catch(() => {});
+    return this.#notices(query, options, first);
+  }
+
+  async *#notices(query: string, options: StreamOptions, first?: Promise<unknown>): AsyncGenerator<api.Notice, never> {
     checkNames(options, ["since", "checkpoint", "signal"]);
     const store = typeof options.checkpoint === "string" ? new FileCheckpoint(options.checkpoint) : options.checkpoint;
     let saved = await store?.load();
     let cursor = saved ?? options.since ?? (store && "0");
     for (;;) {
-      const page = (await this.#driver.run("poll_events", { query, since: cursor }, [], options.signal)) as api.EventsView;
+      const page = (await (first ?? this.#driver.run("poll_events", { query, since: cursor }, [], options.signal))) as api.EventsView;
+      first = undefined;
       for (const notice of [...page.notices, undefined]) {
         options.signal?.throwIfAborted();
         if (notice) yield notice;

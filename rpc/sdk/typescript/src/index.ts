@@ -22,12 +22,12 @@ export {
 } from "./private-records.js";
 export { type ContractTrust, type GenesisSource, Proof, type ProvenCode, type ProvenLogs, type ProvenResponse } from "./proof.js";
 export { NativeProvider, ProviderRpcError } from "./provider.js";
-export { type AssetMovement, Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
+export { type AssetMovement, Committed, Receipt, TransactionEvent } from "./records.js";
 export { PaymentRequest, type PaymentReview, type ReferenceState, type RequestReview, type RequestedPayment } from "./requests.js";
 export { Assertion, type KeyKind } from "./signatures.js";
 export { LocalSigner, Signer } from "./signers.js";
 export type { CompilerOutput, SolidityArgument, Variable } from "./solidity.js";
-export { type Movement, Statement, type StatementOptions } from "./statement.js";
+export { type Movement, Statement, type StatementOptions, type StatementProofOptions } from "./statement.js";
 export * as steps from "./steps.js";
 export { type Approval, type Approvals, Description, TransactionFile } from "./transaction-file.js";
 export { Address, type AddressLike, Amount, Asset, type AssetJson } from "./values.js";

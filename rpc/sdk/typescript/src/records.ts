@@ -7,25 +7,11 @@ import { Address } from "./values.js";
 
 const SERVICE = "0x51756f7261746500000000000000000000000003";
 
-/** A transfer that has taken effect. */
-export interface Transfer {
-  /** The account that paid the amount. */
-  sender: Address;
-  /** The account that received the amount. */
-  to: Address;
-  /** The asset's id. Compare it with `Asset.id`. */
-  asset: string;
-  /** The amount in the asset's smallest unit. */
-  units: bigint;
-  /** The memo as text. Bytes that are not UTF-8 are replaced. */
-  memo: string;
-}
-
 /** An amount that a transaction transferred, minted, burned or moved in a contract call. */
 export interface AssetMovement {
-  /** The account that was debited, or `null` if the amount was minted or a contract call has no single payer. */
+  /** The account that was debited, or `null` if the amount was minted or is a `remainder`. */
   sender: Address | null;
-  /** The account that was credited, or `null` if the amount was burned or a contract call has no single payee. */
+  /** The account that was credited, or `null` if the amount was burned or is a `remainder`. */
   to: Address | null;
   /** The asset's id. Compare it with `Asset.id`. */
   asset: string;
@@ -33,8 +19,12 @@ export interface AssetMovement {
   units: bigint;
   /** The memo of a transfer as text, or an empty string. Bytes that are not UTF-8 are replaced. */
   memo: string;
-  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. */
+  /** The payer's or the minter's reference, which is its idempotency key. */
+  reference: string | null;
+  /** Whether the amount moved in a contract call or an Ethereum transaction. */
   contract: boolean;
+  /** Whether this is one side of the native amounts that contracts paid during a call, for which the chain records no other party. */
+  remainder: boolean;
 }
 
 /** A committed transaction with its outcome. */
@@ -53,6 +43,7 @@ export class Committed {
   readonly events: api.Event[];
   /** The transaction as it was committed, including the steps that an SDK has added. */
   readonly transaction: api.TransactionView;
+  readonly #receipt: api.ReceiptView;
 
   /** Converts a transaction as the method `tx` returns it. */
   constructor(answer: api.TransactionAnswer) {
@@ -63,6 +54,7 @@ export class Committed {
     this.succeeded = answer.receipt.status === "success";
     this.events = answer.receipt.events;
     this.transaction = answer.transaction;
+    this.#receipt = answer.receipt;
   }
 
   /** The gas that the transaction's contract calls used. */
@@ -82,17 +74,19 @@ export class Committed {
 
   /** Every amount that the transaction moved, as statements list them. The list is empty if the transaction failed. */
   get movements(): AssetMovement[] {
-    // Other steps and events can hold a number that JavaScript has rounded, such as a document's size, which the core rejects.
-    const instructions = this.transaction.instructions.filter((step) => step.type === "transfer");
-    const events = this.events.filter((event) => ["transferred", "minted", "burned", "contract_ran"].includes(event.type));
-    const movements = shared().run("movements", { instructions, events }) as api.Movement[];
+    // JavaScript may have rounded a number that moves nothing, such as a document's size, to one that the core rejects.
+    const clamp = (_: string, value: unknown) => (typeof value === "number" ? Math.min(value, Number.MAX_SAFE_INTEGER) : value);
+    const answer = JSON.parse(JSON.stringify({ transaction: this.transaction, receipt: this.#receipt }, clamp));
+    const movements = shared().run("movements", answer) as api.Movement[];
     return movements.map((one) => ({
       sender: one.from ? new Address(one.from) : null,
       to: one.to ? new Address(one.to) : null,
       asset: one.asset,
       units: BigInt(one.amount),
       memo: decoder.decode(fromHex(one.memo)),
+      reference: one.reference ?? null,
       contract: one.contract ?? false,
+      remainder: one.remainder ?? false,
     }));
   }
 
@@ -100,15 +94,6 @@ export class Committed {
   get actions(): api.Action[] {
     const events = this.events.filter((event) => event.type === "contract_ran");
     return shared().run("actions", { sender: this.transaction.account, events }) as api.Action[];
-  }
-
-  /** The `transfer` steps that took effect. Unlike {@link Committed.movements}, it omits mints, burns and payments through contracts. */
-  get transfers(): Transfer[] {
-    return this.transaction.instructions.flatMap((step) => {
-      if (step.type !== "transfer" || !this.succeeded) return [];
-      const sender = new Address(step.actor ?? this.transaction.account);
-      return [{ sender, to: new Address(step.to), asset: step.asset, units: BigInt(step.amount), memo: decoder.decode(fromHex(step.memo)) }];
-    });
   }
 }
 
@@ -119,7 +104,7 @@ export class TransactionEvent extends Committed {
 
   /** Converts a notice of the API's event stream. */
   constructor(notice: api.TransactionNotice) {
-    super(notice);
+    super({ ...notice, receipt: { ...notice.receipt, movements: notice.movements } });
     this.cursor = notice.cursor;
   }
 }

@@ -13,6 +13,12 @@ export interface StatementOptions {
   to?: string | Date;
 }
 
+/** The options of a statement's proofs. */
+export interface StatementProofOptions extends StatementOptions {
+  /** Whether a proof may reveal payments between other accounts, such as the other salaries of a payroll. By default, that throws. */
+  allowOtherPayments?: boolean;
+}
+
 /** A whole statement as the core returns it. */
 export type StatementJson = api.StatementAnswer & { verified: boolean; unproven: string[] };
 
@@ -34,15 +40,15 @@ export interface Movement {
   balance: Amount;
   /** The memo as text. Bytes that are not UTF-8 are replaced. */
   memo: string;
-  /** Whether the amount moved in a contract call. Unless the statement is `gross`, it is the call's net effect. */
+  /** Whether the amount moved in a contract call. */
   contract: boolean;
   /** The forced transfers, holds and other actions of protocol version 4 behind the movement, if it has any. */
   actions?: api.Action[];
-  /** The payer's reference for the payment, which is its idempotency key, if it has one. */
+  /** The payer's or the minter's reference, which is its idempotency key, if it has one. */
   reference?: string;
   /** The counterparty's address with a checksum. If the node has not named a native counterparty, this is its Ethereum address. */
   counterpartyAddress?: string;
-  /** Present if the amount is the part of a call's net effect that no recorded transfer explains. */
+  /** Present if the amount is the sum of the native amounts that contracts paid during a call, whose counterparties are not recorded. */
   remainder?: true;
 }
 
@@ -68,8 +74,6 @@ export class Statement {
   readonly verified: boolean;
   /** A sentence for each claim that is not proven. Show these wherever you show the statement. */
   readonly unproven: string[];
-  /** Whether the movements are gross lines with their references. */
-  readonly gross: boolean;
 
   /** @internal */
   constructor(whole: StatementJson) {
@@ -97,6 +101,5 @@ export class Statement {
     }));
     this.verified = whole.verified;
     this.unproven = whole.unproven;
-    this.gross = whole.gross ?? false;
   }
 }

@@ -102,6 +102,11 @@ const operations = {
   statement_proofs: ({ address, genesis }) => collect(client.statementProofs(address), (proof) => statementOf(proof.verifyStatement(genesis))),
   events: ({ address, count, ...options }) =>
     collect(client.events({ account: address, ...options }), (event) => ({ id: event.id, movements: movementsOf(event) }), count),
+  async first_event({ key, address, payment }) {
+    const events = client.events({ account: address });
+    await operations.send({ key, payment });
+    return (await events.next()).value.id;
+  },
   async deploy({ key, artifact, arguments: values }) {
     const { contract } = await (await accountOf(key)).deploy(readFileSync(artifact, "utf8"), values);
     return contract.address;

@@ -21,7 +21,7 @@ test("a key that WebCrypto does not export pays once for each idempotency key", 
   const me = await funded(await Signer.fromCryptoKeyPair(await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"])));
   const pay = () => me.transfer(admin, unit("5"), { memo: "Zürich", idempotencyKey: "INV-7" });
   const [first, again] = [await pay(), await pay()];
-  assert.deepEqual([again.id, again.repeated, first.transfers[0].memo], [first.id, true, "Zürich"]);
+  assert.deepEqual([again.id, again.repeated, first.movements[0].memo], [first.id, true, "Zürich"]);
   assert.equal((await me.balance(client.native)).decimal, "95");
   assert.equal((await first.proof()).verify(`${home}/genesis.json`).value.id, first.id);
   assert.equal((await me.paymentStatus("INV-7")).status, "committed");
@@ -50,7 +50,7 @@ test("events resume from a file and end at a signal", async () => {
   for (const memo of ["a", "b"]) await me.transfer(admin, unit("1"), { memo });
   const stop = new AbortController();
   const follow = () => client.events({ account: me, checkpoint: `${directory}/cursor`, signal: stop.signal });
-  const take = async (stream) => [(await stream.next()).value, (await stream.next()).value].map((event) => event.transfers[0].memo);
+  const take = async (stream) => [(await stream.next()).value, (await stream.next()).value].map((event) => event.movements[0].memo);
   assert.deepEqual(await take(follow()), ["", "a"]);
   const resumed = follow();
   assert.deepEqual(await take(resumed), ["a", "b"]);

@@ -94,7 +94,7 @@ func errorOf(err error) object {
 
 func movementsOf(transaction quorate.Committed) []object {
 	return each(must(transaction.Movements()), func(one api.Movement) object {
-		return object{"from": one.From, "to": one.To, "asset": one.Asset, "units": one.Amount, "memo": string(one.Memo), "contract": one.Contract}
+		return object{"from": one.From, "to": one.To, "asset": one.Asset, "units": one.Amount, "memo": string(one.Memo), "reference": one.Reference, "contract": one.Contract}
 	})
 }
 

@@ -119,6 +119,12 @@ var operations = map[string]func(r request) any{
 			return object{"id": event.ID, "movements": movementsOf(event.Committed)}
 		})
 	},
+	"first_event": func(r request) any {
+		account := address(r.Address)
+		events := client.Events(ctx, quorate.Stream{Account: &account})
+		must(r.account().Send(ctx, r.Payment.steps(), r.Payment.options()...))
+		return collect(events, 1)[0].ID
+	},
 	"deploy": func(r request) any {
 		deployment := quorate.Deployment{Artifact: must(os.ReadFile(r.Artifact)), Constructor: quorate.Call{Args: r.Arguments}}
 		contract, _, err := r.account().Deploy(ctx, deployment)

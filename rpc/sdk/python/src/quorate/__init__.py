@@ -11,7 +11,7 @@ from ._http import Node
 from ._private import Collection, Vault
 from ._private_records import DisclosedRecord, Disclosure, Erasure, Fields, PrivateRecord, StoredRecord, UnexaminedRecord
 from ._proofs import Proof
-from ._records import AssetMovement, Event, Payment, Transfer
+from ._records import AssetMovement, Event, Payment
 from ._requests import PaymentRequest, PaymentReview, ReferenceState, RequestedPayment, RequestReview
 from ._signatures import Assertion, KeyKind
 from ._signers import CallbackSigner, CommandSigner, LocalSigner, Pkcs11Signer, Signer
@@ -73,7 +73,6 @@ __all__ = [
     "Statement",
     "StoredRecord",
     "TransactionFile",
-    "Transfer",
     "UnexaminedRecord",
     "Variable",
     "Vault",

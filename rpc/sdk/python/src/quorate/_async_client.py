@@ -215,13 +215,21 @@ class AsyncClient:
         return Statement.from_json(await self._driver.run("statement", {"params": params}))
 
     async def statement_proofs(
-        self, address: AddressLike, asset: Asset | None = None, *, from_: str | date | None = None, to: str | date | None = None
+        self,
+        address: AddressLike,
+        asset: Asset | None = None,
+        *,
+        from_: str | date | None = None,
+        to: str | date | None = None,
+        allow_other_payments: bool = False,
     ) -> AsyncIterator[Proof]:
         """Yields the proof of a statement or, if it is too large for one, the proofs of consecutive periods, oldest first.
 
-        The arguments are those of `statement`.
+        The arguments are those of `statement`. A proof contains whole transactions. If they reveal payments between other
+        accounts, such as the other salaries of a payroll, it raises `InvalidInput` unless you set `allow_other_payments`.
         """
-        params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
+        params: dict[str, Any] = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
+        params["allow_other_payments"] = allow_other_payments
         rest = {name: value for name, value in params.items() if value is not None}
         while rest:
             part = await self._driver.run("statement_part", {"params": rest})
@@ -288,7 +296,7 @@ class AsyncClient:
         arguments = {"payer": payer, "payments": [payment_json(one) for one in payments]}
         return [ReferenceState(**one) for one in await self._driver.run("request_reference_states", arguments)]
 
-    async def events(
+    def events(
         self,
         *,
         account: AddressLike | None = None,
@@ -296,29 +304,37 @@ class AsyncClient:
         since: str | None = None,
         checkpoint: PathLike | Checkpoint | None = None,
     ) -> AsyncIterator[Event]:
-        """Yields the committed transactions that involve `account` and match `query`, in chain order and without end.
+        """Opens a stream of the committed transactions that involve `account` and match `query`, in chain order and without end.
 
         The stream starts after the checkpoint's cursor, or else after `since`. Without either, it starts at the first block
-        if there is a checkpoint, and otherwise at the block that is the latest when you ask for the first event. An event's
-        cursor is stored when you ask for the next event, so the last event can come again after a crash or a `break`.
+        if there is a checkpoint, and otherwise with this call. An event's cursor is stored when you ask for the next event, so
+        the last event can come again after a crash or a `break`.
         """
         conditions = ["type = transaction", query, "" if account is None else f"account = {Address(account)}"]
-        async for notice in self._notices(" AND ".join(filter(None, conditions)), since, checkpoint):
+        return self._events(self._open(" AND ".join(filter(None, conditions)), since, checkpoint))
+
+    def blocks(self, *, since: str | None = None, checkpoint: PathLike | Checkpoint | None = None) -> AsyncIterator[api.BlockNotice]:
+        """Opens a stream of the committed blocks, which starts and resumes as that of `events` does."""
+        return cast("AsyncIterator[api.BlockNotice]", self._open("type = block", since, checkpoint))
+
+    async def _events(self, notices: AsyncIterator[dict[str, Any]]) -> AsyncIterator[Event]:
+        async for notice in notices:
             if notice["type"] != "transaction":
                 raise InvalidInput("use client.blocks() to follow blocks")
             yield Event(notice)
 
-    async def blocks(self, *, since: str | None = None, checkpoint: PathLike | Checkpoint | None = None) -> AsyncIterator[api.BlockNotice]:
-        """Yields the committed blocks, and resumes as `events` does."""
-        async for notice in self._notices("type = block", since, checkpoint):
-            yield cast("api.BlockNotice", notice)
+    def _open(self, query: str, since: str | None, checkpoint: PathLike | Checkpoint | None) -> AsyncIterator[dict[str, Any]]:
+        starts_now = since is None and checkpoint is None
+        first = self._driver.start("poll_events", {"query": query, "since": None}) if starts_now else None
+        return self._notices(query, since, checkpoint, first)
 
-    async def _notices(self, query: str, since: str | None, checkpoint: PathLike | Checkpoint | None) -> AsyncIterator[dict[str, Any]]:
+    async def _notices(self, query: str, since: str | None, checkpoint: PathLike | Checkpoint | None, first: Any) -> AsyncIterator[dict[str, Any]]:
         store = FileCheckpoint(checkpoint) if isinstance(checkpoint, (str, os.PathLike)) else checkpoint
         saved = None if store is None else store.load()
         cursor = next((one for one in (saved, since, None if store is None else "0") if one is not None), None)
         while True:
-            page = await self._driver.run("poll_events", {"query": query, "since": cursor})
+            page = await (first or self._driver.run("poll_events", {"query": query, "since": cursor}))
+            first = None
             for notice in [*page["notices"], None]:
                 if notice:
                     yield notice

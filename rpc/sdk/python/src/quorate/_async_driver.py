@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Awaitable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ._core import Core, failure
@@ -39,6 +39,19 @@ class AsyncDriver:
         finally:
             task.cancel()
         return task.result()
+
+    def start(self, operation: str, arguments: dict[str, Any]) -> Awaitable[Any]:
+        """Starts an operation whose result is awaited later. Without a running event loop, it starts only then."""
+        import asyncio
+
+        try:
+            loop = asyncio.get_running_loop()
+        except RuntimeError:
+            return self.run(operation, arguments)
+        task = loop.create_task(self.run(operation, arguments))
+        # The result may never be awaited, and its error must not be logged then.
+        task.add_done_callback(lambda done: done.cancelled() or done.exception())
+        return task
 
     async def _perform(self, effect: dict[str, Any], body: bytes, signers: Sequence[Signer]) -> tuple[dict[str, Any], bytes]:
         if "http" in effect:

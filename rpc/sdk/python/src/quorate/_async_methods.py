@@ -363,14 +363,14 @@ class AsyncMethods:
         nonce."""
         return cast("api.SimulatedView", await self._call("simulate_tx", {"tx": tx}))
 
-    async def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, gross: bool | None = None) -> api.StatementAnswer:
+    async def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, allow_other_payments: bool | None = None) -> api.StatementAnswer:
         """Returns an account's opening balance, movements and closing balance for one asset and period. The node must
         have `history` turned on."""
-        return cast("api.StatementAnswer", await self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "gross": gross}))
+        return cast("api.StatementAnswer", await self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "allow_other_payments": allow_other_payments}))
 
-    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, gross: bool | None = None) -> AsyncIterator[api.Line]:
+    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, allow_other_payments: bool | None = None) -> AsyncIterator[api.Line]:
         """Yields the movements of all pages of `statement`, without verifying them."""
-        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "gross": gross})
+        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "allow_other_payments": allow_other_payments})
 
     async def status(self) -> api.Status:
         """Returns the node's identity, latest block and consensus status."""

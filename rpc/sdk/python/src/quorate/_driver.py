@@ -39,6 +39,10 @@ class Driver:
             task.cancel()
         return task.result()
 
+    def start(self, operation: str, arguments: dict[str, Any]) -> Any:
+        """Runs an operation that the async driver would start in the background, and returns its result."""
+        return self.run(operation, arguments)
+
     def _perform(self, effect: dict[str, Any], body: bytes, signers: Sequence[Signer]) -> tuple[dict[str, Any], bytes]:
         if "http" in effect:
             try:

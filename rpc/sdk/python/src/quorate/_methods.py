@@ -362,14 +362,14 @@ class Methods:
         nonce."""
         return cast("api.SimulatedView", self._call("simulate_tx", {"tx": tx}))
 
-    def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, gross: bool | None = None) -> api.StatementAnswer:
+    def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, allow_other_payments: bool | None = None) -> api.StatementAnswer:
         """Returns an account's opening balance, movements and closing balance for one asset and period. The node must
         have `history` turned on."""
-        return cast("api.StatementAnswer", self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "gross": gross}))
+        return cast("api.StatementAnswer", self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "allow_other_payments": allow_other_payments}))
 
-    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, gross: bool | None = None) -> Iterator[api.Line]:
+    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None, allow_other_payments: bool | None = None) -> Iterator[api.Line]:
         """Yields the movements of all pages of `statement`, without verifying them."""
-        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "gross": gross})
+        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit, "allow_other_payments": allow_other_payments})
 
     def status(self) -> api.Status:
         """Returns the node's identity, latest block and consensus status."""

@@ -29,28 +29,12 @@ class Payment:
 
 
 @dataclass(frozen=True)
-class Transfer:
-    """A transfer that has taken effect."""
-
-    #: The account that paid the amount.
-    sender: Address
-    #: The account that received the amount.
-    to: Address
-    #: The asset's id. Compare it with `Asset.id`.
-    asset: str
-    #: The amount in the asset's smallest unit.
-    units: int
-    #: The memo as text. Bytes that are not UTF-8 are replaced.
-    memo: str
-
-
-@dataclass(frozen=True)
 class AssetMovement:
     """An amount that a transaction transferred, minted, burned or moved in a contract call."""
 
-    #: The account that was debited, or `None` if the amount was minted or a contract call has no single payer.
+    #: The account that was debited, or `None` if the amount was minted or is a `remainder`.
     sender: Address | None
-    #: The account that was credited, or `None` if the amount was burned or a contract call has no single payee.
+    #: The account that was credited, or `None` if the amount was burned or is a `remainder`.
     to: Address | None
     #: The asset's id. Compare it with `Asset.id`.
     asset: str
@@ -58,8 +42,12 @@ class AssetMovement:
     units: int
     #: The memo of a transfer as text, or an empty string. Bytes that are not UTF-8 are replaced.
     memo: str
-    #: Whether the amount is a net effect of a contract call or an Ethereum transaction.
+    #: Whether the amount moved in a contract call or an Ethereum transaction.
     contract: bool
+    #: The payer's or the minter's reference, which is its idempotency key.
+    reference: str | None = None
+    #: Whether this is one side of the native amounts that contracts paid during a call, for which the chain records no other party.
+    remainder: bool = False
 
 
 class Committed:
@@ -80,6 +68,7 @@ class Committed:
         self.events: list[api.Event] = answer["receipt"]["events"]
         #: The transaction as it was committed, including the steps that an SDK has added.
         self.transaction: api.TransactionView = answer["transaction"]
+        self._receipt: api.ReceiptView = answer["receipt"]
 
     @property
     def movements(self) -> list[AssetMovement]:
@@ -92,8 +81,10 @@ class Committed:
                 int(one["amount"]),
                 bytes.fromhex(one["memo"]).decode(errors="replace"),
                 one.get("contract", False),
+                one.get("reference"),
+                one.get("remainder", False),
             )
-            for one in shared().run("movements", instructions=self.transaction["instructions"], events=self.events)
+            for one in shared().run("movements", transaction=self.transaction, receipt=self._receipt)
         ]
 
     @property
@@ -101,21 +92,6 @@ class Committed:
         """The forced transfers, changes of holds and other actions of protocol version 4, which explain `movements`."""
         actions: list[api.Action] = shared().run("actions", sender=self.transaction["account"], events=self.events)
         return actions
-
-    @property
-    def transfers(self) -> list[Transfer]:
-        """The `transfer` steps that took effect. Unlike `movements`, it omits mints, burns and payments through contracts."""
-        return [
-            Transfer(
-                Address(step.get("actor") or self.transaction["account"]),
-                Address(step["to"]),
-                step["asset"],
-                int(step["amount"]),
-                bytes.fromhex(step["memo"]).decode(errors="replace"),
-            )
-            for step in self.transaction["instructions"]
-            if step["type"] == "transfer" and self.succeeded
-        ]
 
     @property
     def gas_used(self) -> int:

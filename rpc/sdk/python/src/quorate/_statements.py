@@ -29,15 +29,15 @@ class Movement:
     balance: Amount
     #: The memo as text. Bytes that are not UTF-8 are replaced.
     memo: str
-    #: Whether the amount moved in a contract call. Unless the statement is `gross`, it is the call's net effect.
+    #: Whether the amount moved in a contract call.
     contract: bool = False
     #: The forced transfers, holds and other actions of protocol version 4 behind the movement.
     actions: tuple[api.Action, ...] = field(default=(), hash=False)
-    #: The payer's reference for the payment, which is its idempotency key.
+    #: The payer's or the minter's reference, which is its idempotency key.
     reference: str | None = None
     #: The counterparty's address with a checksum. If the node has not named a native counterparty, this is its Ethereum address.
     counterparty_address: str | None = None
-    #: Whether the amount is the part of a call's net effect that no recorded transfer explains.
+    #: Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties are not recorded.
     remainder: bool = False
 
     @staticmethod
@@ -84,8 +84,6 @@ class Statement:
     verified: bool
     #: A sentence for each claim that is not proven. Show these wherever you show the statement.
     unproven: list[str]
-    #: Whether the movements are gross lines with their references.
-    gross: bool = False
 
     @staticmethod
     def from_json(whole: dict[str, Any]) -> Statement:
@@ -102,5 +100,4 @@ class Statement:
             movements=[Movement.from_json(line, asset) for line in whole["movements"]],
             verified=whole["verified"],
             unproven=whole["unproven"],
-            gross=whole.get("gross", False),
         )

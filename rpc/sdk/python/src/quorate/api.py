@@ -2473,6 +2473,18 @@ class PrivateErasedEvent(TypedDict):
 Event: TypeAlias = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent | VaultsSetEvent | CollectionSetEvent | PrivatePutEvent | PrivateErasedEvent
 
 
+Movement = TypedDict("Movement", {
+    "from": AccountId | None,
+    "to": AccountId | None,
+    "asset": AssetId,
+    "amount": Amount,
+    "memo": str,
+    "reference": NotRequired[str | None],
+    "contract": NotRequired[bool],
+    "remainder": NotRequired[bool],
+})
+
+
 class ResultOf(TypedDict):
     """A receipt together with the id of its transaction."""
 
@@ -2487,6 +2499,9 @@ class ResultOf(TypedDict):
     events: list[Event]
     """The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of
     a contract call."""
+    movements: NotRequired[list[Movement] | None]
+    """The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use
+    the field for `movements`, which is always complete."""
 
 
 class ResultsViewAnswer(TypedDict):
@@ -2572,6 +2587,9 @@ class ReceiptView(TypedDict):
     events: list[Event]
     """The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of
     a contract call."""
+    movements: NotRequired[list[Movement] | None]
+    """The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use
+    the field for `movements`, which is always complete."""
 
 
 class TransactionAnswer(TypedDict):
@@ -2747,16 +2765,6 @@ class PendingNonceView(TypedDict):
     """Always `node`, because nothing proves the contents of a mempool."""
 
 
-Movement = TypedDict("Movement", {
-    "from": AccountId | None,
-    "to": AccountId | None,
-    "asset": AssetId,
-    "amount": Amount,
-    "memo": str,
-    "contract": NotRequired[bool],
-})
-
-
 ActionKind: TypeAlias = Literal["forced_transfer", "token_minted", "token_burned", "hold_created", "hold_claimed", "hold_released", "hold_refunded", "hold_paid", "account_left"]
 
 
@@ -2797,8 +2805,7 @@ class TransactionNotice(TypedDict):
     transaction: TransactionView
     """The decoded transaction."""
     movements: NotRequired[list[Movement]]
-    """Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
-    payments of contract calls."""
+    """Every amount that the transaction moved with its payer, payee, memo and reference, as statements list them."""
     actions: NotRequired[list[Action]]
     """The transaction's forced transfers, changes of holds and other actions. The field is omitted if there are
     none."""
@@ -3152,8 +3159,7 @@ class Line(TypedDict):
     credit: bool
     """`true` if the amount was added to the balance, and `false` if it was subtracted."""
     counterparty: AccountId | None
-    """The other account of a transfer, or `null` if the amount was minted or burned, or if the counterparty in a
-    contract call is not known."""
+    """The other account of a transfer, or `null` if the amount was minted or burned, or is a `remainder`."""
     amount: Amount
     """The amount in the asset's smallest unit."""
     balance: Amount
@@ -3161,19 +3167,18 @@ class Line(TypedDict):
     memo: str
     """The memo of a transfer, in hexadecimal. It is empty if there is none."""
     contract: NotRequired[bool]
-    """Whether the amount moved in a contract call or an Ethereum transaction. Without `gross`, it is the call's net
-    effect. The field is omitted if it is `false`."""
+    """Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`."""
     remainder: NotRequired[bool]
-    """Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no
-    counterparty. The field is present only with `gross`, and omitted if it is `false`."""
+    """Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties the
+    chain does not record. The field is omitted if it is `false`."""
     counterparty_address: NotRequired[str | None]
-    """The counterparty's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`. If
-    `counterparty` is `null`, it is the Ethereum address of a native account that the node has not named."""
+    """The counterparty's address with a checksum, as `quorate1…` or `0x…`. If `counterparty` is `null`, it is the
+    Ethereum address of a native account that the node has not named."""
     reference: NotRequired[str | None]
-    """The payer's reference for the payment, which is its idempotency key. It is present only with `gross`."""
+    """The payer's or the minter's reference, which is its idempotency key."""
     actions: NotRequired[list[Action]]
-    """The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect,
-    their amounts can differ from it. The field is omitted if there are none."""
+    """The forced transfers, holds, mints and burns behind a contract call's movement. The field is omitted if there are
+    none."""
 
 
 class Boundary(TypedDict):
@@ -3211,9 +3216,6 @@ class Evidence(TypedDict):
     parties: NotRequired[list[AccountId]]
     """The native accounts that the transactions' logs name only by their Ethereum addresses. They need no proof,
     because such an address is a hash of the account's own. The field is omitted if there are none."""
-    gross: NotRequired[bool]
-    """Whether the evidence is for gross lines. `blocks` then also has the calls that moved the balance without a net
-    effect. The field is omitted if it is `false`."""
 
 
 class StatementAnswer(TypedDict):
@@ -3240,13 +3242,8 @@ class StatementAnswer(TypedDict):
     """The balance after the last block before the period."""
     closing: BalanceAt
     """The balance after the last block before the end of the period."""
-    lists_actions: NotRequired[bool]
-    """Whether movements list their `actions`, which they do from protocol version 4. The field is omitted if it is
-    `false`. A response with a proof lists none, because the verifier derives them from the evidence."""
-    gross: NotRequired[bool]
-    """Whether the movements are gross lines with their references. The field is omitted if it is `false`."""
     account_address: NotRequired[str | None]
-    """The account's address with a checksum, as `quorate1…` or `0x…`. It is present only with `gross`."""
+    """The account's address with a checksum, as `quorate1…` or `0x…`. It is absent if the response has a proof."""
     movements: list[Line]
     """The movements, oldest first. A transfer from the account to itself appears as a debit and a credit."""
     next: NotRequired[str | None]

@@ -3217,14 +3217,6 @@ public final class Api {
         public List<Address> parties() {
             return list("parties", Address.class);
         }
-
-        /**
-         * Whether the evidence is for gross lines. <code>blocks</code> then also has the calls that moved the balance without a
-         * net effect. The field is omitted if it is <code>false</code>.
-         */
-        public Optional<Boolean> gross() {
-            return find("gross", Boolean.class);
-        }
     }
 
     /** A summary of verified evidence of double signing, as returned by <code>broadcast_evidence</code>. */
@@ -4091,8 +4083,8 @@ public final class Api {
         }
 
         /**
-         * The other account of a transfer, or <code>null</code> if the amount was minted or burned, or if the counterparty in a
-         * contract call is not known.
+         * The other account of a transfer, or <code>null</code> if the amount was minted or burned, or is a
+         * <code>remainder</code>.
          */
         public Optional<Address> counterparty() {
             return find("counterparty", Address.class);
@@ -4114,39 +4106,35 @@ public final class Api {
         }
 
         /**
-         * Whether the amount moved in a contract call or an Ethereum transaction. Without <code>gross</code>, it is the call's net
-         * effect. The field is omitted if it is <code>false</code>.
+         * Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is
+         * <code>false</code>.
          */
         public Optional<Boolean> contract() {
             return find("contract", Boolean.class);
         }
 
         /**
-         * Whether the amount is the part of a call's net effect that no recorded transfer explains. It then has no counterparty.
-         * The field is present only with <code>gross</code>, and omitted if it is <code>false</code>.
+         * Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties the chain
+         * does not record. The field is omitted if it is <code>false</code>.
          */
         public Optional<Boolean> remainder() {
             return find("remainder", Boolean.class);
         }
 
         /**
-         * The counterparty's address with a checksum, as <code>quorate1…</code> or <code>0x…</code>. It is present only with
-         * <code>gross</code>. If <code>counterparty</code> is <code>null</code>, it is the Ethereum address of a native account
-         * that the node has not named.
+         * The counterparty's address with a checksum, as <code>quorate1…</code> or <code>0x…</code>. If <code>counterparty</code>
+         * is <code>null</code>, it is the Ethereum address of a native account that the node has not named.
          */
         public Optional<String> counterpartyAddress() {
             return find("counterparty_address", String.class);
         }
 
-        /** The payer's reference for the payment, which is its idempotency key. It is present only with <code>gross</code>. */
+        /** The payer's or the minter's reference, which is its idempotency key. */
         public Optional<String> reference() {
             return find("reference", String.class);
         }
 
-        /**
-         * The forced transfers, holds, mints and burns behind a contract call's movement. If the movement is a net effect, their
-         * amounts can differ from it. The field is omitted if there are none.
-         */
+        /** The forced transfers, holds, mints and burns behind a contract call's movement. The field is omitted if there are none. */
         public List<Api.Action> actions() {
             return list("actions", Api.Action.class);
         }
@@ -4462,12 +4450,12 @@ public final class Api {
             super(members);
         }
 
-        /** The account that was debited, or <code>null</code> if the amount was minted or a contract call has no single payer. */
+        /** The account that was debited, or <code>null</code> if the amount was minted or is a <code>remainder</code>. */
         public Optional<Address> from() {
             return find("from", Address.class);
         }
 
-        /** The account that was credited, or <code>null</code> if the amount was burned or a contract call has no single payee. */
+        /** The account that was credited, or <code>null</code> if the amount was burned or is a <code>remainder</code>. */
         public Optional<Address> to() {
             return find("to", Address.class);
         }
@@ -4487,12 +4475,26 @@ public final class Api {
             return get("memo", byte[].class);
         }
 
+        /** The payer's or the minter's reference, which is its idempotency key. The field is omitted if there is none. */
+        public Optional<String> reference() {
+            return find("reference", String.class);
+        }
+
         /**
-         * Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
+         * Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is
          * <code>false</code>.
          */
         public Optional<Boolean> contract() {
             return find("contract", Boolean.class);
+        }
+
+        /**
+         * Whether this is one side of the native amounts that contracts paid during a call. The chain does not record who paid
+         * whom, so either <code>from</code> or <code>to</code> is <code>null</code>. The field is omitted if it is
+         * <code>false</code>.
+         */
+        public Optional<Boolean> remainder() {
+            return find("remainder", Boolean.class);
         }
     }
 
@@ -5679,6 +5681,14 @@ public final class Api {
         public List<Api.Event> events() {
             return list("events", Api.Event.class);
         }
+
+        /**
+         * The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use the
+         * field for <code>movements</code>, which is always complete.
+         */
+        public List<Api.Movement> movements() {
+            return list("movements", Api.Movement.class);
+        }
     }
 
     /** The public facts about a private record, as returned by <code>collection_record</code>. */
@@ -6289,6 +6299,14 @@ public final class Api {
          */
         public List<Api.Event> events() {
             return list("events", Api.Event.class);
+        }
+
+        /**
+         * The transaction's movements, in the rare case that they cannot be derived from its steps and events. The SDKs use the
+         * field for <code>movements</code>, which is always complete.
+         */
+        public List<Api.Movement> movements() {
+            return list("movements", Api.Movement.class);
         }
     }
 
@@ -7043,21 +7061,8 @@ public final class Api {
         }
 
         /**
-         * Whether movements list their <code>actions</code>, which they do from protocol version 4. The field is omitted if it is
-         * <code>false</code>. A response with a proof lists none, because the verifier derives them from the evidence.
-         */
-        public Optional<Boolean> listsActions() {
-            return find("lists_actions", Boolean.class);
-        }
-
-        /** Whether the movements are gross lines with their references. The field is omitted if it is <code>false</code>. */
-        public Optional<Boolean> gross() {
-            return find("gross", Boolean.class);
-        }
-
-        /**
-         * The account's address with a checksum, as <code>quorate1…</code> or <code>0x…</code>. It is present only with
-         * <code>gross</code>.
+         * The account's address with a checksum, as <code>quorate1…</code> or <code>0x…</code>. It is absent if the response has a
+         * proof.
          */
         public Optional<String> accountAddress() {
             return find("account_address", String.class);
@@ -7544,10 +7549,7 @@ public final class Api {
             return get("transaction", Api.TransactionView.class);
         }
 
-        /**
-         * Every amount that the transaction moved, as account statements list them. That includes mints, burns and the payments of
-         * contract calls.
-         */
+        /** Every amount that the transaction moved with its payer, payee, memo and reference, as statements list them. */
         public List<Api.Movement> movements() {
             return list("movements", Api.Movement.class);
         }

@@ -2309,12 +2309,11 @@ public final class Methods {
         }
 
         /**
-         * Returns a copy with <code>gross</code>. Whether to list each recorded transfer within a contract call instead of the
-         * call's net effect, and to add references and addresses with a checksum. With <code>prove</code>, the movements stay net,
-         * and the verifier derives the gross ones.
+         * Returns a copy with <code>allow_other_payments</code>. Whether a proof file may reveal payments between other accounts,
+         * such as the other salaries of a payroll. The SDKs, the commands and the explorer refuse such a file by default.
          */
-        public StatementRequest withGross(boolean gross) {
-            return new StatementRequest(client, params.with("gross", gross));
+        public StatementRequest withAllowOtherPayments(boolean allowOtherPayments) {
+            return new StatementRequest(client, params.with("allow_other_payments", allowOtherPayments));
         }
 
         /** Returns the movements of all pages, without verifying them. */

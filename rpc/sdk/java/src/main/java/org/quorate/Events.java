@@ -3,7 +3,7 @@ package org.quorate;
 import java.util.*;
 import java.util.stream.Stream;
 
-/** An immutable subscription. Its streams are in chain order, and run until closed. By default, they start at the latest block. */
+/** An immutable subscription. Its streams are in chain order, and run until closed. By default, they start when you open them. */
 public final class Events {
     private final Driver driver;
     private final String conditions;
@@ -56,6 +56,9 @@ public final class Events {
         private String polled = checkpoint == null ? since : saved;
 
         Stream<JsonObject> stream(String type) {
+            if (polled == null) {
+                poll(type);
+            }
             return Pages.stream(processed -> next(type, processed)).onClose(this::close);
         }
 
@@ -65,14 +68,18 @@ public final class Events {
             }
             while (!closed && waiting.isEmpty()) {
                 save(polled);
-                var page = driver.run(JsonObject.class, "poll_events", Json.of("query", "type = " + type + conditions, "since", polled));
-                waiting.addAll(page.list("notices", JsonObject.class));
-                polled = page.string("cursor");
+                poll(type);
             }
             if (!closed && !waiting.element().string("type").equals(type)) {
                 throw QuorateException.invalid("the query must not set the type. Use transactions() or blocks()");
             }
             return closed ? null : waiting.remove();
+        }
+
+        private void poll(String type) {
+            var page = driver.run(JsonObject.class, "poll_events", Json.of("query", "type = " + type + conditions, "since", polled));
+            waiting.addAll(page.list("notices", JsonObject.class));
+            polled = page.string("cursor");
         }
 
         private synchronized void close() {

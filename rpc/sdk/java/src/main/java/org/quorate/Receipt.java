@@ -22,7 +22,7 @@ public final class Receipt extends Api.TransactionAnswer {
 
     /** Returns every amount that the transaction transferred, minted, burned or moved in a contract call. */
     public List<Api.Movement> movements() {
-        return Core.offline("movements", receipt().with("instructions", transaction().instructions())).list("done", Api.Movement.class);
+        return Core.offline("movements", Json.of("transaction", transaction(), "receipt", receipt())).list("done", Api.Movement.class);
     }
 
     /** Returns the forced transfers, changes of holds and other actions that explain the movements. */

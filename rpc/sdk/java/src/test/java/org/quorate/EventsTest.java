@@ -28,7 +28,7 @@ class EventsTest {
     @Test
     void anotherThreadEndsAnIdleStream() throws Exception {
         try (ScriptedServer server = serving(); Client client = Client.builder(server.url()).build()) {
-            Stream<Events.Event> stream = client.events().transactions();
+            Stream<Events.Event> stream = client.events().withSince("0").transactions();
             Future<Long> delivered = client.async(stream::count);
             server.requests.take();
             stream.close();

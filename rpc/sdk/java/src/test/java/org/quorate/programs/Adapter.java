@@ -66,6 +66,7 @@ final class Adapter {
             case "approve_request" -> approveRequest();
             case "submit_request" -> client.submit(PaymentRequest.load(path("file"))).state();
             case "prove" -> saved(client.request(text("method"), map("params")).proof(), null);
+            case "first_event" -> firstEvent();
             case "verify" -> verify();
             case "statement" -> statement(client.statement(client.api().statement(address("address"))));
             case "statement_proofs" -> client.statementProofs(client.api().statement(address("address")))
@@ -153,6 +154,12 @@ final class Adapter {
         events = option("since").map(events::withSince).orElse(events);
         events = option("checkpoint").map(Path::of).map(Checkpoint::file).map(events::withCheckpoint).orElse(events);
         return events.transactions().limit(number("count")).map(event -> receipt(event.receipt())).toList();
+    }
+
+    private Object firstEvent() {
+        Stream<Events.Event> events = client.events().withQuery("account = " + address("address")).transactions();
+        account().send(part("payment").payment());
+        return events.findFirst().orElseThrow().receipt().id();
     }
 
     private Object deploy() throws IOException {
@@ -281,7 +288,7 @@ final class Adapter {
     private static JsonObject receipt(Receipt receipt) {
         Stream<JsonObject> movements = receipt.movements().stream().map(one -> object("from", one.from(), "to", one.to(),
                 "units", one.amount().toString(), "memo", new String(one.memo(), UTF_8), "asset", one.asset(),
-                "contract", one.contract().orElse(false)));
+                "reference", one.reference().orElse(null), "contract", one.contract().orElse(false)));
         return object("id", receipt.id(), "height", receipt.height(), "nonce", receipt.transaction().nonce(),
                 "repeated", receipt.repeated(), "movements", movements.toList(),
                 "actions", receipt.actions().stream().map(Api.Action::type).toList());
