@@ -37,7 +37,7 @@ PRIVATE_STEPS = {"require_private", "set_vaults", "set_collection", "put_private
 ACTION_TABLES = {"actions", "holds"}
 ACTION_QUERIES = [query for query in QUERIES if any(f"FROM {name}" in query for name in ACTION_TABLES)]
 #: The workload has no references and no display names. `names.py` checks these tables and queries.
-NAME_TABLES = {"payment_references", "account_names"}
+NAME_TABLES = {"account_names"}
 NAME_QUERIES = [query for query in QUERIES if ":reference" in query or ":address" in query]
 LAST_MS = 4 * 10**12
 ROLES = ("admin", "issuer", "member", "auditor", "deployer")
@@ -145,7 +145,7 @@ def check_records(workload: Workload, tables: Tables) -> None:
             net[row["height"], row["tx_index"]][row["account"], row["asset"]] += row["amount"] * (1 if row["direction"] == "in" else -1)
     same("the net effects of contract calls", net, workload.contract_changes)
     assert any(row["kind"] == "contract" and row["asset"] != NATIVE for row in tables["movements"]), "no contract has moved a linked asset"
-    calls = [row for row in tables["gross_movements"] if row["kind"] == "contract" and row["asset"] != NATIVE]
+    calls = [row for row in tables["movements"] if row["kind"] == "contract" and row["asset"] != NATIVE]
     sent_in_calls = sorted((one for one in workload.token_transfers if one[-1]), key=lambda transfer: transfer[:2])
     same("the transfers within contract calls", [picked(row, *columns[:-1]) for row in calls], sent_in_calls)
     for table, column in (("movements", "memo"), ("data_entries", "key"), ("data_entries", "value"), ("documents", "metadata")):
@@ -222,8 +222,7 @@ class Periods:
         if verify:
             options = [f"--{name}={value}" for name, value in period.items()]
             checked = json.loads(self.net.cli("statement", account, "--asset", asset, *options, "--genesis", self.net.genesis, "--json").stdout)
-            gross = json.loads(self.download("json", account, asset=asset, gross="true", **period))
-            same("a verified statement", {name: checked[name] for name in [*gross, "verified"]}, {**gross, "verified": True})
+            same("a verified statement", {name: checked[name] for name in [*whole, "verified"]}, {**whole, "verified": True})
             self.counts["verified statements"] += 1
         return whole
 

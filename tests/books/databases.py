@@ -33,7 +33,7 @@ def plain(row: Row) -> Row:
         if not isinstance(value, (str, bytes)):
             return value
         if isinstance(value, bytes):
-            return value.hex()
+            return int(value) if column in AMOUNTS else value.hex()
         if column == "time":
             seconds, _, fraction = value.removesuffix("+00:00").partition(".")
             whole = datetime.fromisoformat(seconds).replace(tzinfo=timezone.utc).timestamp()

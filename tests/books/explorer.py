@@ -219,7 +219,6 @@ def check_long_statement(net: Devnet, workload: Workload) -> None:
     assert first.next and "Credits" not in first.text
     Page(net, first.next).says("only a part of the period's movements", "Brought forward2000", "Closing balance2100")
     csv, _, _, proof, verify = (link for link in first.links if re.search(r"statement(\.|\?address|%3F)", link))
-    assert all("gross" in link for link in (csv, proof, verify))
     assert Page(net, csv).source.count("received") == 2100
     assert verify.startswith("/explorer/verify?")
     saved = net.directory / "statement.json"
@@ -241,7 +240,7 @@ def check_statement_periods(net: Devnet, workload: Workload) -> None:
     for link in offered:
         Page(net, link).says("Closing balance")
     proof = next(link for link in page.links if link.startswith("/explorer/proofs/"))
-    assert f'"statement-{address[:16]}-2001-9000-03-31-proof.json"' in Page(net, proof).disposition
+    assert f'"statement-{address[:16]}-2001-9000-03-31-proof.json"' in Page(net, f"{proof}&allow_other_payments=true").disposition
 
 
 def check_pending(net: Devnet, workload: Workload) -> None:

@@ -80,8 +80,10 @@ def check_false_blocks(net: Devnet, database: Database, port: int) -> None:
         assert indexed_height(database) == height - 1
 
 
+POSTINGS_OF_VERSION_2 = (Path(__file__).parents[2] / "rpc/index/migrations/0002_postings.sql").read_text()
 UNDO_VERSION_6 = (
-    "DROP VIEW gross_movements; DROP VIEW account_names; DROP TABLE payment_references; DROP TABLE call_transfers; "
+    f"DROP VIEW postings; {POSTINGS_OF_VERSION_2} DROP INDEX movements_by_reference; ALTER TABLE movements DROP COLUMN reference; "
+    "DELETE FROM quorate_migrations WHERE version = 7; DROP VIEW account_names; "
     "DROP INDEX accounts_by_display_address; ALTER TABLE accounts DROP COLUMN display_address; "
     "ALTER TABLE data_entries DROP COLUMN display_name; DELETE FROM quorate_migrations WHERE version = 6"
 )
@@ -107,6 +109,10 @@ def check_migrated_parameter(net: Devnet, database: Database) -> None:
 def check_schemas(net: Devnet, database: Database) -> None:
     """Checks that an old schema is migrated, and that a newer schema and a changed table are rejected."""
     database.execute(f"{UNDO_VERSION_3}; DROP VIEW postings; DELETE FROM quorate_migrations WHERE version = 2")
+    # The indexer migrates the schema before it compares the chains.
+    database.execute(f"UPDATE chain SET id = '{'0' * 64}'")
+    fails(index(net, database.location), "belongs to chain")
+    database.execute(f"UPDATE chain SET id = '{net.call('status')['chain_id']}'")
     database.execute("ALTER TABLE balances RENAME TO kept; CREATE TABLE balances AS SELECT * FROM kept WHERE 1 = 0")
     fails(index(net, database.location), "the index is inconsistent")
     database.execute("DROP TABLE balances; ALTER TABLE kept RENAME TO balances; INSERT INTO quorate_migrations VALUES (999)")

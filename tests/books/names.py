@@ -210,8 +210,8 @@ def check_references(books: Books) -> None:
     paying = (payer.address, books.address(payer), f"Bank A: {HOSTILE}")
     expected = [(1, "1", *paying), (2, HOSTILE, *paying), (3, "INV-3", *paying), (5, None, carrier.address, books.address(carrier), None)]
     for database in books.databases:
-        columns = "amount, reference, sender, sender_address, sender_name"
-        rows = database.rows(f"SELECT {columns} FROM gross_movements WHERE height >= {alone['height']} ORDER BY height, event_index")
+        columns = "amount, reference, counterparty, counterparty_address, counterparty_name"
+        rows = database.rows(f"SELECT {columns} FROM postings WHERE height >= {alone['height']} AND direction = 'in' ORDER BY line")
         same(f"the payments in {database.name}", [tuple(row.values()) for row in rows], [*expected, (4, "INV-4", *paying)])
         rows = database.rows(f"SELECT account, amount FROM postings WHERE height = {carried['height']} AND direction = 'out' ORDER BY line")
         same("the carried debits", [tuple(row.values()) for row in rows], [(payer.address, 2), (payer.address, 3), (carrier.address, 5)])

@@ -90,6 +90,7 @@ class Draft:
     token_transfers: list[tuple[str, str, str, int]] = field(default_factory=list)
     #: Without a nonce, the node chooses one and adds a step that makes the transaction unique.
     nonce: int | None = None
+    reference: str | None = None
 
 
 def step(kind: str, /, **fields: Any) -> Step:
@@ -139,7 +140,8 @@ class Workload:
 
     def submit(self, draft: Draft) -> Any:
         sponsor = draft.sponsor and draft.sponsor.address
-        prepared = self.net.call("prepare_tx", account=draft.sender.address, instructions=draft.steps, sponsor=sponsor, nonce=draft.nonce)
+        terms = {"sponsor": sponsor, "nonce": draft.nonce, "idempotency_key": draft.reference}
+        prepared = self.net.call("prepare_tx", account=draft.sender.address, instructions=draft.steps, **terms)
         message = bytes.fromhex(prepared["signing_bytes"])
         keys = [key for account in (draft.sender, *draft.co_signers) for key in account.keys]
         signatures = [{"key": key.public, "signature": key.sign(message).hex()} for key in keys]

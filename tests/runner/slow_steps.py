@@ -232,10 +232,10 @@ SLOW_STEPS = {
         "python3 -B tests/books/agree.py {optimised} --long",
         packages="postgresql procps sqlite3",
     ),
-    "gross-lines-long": Step(
+    "movements-long": Step(
         "all",
-        "the step `gross-lines` with 10,000 calls, on a chain that the previous release starts and whose proofs it verifies",
-        "python3 -B tests/books/gross_lines.py {optimised} --calls 10000 --released {previous}",
+        "the step `movements` with 10,000 operations, on a chain that the previous release starts and whose proofs it verifies",
+        "python3 -B tests/books/movements.py {optimised} --operations 10000 --released {previous}",
     ),
     "heavy-contracts": Step(
         "all",

@@ -133,10 +133,10 @@ FULL_STEPS = {
         "python3 -B tests/books/agree.py {optimised}",
         packages="postgresql procps sqlite3",
     ),
-    "gross-lines": Step(
+    "movements": Step(
         "full",
-        "statements name the real payers of random contract calls",
-        "python3 -B tests/books/gross_lines.py {optimised}",
+        "events, webhooks, lists, statements, CSV, SQL and the explorer have a model's lines",
+        "python3 -B tests/books/movements.py {optimised}",
     ),
     "payment-files": Step(
         "full",

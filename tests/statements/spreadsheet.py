@@ -27,7 +27,8 @@ from devnet import FIRST_PORT, free_ports, run, started  # type: ignore[import-n
 MEMOS = [
     "=1+1", "+1+1", "-1+1", "@SUM(1;2)", "\t=1+1", " =1+1", '=HYPERLINK("#A1";"x")', '"=1+1"', 'a","=1+1', 'a";=1+1;"',
     "a,=1+1", "a;=1+1", "a\t=1+1", "a\n=1+1", "a\r\n=1+1", "'=1+1", "\uff1d1+1", "00123", "1,5", "1.500", "1e5", "2026-03-31",
-    "TRUE", "WAHR", "Jan 5", 'Invoice "7", part 2; paid', "Lagergebühren 東京 💶", "\u202e=1+1",
+    "TRUE", "WAHR", "Jan 5", "5. März", "9:30 pm", "2027-03-E01", "#1042", "(draft)",
+    'Invoice "7", part 2; paid', "Lagergebühren 東京 💶", "\u202e=1+1",
 ]  # fmt: skip
 #: The decimals of each asset, and the amounts of its transfers in smallest units.
 ASSETS = {

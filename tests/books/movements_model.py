@@ -1,4 +1,4 @@
-"""Generates random inputs for `Script.sol`, and predicts each account's statement lines without reading a receipt."""
+"""Generates random payments and inputs for `Script.sol`, and predicts each account's statement lines without reading a receipt."""
 
 from __future__ import annotations
 
@@ -14,23 +14,29 @@ CALL, TRY_CALL, FORGE, REVERT = range(4)
 TRANSFER_FROM = calldata("transferFrom(address,address,uint256)")
 TRANSFER = calldata("transfer(address,uint256)")
 
+#: An account and an asset.
+Holding = tuple[str, str]
+
 
 class Line(NamedTuple):
     """A line of a statement. The amount is negative for a debit."""
 
     counterparty: str | None
     amount: int
+    memo: str = ""
+    reference: str | None = None
 
 
 class Payment(NamedTuple):
-    """An amount that moves between two accounts."""
+    """An amount that moves. A mint has no payer, and a burn has no payee."""
 
     asset: str
-    payer: str
-    payee: str
+    payer: str | None
+    payee: str | None
     amount: int
     #: Whether the chain records the payment. It does not if a contract pays the native asset.
     recorded: bool = True
+    memo: str = ""
 
 
 @dataclass
@@ -52,8 +58,8 @@ class Model:
         """`addresses` has the Ethereum address of every account. The `owners` have approved the `scripts` for the `tokens`."""
         self.random = random.Random(seed)
         self.addresses, self.owners, self.scripts, self.tokens = addresses, owners, scripts, tokens
-        self.balances: Counter[tuple[str, str]] = Counter()
-        self.lines: dict[tuple[str, str], list[Line]] = {(one, asset): [] for one in addresses for asset in (NATIVE, *tokens)}
+        self.balances: Counter[Holding] = Counter()
+        self.lines: dict[Holding, list[Line]] = {(one, asset): [] for one in addresses for asset in (NATIVE, *tokens)}
         #: How often each case has occurred.
         self.cases: Counter[str] = Counter()
 
@@ -61,7 +67,7 @@ class Model:
         """Returns whether the payer has the amount after some payments that are not booked yet."""
         own = [one for one in earlier if one.asset == payment.asset]
         change = sum(one.amount * ((one.payee == payment.payer) - (one.payer == payment.payer)) for one in own)
-        return self.balances[payment.payer, payment.asset] + change >= payment.amount
+        return payment.payer is None or self.balances[payment.payer, payment.asset] + change >= payment.amount
 
     def frame(self, script: str, earlier: list[Payment], depth: int = 0) -> Frame:
         """Returns random operations for a script that runs after the payments in `earlier`."""
@@ -106,15 +112,17 @@ class Model:
         self.cases["reverted frame with payments"] += inner.fails and bool(inner.payments)
         frame.payments += [] if inner.fails else inner.payments
 
-    def book(self, payments: list[Payment]) -> None:
-        """Records the payments of a successful call. Those that the chain does not record add up to one line per account."""
-        changes: Counter[tuple[str, str]] = Counter()
-        remainders: Counter[tuple[str, str]] = Counter()
-        for asset, payer, payee, amount, recorded in (one for one in payments if one.amount):
+    def book(self, payments: list[Payment], sender: str, reference: str | None = None) -> None:
+        """Records the payments of a successful transaction. Those that the chain does not record add up to one line per account."""
+        changes: Counter[Holding] = Counter()
+        remainders: Counter[Holding] = Counter()
+        for asset, payer, payee, amount, recorded, memo in (one for one in payments if one.amount):
             for account, other, change in ((payer, payee, -amount), (payee, payer, amount)):
+                if account is None or account not in self.addresses:
+                    continue
                 changes[account, asset] += change
                 if recorded:
-                    self.lines[account, asset].append(Line(other, change))
+                    self.lines[account, asset].append(Line(other, change, memo, reference if payer in (sender, None) else None))
                 else:
                     remainders[account, asset] += change
         for holding, change in remainders.items():
