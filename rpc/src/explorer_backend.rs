@@ -378,7 +378,7 @@ mod tests {
             (ExplorerError::UnknownPage("page /x".to_owned()), ApiError::UnknownMethod("page /x".to_owned())),
         ];
         let converted = [
-            ApiError::NotFound { what: "block".to_owned(), height: Height(3), proof: None },
+            ApiError::NotFound { what: "block".to_owned(), height: Height(3), proof: None, stale: None },
             ApiError::BadParameters("id: too short".to_owned()),
             Rejection::Internal("/secret/path".into()).into(),
             Rejection::NonceTaken(quorate_types::Nonce(1)).into(),

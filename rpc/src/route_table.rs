@@ -14,7 +14,7 @@ use crate::typed_handler::{Handler, handler, run_within_limit};
 use quorate_rpc_types::Call;
 use quorate_rpc_types::account_names::AccountName;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
-use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
+use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
 use quorate_rpc_types::contracts::{
     ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode,
 };
@@ -39,6 +39,7 @@ use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::schemas::{CallSchemas, SCHEMAS};
 use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
 use quorate_rpc_types::service::{AvailableServices, ServiceQuery};
+use quorate_rpc_types::similar_payments::SimilarPayments;
 use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
     Validators,
@@ -269,7 +270,8 @@ impl Calls {
         self.post("/contract_storage", Scope::Read, Closed(CODE), |api, call: ContractStorage| api.much_state(call));
         self.post("/contract_read", Scope::Read, Closed(CODE), |api, call: ContractRead| api.contract_read(call));
         self.post("/service_query", Scope::Read, Closed(CODE), |api, call: ServiceQuery| api.service_query(call));
-        self.post("/transactions/prepare", Scope::Read, Sender(|call: &PrepareWrittenTx| call.account), |api, call: PrepareWrittenTx| api.prepare_tx(call));
+        self.post("/payments/similar", Scope::Read, Sender(|call: &SimilarPayments| call.address), |api, call: SimilarPayments| api.similar_payments(call));
+        self.post("/transactions/prepare", Scope::Read, Sender(|call: &PrepareTx| call.account), |api, call: PrepareTx| api.prepare_tx(call));
         self.post("/transactions/assemble", Scope::Read, Public, |api, call: AssembleTx| api.assemble_tx(call));
         self.post("/transactions/decode", Scope::Read, Public, |api, call: DecodeTx| api.decode_tx(call));
         self.post("/transactions/status", Scope::Read, rules::signed_status(), |api, call: SignedTxStatus| api.signed_tx_status(call));

@@ -34,6 +34,7 @@ pub(crate) async fn build(
             what: "transaction that wrote the file".to_owned(),
             height: file.written,
             proof: None,
+            stale: None,
         };
         let id = file.written_by(folder, &found.transactions).ok_or_else(missing)?;
         saved.add_writer(*api.clone().transaction(Tx { id, prove: true }).await?.proof.ok_or_else(missing)?);

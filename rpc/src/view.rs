@@ -55,6 +55,14 @@ impl NodeView {
         }
         (node, tip)
     }
+
+    /// Checks whether the node is running, is up to date, and reaches a quorum of validators that vote.
+    pub(crate) fn follows_a_quorum(&self) -> bool {
+        let quorum = self.reader.tip().validators.quorum().q();
+        let node = self.status.borrow();
+        let present = node.validators.iter().filter(|heard| heard.present).count();
+        present >= quorum && !node.catching_up && node.halted.is_none() && self.reader.failure().is_none()
+    }
 }
 
 /// A function that renders additional metrics in the OpenMetrics text format, without the final `# EOF` line.

@@ -99,7 +99,7 @@ fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
     let [from, to] = manifest.accounts.first_chunk()?;
     let (key, rpc) = (account_path(folder.given(), &from.name), &manifest.validators.first()?.rpc);
     Some(format!(
-        "{} tx transfer --key {} --to {} --amount 5 --rpc {rpc} --wait",
+        "{} tx transfer --key {} --to {} --amount 5 --rpc {rpc}",
         program(),
         quoted(&key),
         to.address.bech32m()

@@ -1,9 +1,9 @@
 //! Creates, opens and mounts shared folders, whose files are stored on the ledger, and saves proofs of their files.
 
 use crate::error::{Error, reject};
-use crate::session::{Session, User};
+use crate::sdk::run;
+use crate::session::Session;
 use crate::trust::Trust;
-use crate::tx;
 use quorate_files::{Age, Chain, Folder, Node, Relay, Settings, Writers, fuse};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{check_out, write_out};
@@ -11,13 +11,13 @@ use quorate_platform::output::quoted;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::folder::{FileAt, FolderPath};
 use quorate_rpc_client::{Access, Client, ClientError, Verified};
+use quorate_sdk::ErrorKind;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::LightClient;
 use quorate_types::state::{ACCOUNT_KEYS_MAX, Roles};
 use quorate_types::{AccountId, PublicKey};
 use serde_json::{Value, json};
 use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 
 /// The time after which the check of consent tries the next node.
@@ -29,19 +29,12 @@ pub struct Nodes<'a> {
     access: Access,
     trust: Option<Trust>,
     patience: Duration,
-    user: Arc<dyn User>,
 }
 
 impl<'a> Nodes<'a> {
     /// Names the nodes. An operation fails without `trust`, or after waiting for `patience`.
-    pub fn new(
-        urls: &'a [String],
-        access: Access,
-        trust: Option<Trust>,
-        patience: Duration,
-        user: Arc<dyn User>,
-    ) -> Self {
-        Self { urls, access, trust, patience, user }
+    pub fn new(urls: &'a [String], access: Access, trust: Option<Trust>, patience: Duration) -> Self {
+        Self { urls, access, trust, patience }
     }
 
     /// Creates a folder whose writers are `others` and the owner of `key`. Its files are encrypted if there are `age` recipients.
@@ -131,14 +124,20 @@ impl<'a> Nodes<'a> {
         first.or_else(|error| answers.find_map(Result::ok).ok_or(error))
     }
 
-    /// Asks, warns or fails if a change that `keys` sign would give the consent of their own accounts or of the folder.
+    /// Fails if a change that `keys` sign would give the consent of their own accounts or of the folder.
     fn check_consent(&self, folder: Option<AccountId>, keys: &[PublicKey]) -> Result<(), Error> {
         let node = self.first(|node| Ok(node.within(PROBE_TIMEOUT)?.status().map(|_| node)?));
         // If no node responds, the check reports that it has failed.
         let node = node.or_else(|_| self.first(|node| Ok(node.within(PROBE_TIMEOUT)?)))?;
-        let mut session = Session::new(node, None);
-        session.user = Arc::clone(&self.user);
-        tx::check_consent(&session, keys.iter().copied().map(AccountId::from).chain(folder), keys)
+        let session = Session::new(node, None);
+        for account in keys.iter().copied().map(AccountId::from).chain(folder) {
+            match run(session.sdk()?.check_first_signature(account, keys)) {
+                // A writer's key need not have an account of its own.
+                Err(Error::Sdk(error)) if error.kind() == ErrorKind::NotFound => {}
+                checked => checked?,
+            }
+        }
+        Ok(())
     }
 
     fn trusted(&self) -> Result<LightClient, Error> {

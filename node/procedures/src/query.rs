@@ -3,6 +3,7 @@
 
 use crate::error::{Error, reject};
 use crate::session::Session;
+use quorate_platform::clock::now;
 use quorate_rpc_client::types::account_names::{AccountName, AccountNameView};
 use quorate_rpc_client::types::block::HeaderAt;
 use quorate_rpc_client::types::contracts::{
@@ -15,12 +16,12 @@ use quorate_rpc_client::types::state::{StateAnswer, StateCall, Validators, Valid
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::sync::SyncOf;
 use quorate_rpc_client::types::{At, Call, Time};
-use quorate_rpc_client::{Client, ClientError, Verified};
+use quorate_rpc_client::{Client, ClientError, SavedProof, Verified, VerifyingClient};
 use quorate_types::proof::ProofError;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{AccountId, Address, AssetId, Epoch, Height, TimestampMs};
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -60,7 +61,7 @@ pub fn bad_response(cause: impl std::fmt::Display) -> Error {
 
 /// Formats the time since a block was created.
 pub fn age(at: TimestampMs) -> String {
-    span(quorate_platform::clock::now().0.saturating_sub(at.0))
+    span(now().0.saturating_sub(at.0))
 }
 
 /// The result of a state query.
@@ -69,27 +70,60 @@ pub struct Read<T> {
     pub found: Verified<Option<T>>,
     /// The words that name the item after "there is no".
     pub name: String,
-    /// The node's response, or the verified value.
+    /// The result in the form of the API's response, with the field `verified`.
     pub json: Value,
-    /// A sentence that explains how the block relates to the requested time, if there was one.
+    /// A sentence that explains how the block relates to the requested time, or that the state may be out of date.
     pub note: Option<String>,
 }
 
-/// Runs a state query. Unlike [`Session::find`], it fails if a trusted node does not have the item.
+/// Runs a state query. Unlike [`Session::find`], it fails if a trusted node does not have the item, and if a verified state is
+/// stale and the user has not accepted that.
 pub fn read<C: StateCall + Clone>(session: &Session, call: C) -> Result<Read<C::Value>, Error> {
-    if let Some(found) = session.verified(|client| client.state(call.clone()))? {
-        let json =
-            json!({ "height": found.height, "timestamp_ms": found.timestamp_ms, "value": found.value });
+    let verify = |client: &mut VerifyingClient| {
+        if session.risks.stale { client.possibly_stale(call.clone()) } else { client.state(call.clone()) }
+    };
+    if let Some(found) = session.verified(verify).map_err(explain_stale)? {
+        let mut json = verified_json(&found);
+        json["age_ms"] = json!(now().0.saturating_sub(found.timestamp_ms.0));
         return Ok(Read { found, name: call.name(), json, note: None });
     }
-    let json: Value = session.node.call(C::METHOD, &json!(call))?;
-    let StateAnswer { value, height, timestamp_ms, .. } = C::Answer::deserialize(&json).map_err(|error| {
-        Error::Usage(format!(
-            "cannot parse the node's response: {error}. The node may run an incompatible release"
-        ))
-    })?;
-    let found = Verified { value: Some(value), height, timestamp_ms };
-    Ok(Read { found, name: call.name(), json, note: None })
+    let mut json: Value = session.node.call(C::METHOD, &json!(call))?;
+    let StateAnswer { value, height, timestamp_ms, stale, .. } =
+        C::Answer::deserialize(&json).map_err(|error| {
+            Error::Usage(format!(
+                "cannot parse the node's response: {error}. The node may run an incompatible release"
+            ))
+        })?;
+    json["verified"] = false.into();
+    let note = stale.map(|health| {
+        format!("This state may be out of date, because the node's health is {}.", health.name())
+    });
+    Ok(Read { found: Verified { value: Some(value), height, timestamp_ms }, name: call.name(), json, note })
+}
+
+/// Returns a verified value in the form of the API's response, so that a genesis document does not change the form.
+pub fn verified_json<T: Serialize>(found: &Verified<T>) -> Value {
+    let mut json = json!(found.value);
+    json["height"] = json!(found.height);
+    json["timestamp_ms"] = json!(found.timestamp_ms);
+    json["verified"] = true.into();
+    json
+}
+
+/// Fails if a node has marked the state of a proof as stale, unless the user has accepted that.
+pub(crate) fn check_current(session: &Session, saved: &SavedProof) -> Result<(), Error> {
+    let refusal = saved.check_current().err().filter(|_| !session.risks.stale);
+    refusal.map_or(Ok(()), |refusal| Err(explain_stale(Error::Refused(refusal))))
+}
+
+fn explain_stale(error: Error) -> Error {
+    match error {
+        Error::Refused(mut refusal) if refusal.stale().is_some() => {
+            refusal.message += " with --allow-stale";
+            ClientError::Rpc(refusal).into()
+        }
+        error => error,
+    }
 }
 
 /// Reads all validators, fetching as many API pages of 100 as needed.
@@ -103,11 +137,7 @@ pub fn validators(session: &Session) -> Result<Read<ValidatorsView>, Error> {
         let more = read(session, call)?.found.value;
         let Some(seats) = more.map(|set| set.validators).filter(|seats| !seats.is_empty()) else { break };
         set.validators.extend(seats);
-        // In a verified response, the value is nested under `value`.
-        let place = if session.trust.is_some() { "/value/validators" } else { "/validators" };
-        if let Some(shown) = all.json.pointer_mut(place) {
-            *shown = json!(set.validators);
-        }
+        all.json["validators"] = json!(set.validators);
         page += 1;
     }
     Ok(Read { name: "validator set".to_owned(), ..all })
@@ -190,7 +220,7 @@ pub fn read_at<C: StateCall + Clone>(
     if session.trust.is_some() && note.is_some() {
         read.json["time_proven"] = is_proven.into();
     }
-    Ok(Read { note, ..read })
+    Ok(Read { note: note.or(read.note), ..read })
 }
 
 /// Finds the selected block. With a genesis document, it verifies the headers on both sides of the time.

@@ -4,6 +4,7 @@ use crate::error::Error;
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::similar_payments::{self, Spelling};
 use quorate_sdk::requests::{Payment, ReferenceState};
 use quorate_types::AccountId;
 
@@ -14,28 +15,34 @@ pub(crate) fn reference_states(
     payments: &[Payment],
 ) -> Result<Vec<ReferenceState>, Error> {
     let states = run(session.sdk()?.reference_states(payer, payments));
-    or_before_first_block(states, vec![ReferenceState::Unused; payments.len()])
-}
-
-/// Returns the position of each payment whose reference is used in another case, with that spelling.
-pub(crate) fn used_spellings(
-    session: &Session,
-    payer: AccountId,
-    payments: &[Payment],
-) -> Result<Vec<(usize, IdempotencyKey)>, Error> {
-    or_before_first_block(run(session.sdk()?.used_spellings(payer, payments)), Vec::new())
-}
-
-/// Returns `unused` if the chain has no block yet, which every proof needs. A node that claims this falsely hides no more than it
-/// could with the proof of an old block.
-fn or_before_first_block<T>(found: Result<T, Error>, unused: T) -> Result<T, Error> {
-    match found {
-        Err(Error::Sdk(error)) if error.reason() == Some("not_provable") => Ok(unused),
-        found => found,
+    match states {
+        // Every proof needs a block. A node that falsely claims to have none hides no more than with the proof of an old block.
+        Err(Error::Sdk(error)) if error.reason() == Some("not_provable") => {
+            Ok(vec![ReferenceState::Unused; payments.len()])
+        }
+        states => states,
     }
 }
 
-/// Returns a reference in lower case.
+/// Returns the references that `payer` has used only in another letter case or Unicode form.
+pub(crate) fn used_spellings<'a>(
+    session: &Session,
+    payer: AccountId,
+    references: impl IntoIterator<Item = &'a IdempotencyKey>,
+) -> Result<Vec<Spelling>, Error> {
+    run(session.sdk()?.used_spellings(payer, &Vec::from_iter(references.into_iter().cloned())))
+}
+
+/// Fails if `payer` has used one of the references in another spelling.
+pub(crate) fn check_spellings<'a>(
+    session: &Session,
+    payer: AccountId,
+    references: impl IntoIterator<Item = &'a IdempotencyKey>,
+) -> Result<(), Error> {
+    run(session.sdk()?.check_spellings(payer, &Vec::from_iter(references.into_iter().cloned())))
+}
+
+/// Returns the text that all spellings of a reference share.
 pub(crate) fn folded(reference: &IdempotencyKey) -> String {
-    reference.to_string().to_lowercase()
+    similar_payments::folded(reference.as_str())
 }

@@ -3,7 +3,9 @@
 use crate::error::Error;
 use quorate_keys::OpenKey;
 use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
-use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, Signer, block_on};
+use quorate_sdk::{
+    BoxFuture, Client, Consent, ErrorKind, Host, Request, Response, Settings, Signer, block_on,
+};
 use quorate_types::proof::{LightClient, Proof};
 use quorate_types::{PublicKey, Signature};
 use std::cell::RefCell;
@@ -20,13 +22,32 @@ thread_local! {
     static FAILURE: RefCell<Option<Error>> = const { RefCell::new(None) };
 }
 
-/// The risks of hash-locked holds that the user has accepted.
+/// The risks that the user has accepted with options.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AcceptedRisks {
     /// Whether a hold may be created or claimed close to its deadline.
     pub short_deadline: bool,
     /// Whether a hold may be claimed although forced transfers have taken a part of it.
     pub seized: bool,
+    /// Whether a payment may go to an address at which nobody may be able to spend.
+    pub unchecked_payees: bool,
+    /// Whether fewer of an account's present keys may suffice after a change of its keys.
+    pub weaker_keys: bool,
+    /// Whether the latest state of a node that is catching up or reaches no quorum is good enough.
+    pub stale: bool,
+}
+
+impl AcceptedRisks {
+    /// Returns the risks that either value accepts.
+    pub const fn and(self, other: Self) -> Self {
+        Self {
+            short_deadline: self.short_deadline || other.short_deadline,
+            seized: self.seized || other.seized,
+            unchecked_payees: self.unchecked_payees || other.unchecked_payees,
+            weaker_keys: self.weaker_keys || other.weaker_keys,
+            stale: self.stale || other.stale,
+        }
+    }
 }
 
 struct Connection<F> {
@@ -49,7 +70,36 @@ pub(crate) fn connect(
     settings.genesis_rules = genesis_rules;
     settings.allow_short_deadlines = risks.short_deadline;
     settings.allow_seized_holds = risks.seized;
+    settings.allow_unchecked_payees = risks.unchecked_payees;
+    settings.allow_weaker_keys = risks.weaker_keys;
+    settings.allow_stale = risks.stale;
+    settings.consent = consent()?;
     Ok(Client::with_host(settings, Connection { nodes, check_proof, began: Instant::now() })?)
+}
+
+/// Returns the organisations to which commands may give an account's consent.
+pub(crate) fn consent() -> Result<Consent, Error> {
+    Ok(std::env::var_os("QUORATE_CONSENT").unwrap_or_default().to_string_lossy().parse()?)
+}
+
+/// Adds the option that accepts a risk to the SDK's refusal of a transaction.
+pub(crate) fn explain_refusal(error: Error) -> Error {
+    let Error::Sdk(refusal) = &error else { return error };
+    let option = match refusal.reason() {
+        Some("short_deadline") => {
+            " with --allow-short-deadline, an option of `quorate tx create-hold`, `claim-hold`, `steps` and `submit`"
+        }
+        Some("seized_hold") => {
+            " with --allow-seized, an option of `quorate tx claim-hold`, `steps` and `submit`"
+        }
+        Some("unchecked_payee") => " with --allow-unchecked-payees",
+        Some("weaker_keys") => " with --allow-weaker-keys. `quorate inbox list` shows the open requests",
+        _ if refusal.kind() == ErrorKind::InvalidInput => "",
+        _ => return error,
+    };
+    // The SDK's own notes are for programmers.
+    let cause = refusal.rpc().map_or_else(|| refusal.to_string(), |rpc| rpc.message.clone());
+    Error::Usage(format!("nothing was sent, because {cause}{option}"))
 }
 
 /// Completes a call of a session's SDK client. An error of the node or the connection is returned as it occurred.

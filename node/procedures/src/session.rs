@@ -8,10 +8,11 @@ use quorate_input::{FileKind, pem};
 use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
+use quorate_rpc_client::types::payees::Payee;
 use quorate_rpc_client::types::state::StateCall;
 use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
-use quorate_types::ChainId;
 use quorate_types::proof::LightClient;
+use quorate_types::{AccountId, ChainId};
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -30,10 +31,9 @@ pub trait User: Send + Sync {
     /// Reports a risk that does not stop the procedure.
     fn warn(&self, _warning: &str) {}
 
-    /// Reports a risk as [`Self::warn`] does. If a person is present, it asks `question` and fails unless they agree.
-    fn warn_or_ask(&self, warning: &str, _question: &str) -> Result<(), Error> {
-        self.warn(warning);
-        Ok(())
+    /// Reports a risk, and fails unless the user accepts it.
+    fn confirm_risk(&self, warning: &str, question: &str) -> Result<(), Error> {
+        self.confirm(&format!("warning: {warning}"), question)
     }
 
     /// Shows `details` before a signature that cannot be withdrawn, and fails unless the user agrees.
@@ -53,7 +53,7 @@ pub struct Session {
     pub trust: Option<Trust>,
     /// The receiver of progress, warnings and questions.
     pub user: Arc<dyn User>,
-    risks: AcceptedRisks,
+    pub(crate) risks: AcceptedRisks,
     verifying: Arc<Mutex<Option<VerifyingClient>>>,
     /// The protocol version that the genesis document names, once that has been read.
     genesis_rules: Arc<OnceLock<u16>>,
@@ -79,9 +79,9 @@ impl Session {
         Self { user: Arc::new(user), ..self }
     }
 
-    /// Returns the session with the risks of holds that its user has accepted.
+    /// Returns the session with further risks that its user has accepted.
     pub fn accepting(self, risks: AcceptedRisks) -> Self {
-        Self { risks, sdk: Arc::default(), ..self }
+        Self { risks: self.risks.and(risks), sdk: Arc::default(), ..self }
     }
 
     /// Makes a call that verifies its response, or returns `None` if the node is trusted. It saves the evidence of a fork.
@@ -133,6 +133,14 @@ impl Session {
         })
     }
 
+    /// Returns a payee's account. If its address had a checksum, the session can pay it although it does not exist yet.
+    pub fn payee(&self, payee: Payee) -> Result<AccountId, Error> {
+        if payee.has_checksum {
+            self.sdk()?.trust_payee(payee.account);
+        }
+        Ok(payee.account)
+    }
+
     /// Runs a read-only query of the chain's service. Unless the node is trusted, it and `others` must include a quorum of the
     /// validators.
     pub fn query_service(&self, others: &[Client], query: &[u8]) -> Result<Vec<u8>, Error> {
@@ -141,10 +149,11 @@ impl Session {
         run(self.connect(nodes.collect::<Result<_, _>>()?)?.query_service(query))
     }
 
-    /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted.
+    /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted. The state may be
+    /// stale, so use [`read`](crate::query::read) for a result that the user relies on.
     pub fn find<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
         if self.trust.is_some() {
-            return Ok(self.verified(|client| client.state(call))?.and_then(|found| found.value));
+            return Ok(self.verified(|client| client.possibly_stale(call))?.and_then(|found| found.value));
         }
         match self.node.ask(&call) {
             Ok(answer) => Ok(Some(answer.value)),

@@ -40,7 +40,7 @@ pub(crate) enum BackupCommand {
         #[command(flatten)]
         source: Source,
         /// The chain's genesis document.
-        #[arg(long, value_name = "FILE")]
+        #[arg(long, env = "QUORATE_GENESIS", value_name = "FILE")]
         genesis: PathBuf,
         /// A directory with enough free space for the restored ledger [default: the system's temporary
         /// directory].

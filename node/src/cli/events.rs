@@ -2,10 +2,10 @@
 
 use super::node_address::NodeAddress;
 use super::query::receipt;
+use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::output::{Output, end_with_reader};
-use quorate_procedures::Session;
 use quorate_procedures::amounts::Units;
 use quorate_rpc_client::Events;
 use quorate_rpc_client::types::block::{Outcome, ReceiptView};
@@ -42,8 +42,10 @@ pub(crate) struct FollowArgs {
 pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), CliError> {
     let EventsCommand::Follow(args) = command;
     end_with_reader()?;
-    let client = args.node.client()?;
-    let units = Units::of(&Session::new(client.clone(), None))?;
+    let session = args.node.checked_session()?;
+    let units = Units::of(&session)?;
+    let client = session.node;
+    Terminal::new(output).note_unverified();
     if let Some(since) = args.since
         && let Ok(status) = client.status()
         && since.height > status.height

@@ -107,7 +107,7 @@ pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), CliError
 }
 
 fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Result<(), CliError> {
-    let folder = folder.open(false, None, !age_to.is_empty(), output)?;
+    let folder = folder.open(false, None, !age_to.is_empty())?;
     (!age_to.is_empty()).then(|| folder.set_recipients(age_to)).transpose()?;
     let recipients = folder.recipients()?;
     let lines: Vec<_> = recipients.iter().map(|one| shown(one)).collect();
@@ -118,7 +118,7 @@ fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Resu
 fn init(args: &InitArgs, output: Output) -> Result<(), CliError> {
     let InitArgs { key: key_file, writers, threshold, age_to, network } = args;
     let key = Unlocking::default().secret(key_file)?;
-    let (folder, writers) = network.nodes(output)?.create(&key, writers, *threshold, age_to)?;
+    let (folder, writers) = network.nodes()?.create(&key, writers, *threshold, age_to)?;
     let (rpc, genesis) =
         (quoted(&network.rpc.join(",")), quoted(network.trust.genesis().unwrap_or(Path::new(""))));
     let rows = [
@@ -146,7 +146,7 @@ fn init(args: &InitArgs, output: Output) -> Result<(), CliError> {
 
 fn evidence(args: &EvidenceArgs, output: Output) -> Result<(), CliError> {
     let EvidenceArgs { path, out, folder, network } = args;
-    let verified = network.nodes(output)?.save_evidence(*folder, path, out)?;
+    let verified = network.nodes()?.save_evidence(*folder, path, out)?;
     let next = format!(
         "Saved to {0}. Verify it with: quorate proof verify {0} --genesis genesis.json --file YOUR_COPY",
         out.display()
@@ -156,7 +156,7 @@ fn evidence(args: &EvidenceArgs, output: Output) -> Result<(), CliError> {
 }
 
 fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
-    let folder = args.folder.open(false, None, args.repair, output)?;
+    let folder = args.folder.open(false, None, args.repair)?;
     if args.repair {
         output.progress(&format!(
             "cleaned up {} unfinished uploads and removals",

@@ -12,7 +12,7 @@ use quorate_governance::disaster_recovery::SealPolicy;
 use quorate_platform::clock::now;
 use quorate_platform::interruption;
 use quorate_platform::output::{Output, table};
-use quorate_procedures::amounts::{Unit, Units, WrittenAmount};
+use quorate_procedures::amounts::{Unit, WrittenAmount};
 use quorate_procedures::genesis::{self, Found, succeed, warnings};
 use quorate_procedures::genesis_import::refuse_misfits;
 use quorate_procedures::links::name;
@@ -163,8 +163,7 @@ impl FromStr for AccountArg {
         let address = address.parse().map_err(|error| format!("invalid address: {error}"))?;
         let amount: WrittenAmount =
             rest.next().unwrap_or_default().parse().map_err(|error| format!("invalid amount: {error}"))?;
-        let amount =
-            Units::unknown().read_in(&amount, Some(&Unit::native())).map_err(|error| error.to_string())?;
+        let amount = amount.read(Some(&Unit::native()))?;
         let account = GenesisAccount::member(address, amount);
         let roles = rest.try_fold(Roles::NONE, |roles, name| match Roles::named(name) {
             Some(role) => Ok(roles | role),

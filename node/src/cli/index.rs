@@ -8,13 +8,15 @@ use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
 use serde_json::json;
 use std::num::NonZeroU8;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// The minimum time between two progress lines, and between two lines about the same failure.
 const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 /// The default of `--retry-for` with `--exit-when-caught-up`.
 const RETRY_SECONDS: u32 = 60;
+
+const GENESIS_HELP: &str = "Verify the validators' signatures on every block, starting from this genesis document. A chain that \
+                            began with a disaster recovery needs this option, and its genesis.state file beside the document";
 
 /// Copy the chain into SQLite or PostgreSQL, and keep the copy up to date.
 ///
@@ -24,6 +26,7 @@ const RETRY_SECONDS: u32 = 60;
 /// The command runs until you press Ctrl-C, and reconnects if the node or the database restarts. After any
 /// stop or crash, it continues with the next block and writes nothing twice.
 #[derive(Debug, Args)]
+#[command(mut_arg("genesis", |genesis| genesis.help(GENESIS_HELP)))]
 pub(crate) struct IndexArgs {
     /// An SQLite file, which is created if needed, a URL such as
     /// `postgres://USER@HOST/DATABASE?sslmode=verify-full`, or settings such as `host=HOST dbname=DATABASE`. As
@@ -37,10 +40,6 @@ pub(crate) struct IndexArgs {
         default_value = "quorate-index.sqlite"
     )]
     database: String,
-    /// Verify the validators' signatures on every block, starting from this genesis document. A chain that
-    /// began with a disaster recovery needs this option, and its genesis.state file beside the document.
-    #[arg(long, value_name = "FILE")]
-    genesis: Option<PathBuf>,
     /// Exit once the database has reached the height that the node had at the start.
     #[arg(long)]
     exit_when_caught_up: bool,
@@ -64,12 +63,18 @@ fn failed(error: IndexError) -> CliError {
 
 pub(crate) fn run(args: &IndexArgs, output: Output) -> Result<(), CliError> {
     let mut options = Options::new(Location::parse(&args.database, None).map_err(failed)?);
-    options.genesis.clone_from(&args.genesis);
+    let session = args.node.session()?;
+    if session.trust.as_ref().is_some_and(|trust| trust.checkpoint.is_some() || trust.file.is_some()) {
+        return reject(
+            "the indexer verifies every block from the genesis document on, so it takes no --trust",
+        );
+    }
+    options.genesis = session.trust.map(|trust| trust.genesis);
     options.exit_when_caught_up = args.exit_when_caught_up;
     let retry_for = args.retry_for.or(args.exit_when_caught_up.then_some(RETRY_SECONDS));
     options.retry_for = retry_for.map(|seconds| Duration::from_secs(seconds.into()));
     options.connections = NonZeroU8::new(args.connections).unwrap_or(options.connections);
-    let (node, stop, started) = (args.node.client()?, stop_flag()?, Instant::now());
+    let (node, stop, started) = (session.node, stop_flag()?, Instant::now());
     output.progress(&format!("indexing into {}", options.database));
     let mut printer = Printer { output, printed_at: started, printed: None, failure: None };
     let progress =

@@ -1,8 +1,9 @@
-//! The options that select a node and the credentials for it (`--rpc`, `--token` and the TLS files).
+//! The options that select a node, the credentials for it, and the genesis document against which it is verified.
 
+use super::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
-use quorate_procedures::access;
+use quorate_procedures::{AcceptedRisks, Session, access};
 use quorate_rpc_client::types::private::is_confidential_url;
 use quorate_rpc_client::{Access, Client};
 use std::path::PathBuf;
@@ -14,6 +15,11 @@ pub(crate) struct NodeAddress {
     rpc: String,
     #[command(flatten)]
     credentials: Credentials,
+    #[command(flatten)]
+    pub(crate) trust: Trust,
+    /// Accept the latest state of a node that is catching up or reaches no quorum, although it may be out of date.
+    #[arg(long)]
+    allow_stale: bool,
 }
 
 #[derive(Clone, Debug, Args)]
@@ -31,8 +37,27 @@ pub(crate) struct Credentials {
 }
 
 impl NodeAddress {
+    /// Returns a session with the node that prints nothing. It reads no genesis document and sends no request yet.
+    pub(crate) fn session(&self) -> Result<Session, CliError> {
+        let client = Client::with_access(&self.rpc, self.credentials.access()?)?;
+        Ok(Session::new(client, self.trust.get()?)
+            .accepting(AcceptedRisks { stale: self.allow_stale, ..AcceptedRisks::default() }))
+    }
+
+    /// Returns a session for a command that also makes calls without a proof. With a genesis document, it checks that the node
+    /// runs that chain.
+    pub(crate) fn checked_session(&self) -> Result<Session, CliError> {
+        let session = self.session()?;
+        match session.trust.as_ref().map(|_| session.chain_id(None, "QUORATE_GENESIS")) {
+            // A vault's token need not allow the node's status.
+            Some(Err(CliError::Client(error))) if error.reason() == Some("forbidden") => Ok(session),
+            checked => checked.transpose().map(|_| session),
+        }
+    }
+
+    /// Returns the client of [`Self::checked_session`], which verifies nothing.
     pub(crate) fn client(&self) -> Result<Client, CliError> {
-        Ok(Client::with_access(&self.rpc, self.credentials.access()?)?)
+        Ok(self.checked_session()?.node)
     }
 
     /// Returns the client of another node, with the same TLS files. It does not get the token, which is a secret of this node.

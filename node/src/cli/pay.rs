@@ -4,7 +4,6 @@ use super::account_keys::Unlocking;
 use super::inbox::{BoardArgs, lifetime, print_request};
 use super::node_address::NodeAddress;
 use super::terminal::Terminal;
-use super::trust::Trust;
 use super::tx::{account_id, open_keys, sender};
 use crate::error::{CliError, reject};
 use clap::Args;
@@ -58,8 +57,6 @@ pub(crate) struct PayArgs {
     #[command(flatten)]
     unlocking: Unlocking,
     #[command(flatten)]
-    trust: Trust,
-    #[command(flatten)]
     node: NodeAddress,
 }
 
@@ -112,7 +109,7 @@ struct Run<'a> {
 }
 
 pub(crate) fn run(args: &PayArgs, output: Output) -> Result<(), CliError> {
-    let session = args.trust.session(&args.node)?.reporting(Terminal { output, yes: args.yes });
+    let session = args.node.session()?.reporting(Terminal { output, yes: args.yes });
     let mut run = Run::check(args, &session, output)?;
     run.file.warnings().iter().for_each(|warning| session.user.warn(warning));
     if !run.file.problems().is_empty() {

@@ -62,7 +62,7 @@ pub(crate) struct VerifyArgs {
     #[arg(long, value_name = "FILE")]
     light: Vec<PathBuf>,
     /// The chain's genesis document, from a source that you trust.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, env = "QUORATE_GENESIS", value_name = "FILE")]
     genesis: PathBuf,
     #[command(flatten)]
     anchors: Anchors,
@@ -103,7 +103,8 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
             return reject(format!("the parameter {name} is given twice"));
         }
     }
-    let written = saving::save(&args.node.client()?, &args.method, &Value::Object(params), &args.out)?;
+    let written =
+        saving::save(&args.node.checked_session()?, &args.method, &Value::Object(params), &args.out)?;
     let (paths, messages): (Vec<_>, Vec<_>) = written.into_iter().unzip();
     let json = match &paths[..] {
         [path] => json!({ "file": path }),

@@ -11,6 +11,7 @@ pub(super) use source::{Moment, Source};
 pub(super) use text_output::receipt;
 
 use super::node_address::NodeAddress;
+use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
@@ -244,6 +245,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
         }
         QueryCommand::Call { method, params, node } => {
             let answer: Value = node.client()?.call(method, params)?;
+            Terminal::new(output).note_unverified();
             Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)
         }
     }
@@ -330,7 +332,9 @@ fn ask<C: Call>(
     if output.is_json() {
         return Ok(output.answer("", &node.call(C::METHOD, &json!(call))?)?);
     }
-    Ok(output.text(&text(&node.ask(call)?))?)
+    output.text(&text(&node.ask(call)?))?;
+    Terminal::new(output).note_unverified();
+    Ok(())
 }
 
 /// Parses the JSON parameters of `quorate query call`.

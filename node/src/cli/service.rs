@@ -1,7 +1,6 @@
 //! `quorate service`.
 
 use super::node_address::NodeAddress;
-use super::trust::Trust;
 use super::tx::{SigningArgs, send_and_wait};
 use crate::error::CliError;
 use clap::{Args, Subcommand};
@@ -59,8 +58,6 @@ pub(crate) struct QueryArgs {
     #[arg(long = "validator", value_name = "URL", requires = "genesis")]
     validators: Vec<String>,
     #[command(flatten)]
-    trust: Trust,
-    #[command(flatten)]
     node: NodeAddress,
 }
 
@@ -88,8 +85,8 @@ pub(crate) fn run(command: ServiceCommand, output: Output) -> Result<(), CliErro
 fn query(args: &QueryArgs, output: Output) -> Result<(), CliError> {
     let others: Vec<_> =
         args.validators.iter().map(|url| args.node.other_client(url)).collect::<Result<_, _>>()?;
-    let reply = args.trust.session(&args.node)?.query_service(&others, &args.request.bytes()?)?;
-    let json = json!({ "reply": hex::encode(&reply), "verified": args.trust.genesis().is_some() });
+    let reply = args.node.session()?.query_service(&others, &args.request.bytes()?)?;
+    let json = json!({ "reply": hex::encode(&reply), "verified": args.node.trust.genesis().is_some() });
     Ok(output.answer(&display_text(&reply), &json)?)
 }
 

@@ -35,7 +35,7 @@ pub(crate) struct SupportArgs {
 pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
     let SupportArgs { home, out, log_file, node } = args;
     interruption::listen()?;
-    let (names, missing) = write_bundle(home, log_file.as_deref(), &node.client()?, VERSION, out)?;
+    let (names, missing) = write_bundle(home, log_file.as_deref(), &node.session()?.node, VERSION, out)?;
     let mut rows = vec![("bundle", out.display().to_string()), ("files", names.join(", "))];
     rows.extend(missing.iter().map(|why| ("absent", why.clone())));
     let next = "review the bundle before you share it, because it names peers and their addresses";

@@ -24,6 +24,11 @@ impl Terminal {
     pub(crate) const fn new(output: Output) -> Self {
         Self { output, yes: false }
     }
+
+    /// Tells the user that the command's output is only the word of the node.
+    pub(crate) fn note_unverified(self) {
+        self.progress("note: this output is unverified, because the node gives no proof of it");
+    }
 }
 
 impl User for Terminal {
@@ -43,14 +48,12 @@ impl User for Terminal {
         }
     }
 
-    fn warn_or_ask(&self, warning: &str, question: &str) -> Result<(), CliError> {
-        let is_terminal =
-            io::stdin().is_terminal() && io::stdout().is_terminal() && io::stderr().is_terminal();
-        if is_terminal && !self.output.is_json() && !self.yes {
+    fn confirm_risk(&self, warning: &str, question: &str) -> Result<(), CliError> {
+        if !self.yes && io::stdin().is_terminal() {
             return self.confirm(&format!("warning: {warning}"), question);
         }
         self.warn(warning);
-        Ok(())
+        self.confirm("", question)
     }
 
     fn confirm(&self, details: &str, question: &str) -> Result<(), CliError> {
@@ -58,7 +61,9 @@ impl User for Terminal {
         let asks = !yes && io::stdin().is_terminal();
         // A person who is asked must see the details even with --json.
         let output = if asks { Output::new(false) } else { output };
-        output.progress(details);
+        if !details.is_empty() {
+            output.progress(details);
+        }
         if yes {
             return Ok(());
         }

@@ -1,16 +1,14 @@
 //! The options `--genesis` and `--trust`, which make a command verify proofs.
 
-use super::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
-use quorate_procedures::Session;
 use std::path::{Path, PathBuf};
 
 /// The options that decide whether a node's responses are trusted or verified with proofs.
-#[derive(Debug, Default, Args)]
+#[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Trust {
     /// Verify the node's responses as a light client, with proofs that lead back to this genesis document.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, env = "QUORATE_GENESIS", value_name = "FILE")]
     genesis: Option<PathBuf>,
     #[command(flatten)]
     anchors: Anchors,
@@ -22,11 +20,6 @@ impl Trust {
         self.genesis().map(|genesis| self.anchors.with(genesis)).transpose()
     }
 
-    /// Returns a session with a node that prints nothing. It reads no file and sends no request yet.
-    pub(crate) fn session(&self, node: &NodeAddress) -> Result<Session, CliError> {
-        Ok(Session::new(node.client()?, self.get()?))
-    }
-
     /// Returns the path of the trusted genesis document, if one was given.
     pub(crate) fn genesis(&self) -> Option<&Path> {
         self.genesis.as_deref()
@@ -34,7 +27,7 @@ impl Trust {
 }
 
 /// The trusted checkpoint and trust file that supplement the genesis document.
-#[derive(Debug, Default, Args)]
+#[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Anchors {
     /// A trusted checkpoint or a trust file, to protect against stolen validator keys of past epochs. You can
     /// give one of each.

@@ -1,7 +1,7 @@
 //! `quorate why`.
 
 use super::node_address::NodeAddress;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_platform::output::Output;
 use quorate_procedures::support::describe_health;
@@ -44,5 +44,12 @@ pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), CliError> {
         }
         json["links"] = serde_json::json!(links);
     }
-    Ok(output.answer(&text, &json)?)
+    output.answer(&text, &json)?;
+    if health.status.is_stale() {
+        return reject(format!(
+            "this node commits no new blocks, because its health is {}",
+            health.status.name()
+        ));
+    }
+    Ok(())
 }

@@ -25,7 +25,7 @@ fn transfer(node: &ScriptedNode, options: &[&str]) -> Result<Value, Value> {
         "--key",
         "key.json",
         "--to",
-        &public.to_string(),
+        &quorate_types::AccountId::from(public).bech32m(),
         "--amount",
         "5",
     ]);
@@ -52,14 +52,14 @@ fn a_payment_gets_the_next_nonce() {
 fn a_false_rejection_does_not_pay_twice() {
     for reason in ["nonce_taken", "wrong_nonce"] {
         assert_eq!(pay(Script::FalseRejection(reason), &VERIFIED), [0], "{reason}");
-        assert_eq!(pay(Script::FalseRejection(reason), &[]), [0], "{reason}");
+        assert_eq!(pay(Script::FalseRejection(reason), &["--no-wait"]), [0], "{reason}");
     }
 }
 
 #[test]
 fn an_overloaded_node_gets_the_payment_again_after_the_time_that_it_names() {
     let nonce = FIRST_NONCE.to_string();
-    for options in [&VERIFIED[..], &[], &["--nonce", nonce.as_str()]] {
+    for options in [&VERIFIED[..], &["--no-wait"], &["--nonce", nonce.as_str()]] {
         let began = Instant::now();
         assert_eq!(pay(Script::Overloaded(1), options), [0], "{options:?}");
         assert!(began.elapsed() >= Duration::from_secs(1), "{options:?}");
@@ -101,6 +101,6 @@ fn a_repeated_payment_reads_its_record_once() {
     drop(node.take_calls());
     assert_eq!(transfer(&node, &options), Ok(first));
     let mut calls = node.take_calls();
-    calls.retain(|method| method != "status" && method != "account");
+    calls.retain(|method| !["status", "account", "similar_payments"].contains(&method.as_str()));
     assert_eq!(calls, ["payment_status"]);
 }

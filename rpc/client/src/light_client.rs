@@ -6,7 +6,7 @@ use crate::trust_file::TrustFile;
 use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::proven::{Verified, check_block, check_state};
 use quorate_rpc_types::state::StateCall;
-use quorate_rpc_types::{At, Unproven};
+use quorate_rpc_types::{At, RpcError, Unproven};
 use quorate_types::proof::{LightClient, Proof, ProofError};
 use quorate_types::{CertifiedHeader, Epoch};
 
@@ -66,24 +66,47 @@ impl VerifyingClient {
 
     /// Runs a state query and verifies the response. The value is `None` if the item is proven not to exist.
     ///
-    /// If the request sets `max_age_ms`, the client also checks the block's age against the local clock.
+    /// The query fails with the reason `stale` if the node reports that its latest state may be out of date. If the request sets
+    /// `max_age_ms`, the client checks the block's age against the local clock instead.
     ///
     /// # Errors
     /// Returns [`ClientError::Proof`] if the response cannot be verified or is too old, and [`ClientError::TrustFile`]
     /// if the trust file cannot be updated. Also fails in the same cases as [`Client::call`].
     pub fn state<C: StateCall>(&mut self, call: C) -> Result<Verified<Option<C::Value>>, ClientError> {
+        self.read_state(call, false)
+    }
+
+    /// Runs a state query as [`Self::state`] does, but accepts a state that the node has marked as stale.
+    ///
+    /// # Errors
+    /// Fails in the other cases of [`Self::state`].
+    pub fn possibly_stale<C: StateCall>(
+        &mut self,
+        call: C,
+    ) -> Result<Verified<Option<C::Value>>, ClientError> {
+        self.read_state(call, true)
+    }
+
+    fn read_state<C: StateCall>(
+        &mut self,
+        call: C,
+        allow_stale: bool,
+    ) -> Result<Verified<Option<C::Value>>, ClientError> {
         let call = call.proven();
         let answer = match self.client.ask(&call) {
             Ok(answer) => Ok(answer),
             Err(ClientError::Rpc(error)) => Err(error),
             Err(error) => return Err(error),
         };
+        let stale =
+            answer.as_ref().map_or_else(RpcError::stale, |answer| answer.stale).filter(|_| !allow_stale);
         let block = match &answer {
             Ok(answer) => answer.proof.as_ref().map(|proof| proof.block.clone()),
             Err(error) => error.proof().map(|proof| proof.block),
         };
         let latest = call.options().height == At::Latest;
         let found = self.believe(block, latest, |trusted| check_state(&call, answer, trusted))?;
+        call.options().check_current(stale).map_err(ClientError::Rpc)?;
         // Measure the age with the local clock, because the node's value is not proven.
         let age = quorate_system::now().0.saturating_sub(found.timestamp_ms.0);
         match call.options().max_age_ms.filter(|max| age > *max) {

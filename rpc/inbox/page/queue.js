@@ -159,6 +159,7 @@ export class Queue {
    */
   async sign({ file }, signer, sign, reason) {
     const operation = reason === undefined ? "request_approve" : "request_decline";
+    if (reason === undefined) await this.#core.run("request_check_spellings", { request: toHex(file) });
     return (await this.#core.run(operation, { request: toHex(file), signer, reason }, sign)).text;
   }
 
@@ -176,6 +177,7 @@ export class Queue {
 
   /** @param {Shown} shown */
   async submit({ file }) {
+    await this.#core.run("request_check_spellings", { request: toHex(file) });
     return this.#keep({ file, review: await this.#core.run("request_submit", { request: toHex(file) }) });
   }
 

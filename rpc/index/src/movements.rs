@@ -1,28 +1,14 @@
 //! Writes the table `movements` with its running balances, and the balances and supplies that result.
 
 use crate::actions::stored;
-use crate::batch::{ActionFact, Changes, PlacedMovement, Rows};
+use crate::batch::{ActionFact, Changes, PlacedMovement};
 use crate::error::IndexError;
 use crate::store::{Store, parsed};
 use crate::tables::Value::{self, Id, Null, Number};
-use crate::tables::{ASSETS, BALANCES, ETHEREUM_ADDRESSES, Row};
-use crate::writer::amounts;
-use quorate_rpc_client::types::movements::Effects;
-use quorate_types::receipt::Event;
-use quorate_types::{AccountId, AssetId, Digest, Height, TransactionBody};
-use std::collections::BTreeSet;
-
-/// Adds the movements of the transaction at `index` in the block at `height`.
-pub(crate) fn add(rows: &mut Rows, height: Height, index: usize, body: &TransactionBody, events: &[Event]) {
-    for (step, movements) in Effects::of(body, events).by_step(body.account) {
-        let place = Some((index, step.event_index));
-        rows.movements.extend(movements.into_iter().map(|movement| PlacedMovement {
-            height,
-            place,
-            movement,
-        }));
-    }
-}
+use crate::tables::{ASSETS, BALANCES, ETHEREUM_ADDRESSES, Row, Table};
+use quorate_types::{AccountId, AssetId, Digest};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::hash::Hash;
 
 /// Returns the rows of movements, and adds the new balances and supplies to `changes`. `facts` has the Ethereum addresses
 /// that are not stored yet.
@@ -77,6 +63,26 @@ pub(crate) fn rows(
         changes.update(&ASSETS, vec![Id(asset.0)], &[("supply", Number(supply))]);
     }
     Ok(rows)
+}
+
+/// Reads the stored amounts for the given keys. A missing row counts as zero.
+pub(crate) fn amounts<K: Copy + Eq + Hash + Ord>(
+    store: &mut dyn Store,
+    (table, column): (&Table, &str),
+    keys: impl Iterator<Item = K>,
+    key_row: impl Fn(K) -> Row,
+) -> Result<HashMap<K, u128>, IndexError> {
+    let mut amounts: HashMap<K, u128> = keys.map(|key| (key, 0)).collect();
+    let sorted: BTreeMap<K, Row> = amounts.keys().map(|key| (*key, key_row(*key))).collect();
+    let (keys, rows): (Vec<K>, Vec<Row>) = sorted.into_iter().unzip();
+    if !keys.is_empty() {
+        for (key, stored) in keys.into_iter().zip(store.look_up(table, column, &rows)?) {
+            if stored.is_some() {
+                amounts.insert(key, parsed(stored.as_ref())?);
+            }
+        }
+    }
+    Ok(amounts)
 }
 
 /// Replaces the Ethereum addresses that stand in for the ids of accounts and assets.

@@ -3,20 +3,19 @@
 //! Events record what took effect, but omit details such as a name. Those come from the instruction that emitted the event,
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
-use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, NO_ORGANISATION, Rows};
-use crate::movements;
+use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, NO_ORGANISATION, PlacedMovement, Rows};
 use crate::private_data::PrivateChange;
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
 use quorate_rpc_client::types::account_names::DisplayName;
 use quorate_rpc_client::types::address::visible;
-use quorate_rpc_client::types::movements::{Action, ActionKind};
+use quorate_rpc_client::types::movements::{Action, ActionKind, Effects};
 use quorate_types::contracts::PREINSTALLED;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::state::{Account, AccountStatus, Asset, DataEntry, Document, Organisation, Roles};
 use quorate_types::{
     AccountId, AssetId, CertifiedHeader, Digest, Header, Height, Instruction, OrganisationId, Step,
-    Transaction, Word,
+    Transaction, TransactionBody, Word,
 };
 
 /// The protocol version whose first block installs the registry and the escrow, without an event.
@@ -181,8 +180,26 @@ fn add_transaction(
             None => apply_event(&mut rows.changes, height, event),
         }
     }
-    movements::add(rows, height, index, body, &receipt.events);
+    add_movements(rows, height, index, body, &receipt.events);
     Some(())
+}
+
+/// Adds the movements of the transaction at `index` in the block at `height`.
+pub(crate) fn add_movements(
+    rows: &mut Rows,
+    height: Height,
+    index: usize,
+    body: &TransactionBody,
+    events: &[Event],
+) {
+    for (step, movements) in Effects::of(body, events).by_step(body.account) {
+        let place = Some((index, step.event_index));
+        rows.movements.extend(movements.into_iter().map(|movement| PlacedMovement {
+            height,
+            place,
+            movement,
+        }));
+    }
 }
 
 /// Checks whether the tables need details that only the event's instruction has.

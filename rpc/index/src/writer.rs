@@ -2,17 +2,14 @@
 
 use crate::batch::{Changes, NO_ORGANISATION, Rows};
 use crate::error::IndexError;
+use crate::movements::amounts;
 use crate::private_data::{PrivateChange, PrivateChangeKind, collection_row, record_row};
-use crate::store::{Change, Store, parsed};
+use crate::store::{Change, Store};
 use crate::tables::Value::{self, Bool, Id};
-use crate::tables::{
-    ACCOUNTS, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PRIVATE_RECORDS, Row, TRANSACTIONS, Table,
-};
+use crate::tables::{ACCOUNTS, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PRIVATE_RECORDS, TRANSACTIONS};
 use crate::{actions, implicit_accounts, movements};
 use quorate_types::private::RecordEntry;
 use quorate_types::{CollectionId, Commitment, TimestampMs};
-use std::collections::{BTreeMap, HashMap};
-use std::hash::Hash;
 
 pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError> {
     let Rows { blocks, transactions, events, movements, mut changes, implicit, private, actions } = rows;
@@ -36,26 +33,6 @@ pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError>
         }
     }
     Ok(())
-}
-
-/// Reads the stored amounts for the given keys. A missing row counts as zero.
-pub(crate) fn amounts<K: Copy + Eq + Hash + Ord>(
-    store: &mut dyn Store,
-    (table, column): (&Table, &str),
-    keys: impl Iterator<Item = K>,
-    key_row: impl Fn(K) -> Row,
-) -> Result<HashMap<K, u128>, IndexError> {
-    let mut amounts: HashMap<K, u128> = keys.map(|key| (key, 0)).collect();
-    let sorted: BTreeMap<K, Row> = amounts.keys().map(|key| (*key, key_row(*key))).collect();
-    let (keys, rows): (Vec<K>, Vec<Row>) = sorted.into_iter().unzip();
-    if !keys.is_empty() {
-        for (key, stored) in keys.into_iter().zip(store.look_up(table, column, &rows)?) {
-            if stored.is_some() {
-                amounts.insert(key, parsed(stored.as_ref())?);
-            }
-        }
-    }
-    Ok(amounts)
 }
 
 /// Adds the rows of private data collections and private records to `changes`. It numbers new records and

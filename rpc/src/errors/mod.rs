@@ -15,6 +15,7 @@ use axum::response::{IntoResponse, Response};
 use jsonrpsee_types::ErrorObjectOwned;
 use quorate_ledger::LedgerError;
 use quorate_rpc_types::RpcError;
+use quorate_rpc_types::node::HealthStatus;
 use quorate_types::proof::Proof;
 use quorate_types::rejection::Rejection;
 use quorate_types::{Height, TransactionId};
@@ -80,6 +81,8 @@ pub enum ApiError {
         height: Height,
         /// The proof of absence, if the client requested a proof.
         proof: Option<Box<Proof>>,
+        /// The node's health, if the item was looked for in a latest state that may be out of date.
+        stale: Option<HealthStatus>,
     },
     /// The node has not yet reached the height that the request needs.
     #[error("{}. Retry later, or use another node", describe_lag(.wanted, .height))]
@@ -297,8 +300,10 @@ impl ApiError {
         let more = match self {
             Self::BodyTooLarge(max) | Self::ResponseTooLarge(max) => json!({ "max_bytes": max }),
             Self::BatchTooLarge(max) => json!({ "max": max }),
-            Self::NotFound { height, proof: None, .. } => json!({ "height": height }),
-            Self::NotFound { height, proof: Some(proof), .. } => json!({ "height": height, "proof": proof }),
+            Self::NotFound { height, proof, stale, .. } => {
+                let fields = [("height", json!(height)), ("proof", json!(proof)), ("stale", json!(stale))];
+                fields.into_iter().filter(|(_, value)| !value.is_null()).collect()
+            }
             Self::Behind { wanted, height } => json!({ "wanted": wanted, "height": height }),
             Self::Stale { age_ms, max } => json!({ "age_ms": age_ms, "max_age_ms": max }),
             Self::RateLimited => json!({ "retry_after": RATE_SECONDS }),

@@ -5,10 +5,12 @@ use super::submission::hex_bytes;
 use crate::errors::ApiError;
 use quorate_ledger::Reader;
 use quorate_rpc_types::building::{
-    AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareWrittenTx,
+    AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareTx,
 };
+use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
 use quorate_rpc_types::idempotency::protect;
+use quorate_rpc_types::payees;
 use quorate_rpc_types::state::{Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
 use quorate_rpc_types::steps::{WrittenStep, read_steps};
@@ -17,17 +19,23 @@ use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::WITNESSES_MAX;
-use quorate_types::{AssetId, Height, PublicKey, Signature, Transaction, TransactionBody};
+use quorate_types::{AssetId, Height, PublicKey, Signature, Step, Transaction, TransactionBody};
 use std::hash::{BuildHasher, RandomState};
 
 impl Api {
-    pub(crate) async fn prepare_tx(self, call: PrepareWrittenTx) -> Result<EncodedTxView, ApiError> {
+    pub(crate) async fn prepare_tx(self, call: PrepareTx) -> Result<EncodedTxView, ApiError> {
+        let is_narrow = self.limit.is_some();
         let read = move |reader: &Reader| {
-            let assets = call.instructions.iter().take(INSTRUCTIONS_MAX).filter_map(WrittenStep::asset);
-            read_steps(&call.instructions, call.account, &labels(reader, assets)?, call.strict_amounts)
-                .map_err(ApiError::BadParameters)
+            let written = &call.instructions[..call.instructions.len().min(INSTRUCTIONS_MAX)];
+            let labels = labels(reader, written.iter().filter_map(WrittenStep::asset))?;
+            let steps =
+                read_steps(&call.instructions, call.account, &labels).map_err(ApiError::BadParameters)?;
+            if !call.allow_unchecked_payees {
+                check_payees(reader, written, &steps[..written.len()], is_narrow)?;
+            }
+            Ok(steps)
         };
-        let (steps, amount_warnings) = self.reads.run(read).await?;
+        let steps = self.reads.run(read).await?;
         let given = steps.len();
         let random = call.nonce.is_none().then(|| RandomState::new().hash_one(0));
         let steps = protect(call.account, steps, call.idempotency_key.as_ref(), random)
@@ -51,9 +59,7 @@ impl Api {
             instructions,
         };
         let body = version_3::complete(&self, body).await?;
-        let mut prepared = self.reads.run(move |reader| view(reader, &body, None)).await?;
-        prepared.amount_warnings = amount_warnings;
-        Ok(prepared)
+        self.reads.run(move |reader| view(reader, &body, None)).await
     }
 
     pub(crate) async fn assemble_tx(self, call: AssembleTx) -> Result<AssembledView, ApiError> {
@@ -84,6 +90,29 @@ impl Api {
         };
         self.reads.run(read).await
     }
+}
+
+/// Refuses a payment that nobody may be able to spend. A narrow credential must not learn whether an account exists, so it needs
+/// a checksum for every payee.
+fn check_payees(
+    reader: &Reader,
+    written: &[WrittenStep],
+    steps: &[Step],
+    is_narrow: bool,
+) -> Result<(), ApiError> {
+    let refusal =
+        |cause| ApiError::BadParameters(format!("{cause}. To pay it anyway, set allow_unchecked_payees"));
+    steps.iter().try_for_each(|step| payees::check_spendable(&step.instruction)).map_err(refusal)?;
+    let checksummed = written.iter().filter_map(WrittenStep::checksummed_payee).collect();
+    for &payee in payees::payees(steps).difference(&checksummed) {
+        if is_narrow {
+            return Err(refusal(payees::cannot_look_up(payee)));
+        }
+        let call = EthereumAddress::new(AnyAddress::Account(payee));
+        let found = super::state::answer(reader, &call, call.options())?.value;
+        payees::check_exists(payee, &found).map_err(refusal)?;
+    }
+    Ok(())
 }
 
 use version_3::assemble;

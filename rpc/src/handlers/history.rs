@@ -86,7 +86,9 @@ impl From<HistoryError> for ApiError {
     fn from(error: HistoryError) -> Self {
         match error {
             HistoryError::Invalid(message) => Self::BadParameters(message),
-            HistoryError::NotFound { what, height } => Self::NotFound { what, height, proof: None },
+            HistoryError::NotFound { what, height } => {
+                Self::NotFound { what, height, proof: None, stale: None }
+            }
             HistoryError::NotIndexed(message) => Self::NotIndexed(message.to_owned()),
             HistoryError::Behind { wanted, height } => Self::Behind { wanted, height },
             HistoryError::Pruned { first, last } => Self::Pruned { first, last },

@@ -19,6 +19,7 @@ pub(crate) mod recent_activity;
 pub(crate) mod recent_submissions;
 mod recovery;
 mod service;
+mod similar_payments;
 mod simulation;
 mod state;
 pub(crate) mod submission;
@@ -246,5 +247,5 @@ pub(crate) fn not_found(reader: &Reader, mut what: String) -> ApiError {
     what.extend(
         sync::pruned_below(reader).map(|first| format!(" in the unpruned blocks (from height {first} on)")),
     );
-    ApiError::NotFound { what, height: reader.tip().height, proof: None }
+    ApiError::NotFound { what, height: reader.tip().height, proof: None, stale: None }
 }

@@ -6,6 +6,7 @@ use crate::narrow::rules::STATE_PROOF;
 use quorate_history::Query;
 use quorate_ledger::{LedgerError, Reader, StateAt};
 use quorate_rpc_types::At;
+use quorate_rpc_types::node::HealthStatus;
 use quorate_rpc_types::state::{After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
 use quorate_types::proof::Proof;
 use quorate_types::{Height, TimestampMs};
@@ -27,9 +28,10 @@ impl Api {
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
         let options = self.when_reached(call.options()).await?;
+        let stale = self.staleness(options);
         match self.reads.now(|reader| answer(reader, &call, options)) {
             Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
-            answer => answer,
+            answer => marked(answer, stale),
         }
     }
 
@@ -39,10 +41,11 @@ impl Api {
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
         let options = self.when_reached(call.options()).await?;
+        let stale = self.staleness(options);
         let (answer, call) = self.reads.run(move |reader| Ok((answer(reader, &call, options), call))).await?;
         match answer {
             Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
-            answer => answer,
+            answer => marked(answer, stale),
         }
     }
 
@@ -62,6 +65,17 @@ impl Api {
         self.indexed_at(height, true, read).await?
     }
 
+    /// Returns the node's health if a read of its latest state may be out of date. It is taken before the read, because the node
+    /// may have caught up afterwards.
+    fn staleness(&self, options: ReadOptions) -> Option<HealthStatus> {
+        // A full health report takes longer than most reads.
+        let is_split = self.sources.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.borrow().is_split);
+        if options.height != At::Latest || (self.view.follows_a_quorum() && !is_split) {
+            return None;
+        }
+        Some(self.health().status).filter(|status| status.is_stale())
+    }
+
     /// Checks the options of a read, waits until the node has reached their `min_height`, and returns them.
     async fn when_reached(&self, options: ReadOptions) -> Result<ReadOptions, ApiError> {
         if options.prove {
@@ -76,6 +90,16 @@ impl Api {
     pub(crate) async fn data_many(self, call: DataMany) -> Result<StateAnswer<DataManyView>, ApiError> {
         if call.keys.len() <= FEW_KEYS { self.state(call).await } else { self.much_state(call).await }
     }
+}
+
+fn marked<T>(
+    mut answer: Result<StateAnswer<T>, ApiError>,
+    health: Option<HealthStatus>,
+) -> Result<StateAnswer<T>, ApiError> {
+    if let Ok(StateAnswer { stale, .. }) | Err(ApiError::NotFound { stale, .. }) = &mut answer {
+        *stale = health;
+    }
+    answer
 }
 
 pub(super) fn answer<C: StateCall>(
@@ -113,9 +137,9 @@ fn respond<C: StateCall>(
     match value {
         Some(value) => {
             let After { height, timestamp_ms } = after;
-            Ok(StateAnswer { value, height, timestamp_ms, age_ms, proof })
+            Ok(StateAnswer { value, height, timestamp_ms, age_ms, stale: None, proof })
         }
-        None => Err(ApiError::NotFound { what: call.name(), height: after.height, proof }),
+        None => Err(ApiError::NotFound { what: call.name(), height: after.height, proof, stale: None }),
     }
 }
 

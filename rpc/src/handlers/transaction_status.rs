@@ -15,7 +15,9 @@ use crate::errors::ApiError;
 use crate::mempool_access::AccountQueue;
 use quorate_ledger::{Reader, TransactionRecord};
 use quorate_rpc_types::At;
-use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, is_same_payment, keyed_payments};
+use quorate_rpc_types::idempotency::{
+    CANCELLED, IdempotencyKey, KeyedPayment, is_same_payment, keyed_payments,
+};
 use quorate_rpc_types::node::HealthStatus;
 use quorate_rpc_types::state::{Account, Data, StateCall};
 use quorate_rpc_types::status::{
@@ -24,7 +26,7 @@ use quorate_rpc_types::status::{
 use quorate_types::execution::check_form;
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::rejection::Rejection;
-use quorate_types::{AccountId, Height, Nonce, Transaction, TransactionBody, TransactionId};
+use quorate_types::{AccountId, Digest, Height, Nonce, Transaction, TransactionBody, TransactionId};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
@@ -214,8 +216,10 @@ fn has_expired(body: &TransactionBody, height: Height) -> bool {
 }
 
 fn has_key(body: &TransactionBody, payer: AccountId, key: &IdempotencyKey) -> bool {
+    let is_match =
+        |payment: &KeyedPayment| payment.payer == payer && payment.key == *key && payment.has_effect(body);
     body.instructions.iter().any(|step| body.actor(step) == payer)
-        && keyed_payments(body).iter().any(|payment| payment.payer == payer && payment.key == *key)
+        && keyed_payments(body).iter().any(is_match)
 }
 
 fn committed(reader: &Reader, found: &TransactionRecord, prove: bool) -> Result<TxStatusView, ApiError> {
@@ -270,10 +274,14 @@ fn recorded_payment(
     prove: bool,
 ) -> Result<Option<TxStatusView>, ApiError> {
     let call = Data::new(sender, key.entry_key());
+    let unpaid = |height| ApiError::BadParameters(key.misuse_message(height));
     let written = match answer(reader, &call, call.options()) {
         // Every status would be read as "paid" or as "pay again", so a cancelled key is an error.
         Ok(entry) if entry.value.value[..] == *CANCELLED => {
             return Err(ApiError::BadParameters(key.cancellation_message(entry.value.written)));
+        }
+        Ok(entry) if entry.value.value.len() != size_of::<Digest>() => {
+            return Err(unpaid(entry.value.written));
         }
         Ok(entry) => entry.value.written,
         Err(ApiError::NotFound { .. }) => return Ok(None),
@@ -285,7 +293,7 @@ fn recorded_payment(
             let payment = outcomes.find(|((one, receipt), _)| {
                 receipt.status == ReceiptStatus::Success && has_key(one.body(), sender, key)
             });
-            payment.and_then(|(_, index)| block.transaction(index))
+            block.transaction(payment.ok_or_else(|| unpaid(written))?.1)
         }
         Err(ApiError::Pruned { .. } | ApiError::NotFound { .. }) => None,
         Err(error) => return Err(error),

@@ -154,7 +154,7 @@ fn cut_hold(
 }
 
 fn not_found(kind: &str, height: Height) -> ApiError {
-    ApiError::NotFound { what: format!("such {kind} of your accounts"), height, proof: None }
+    ApiError::NotFound { what: format!("such {kind} of your accounts"), height, proof: None, stale: None }
 }
 
 /// Allows the visible part of any transaction that concerns the credential's accounts.

@@ -6,7 +6,7 @@
 use quorate_rpc_types::Call;
 use quorate_rpc_types::account_names::AccountName;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
-use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
+use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
 use quorate_rpc_types::contracts::{
     ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode,
 };
@@ -31,6 +31,7 @@ use quorate_rpc_types::publishers::ListPublishers;
 use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
 use quorate_rpc_types::service::{AvailableServices, ServiceQuery};
+use quorate_rpc_types::similar_payments::SimilarPayments;
 use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
     Validators,
@@ -69,11 +70,11 @@ fn main() {
         AssetControls, HoldOf, AvailableServices, Validators, SeatOf, Epochs, Account, AccountName,
         Asset, Organisation, Data, FileAt, Document, QueryState, Block, BlockByHash, BlockResults,
         HeaderAt, Commit, Search<Blockchain>, Search<BlockSearch>, Search<TxSearch>, Tx, SentTx,
-        TxStatus, TraceTx, PaymentStatus, PendingNonce, PollEvents, Light, UnconfirmedTxs,
+        TxStatus, TraceTx, PaymentStatus, SimilarPayments, PendingNonce, PollEvents, Light, UnconfirmedTxs,
         NumUnconfirmedTxs, ListBlocks, ListTransactions, BlockAt, ListAssets, ListHolders,
         ListOrganisations, OrganisationActivity, ListAccounts, BalanceHistory, StatementOf,
         ListData, ListPublishers, ListProposals, ListCollections, Attest, AttestSettled, DataMany,
-        ContractStorage, ContractRead, ServiceQuery, PrepareWrittenTx, AssembleTx, DecodeTx,
+        ContractStorage, ContractRead, ServiceQuery, PrepareTx, AssembleTx, DecodeTx,
         SignedTxStatus, CheckTx, SimulateTx, BroadcastTxAsync, BroadcastTxSync, BroadcastTxCommit,
         BroadcastEvidence, PrivatePut, PrivateGet, PrivateList, PrivateErase, PrivateDisclose,
         PrivateOpen, PrivateStatus, PrivateExport, PrivateImport,

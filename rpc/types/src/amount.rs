@@ -1,16 +1,14 @@
 //! The parser for written amounts, such as `5.25 EUR` or `525 units`.
 //!
-//! The command line, the API, the explorer and the SDKs all read amounts here. Two forms are ambiguous: a whole number
-//! without a unit, and a point that may separate thousands. The [`Mode`] decides how they are treated. Every other form
-//! has the same value wherever it is accepted.
+//! The command line, the API, the explorer and the SDKs all read amounts here, so a text has one value everywhere. Two
+//! forms are ambiguous and therefore rejected: a whole number without a unit, and a point that may separate thousands.
 //!
 //! ```
-//! use quorate_rpc_types::amount::{Mode, Unit, read};
+//! use quorate_rpc_types::amount::{Unit, read};
 //!
 //! let euro = Unit::new("EUR", 2);
-//! assert_eq!(read("25.00 EUR", Some(&euro), Mode::Strict)?.units.0, 2500);
-//! assert!(read("2500", Some(&euro), Mode::CommandLine)?.warning.is_some());
-//! assert!(read("2500", Some(&euro), Mode::Strict).is_err());
+//! assert_eq!(read("25.00 EUR", Some(&euro))?.0, 2500);
+//! assert!(read("2500", Some(&euro)).is_err());
 //! # Ok::<(), String>(())
 //! ```
 
@@ -20,7 +18,6 @@ mod tests;
 use quorate_types::Amount;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::text::shown;
-use serde::Serialize;
 use std::str::FromStr;
 
 /// The word that marks a number of an asset's smallest units.
@@ -59,48 +56,12 @@ impl Unit {
     }
 }
 
-/// The treatment of ambiguous amounts. The modes other than `Strict` keep the values that earlier releases read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
-    /// Rejects every ambiguous amount.
-    Strict,
-    /// Reads `2500` as smallest units, with a warning.
-    CommandLine,
-    /// Reads `2500` as smallest units, with a warning. It rejects `2500.5`, so that numbers without a unit cannot be mixed.
-    Step,
-    /// Reads `2500` as whole coins or shares, and the point in `1.250` as a decimal point. Both get a warning.
-    Sdk,
-}
-
-impl Mode {
-    /// Returns [`Self::Strict`] if `strict` is set, and otherwise this mode.
-    #[must_use]
-    pub const fn strict_if(self, strict: bool) -> Self {
-        if strict { Self::Strict } else { self }
-    }
-}
-
-/// The value of a written amount.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Reading {
-    /// The amount in the asset's smallest unit.
-    pub units: Amount,
-    /// A message for the user if the amount is ambiguous. It says how the amount was read.
-    pub warning: Option<String>,
-}
-
-impl Reading {
-    const fn unambiguous(units: Amount) -> Self {
-        Self { units, warning: None }
-    }
-}
-
 /// Reads a written amount of an asset. It is never rounded. `unit` is `None` if the asset is unknown.
 ///
 /// # Errors
 /// Fails if the text is not an amount, and otherwise as [`WrittenAmount::read`] does.
-pub fn read(text: &str, unit: Option<&Unit>, mode: Mode) -> Result<Reading, String> {
-    WrittenAmount::parse(text, mode)?.read(unit, mode)
+pub fn read(text: &str, unit: Option<&Unit>) -> Result<Amount, String> {
+    text.parse::<WrittenAmount>()?.read(unit)
 }
 
 /// A written amount whose syntax is valid. Its value depends on the asset.
@@ -138,12 +99,6 @@ impl FromStr for WrittenAmount {
 }
 
 impl WrittenAmount {
-    pub(crate) fn parse(text: &str, mode: Mode) -> Result<Self, String> {
-        // Steps have always accepted a plus sign before a whole number.
-        let unsigned = text.strip_prefix('+').filter(|_| mode == Mode::Step && text.parse::<u128>().is_ok());
-        unsigned.unwrap_or(text).parse()
-    }
-
     /// Returns the asset symbol that follows the number, if there is one.
     #[must_use]
     pub fn symbol(&self) -> Option<&str> {
@@ -168,14 +123,14 @@ impl WrittenAmount {
     ///
     /// # Errors
     /// Fails if the amount has another asset's symbol, has too many decimals, is too large, needs the decimals of an
-    /// unknown asset, or is ambiguous in a way that `mode` rejects.
-    pub fn read(&self, unit: Option<&Unit>, mode: Mode) -> Result<Reading, String> {
+    /// unknown asset, or is ambiguous.
+    pub fn read(&self, unit: Option<&Unit>) -> Result<Amount, String> {
         let number = &self.number;
         if self.suffix == UNITS {
-            return self.smallest_units().map(Reading::unambiguous);
+            return self.smallest_units();
         }
         if self.suffix.is_empty() && !number.contains('.') {
-            return self.read_whole_number(unit, mode);
+            return self.read_whole_number(unit);
         }
         let unit = unit.ok_or_else(|| {
             format!("cannot convert the amount {number}, because the asset is unknown. Check the asset id")
@@ -189,15 +144,16 @@ impl WrittenAmount {
         }
         let units = self.decimal(unit)?;
         if self.may_separate_thousands(unit) {
-            return self.read_doubtful_point(units, unit, mode);
-        }
-        if mode == Mode::Step && self.suffix.is_empty() {
+            // The advice never spells out the larger value, which could be pasted by mistake.
             return Err(format!(
-                "the amount {number} needs its symbol, because a plain number in a step counts smallest units. Write \"{}\"",
+                "the amount {number} is ambiguous, because {} has {} decimals and the point may separate thousands. Write \
+                 \"{}\" if that is the amount, and never use thousands separators",
+                shown(&unit.symbol),
+                unit.decimals,
                 unit.count(units)
             ));
         }
-        Ok(Reading::unambiguous(units))
+        Ok(units)
     }
 
     fn smallest_units(&self) -> Result<Amount, String> {
@@ -215,34 +171,21 @@ impl WrittenAmount {
         })
     }
 
-    /// Reads a number such as `2500`, which may count whole coins or smallest units.
-    fn read_whole_number(&self, unit: Option<&Unit>, mode: Mode) -> Result<Reading, String> {
+    /// Reads a number such as `2500`, unless it has different values as whole coins and as smallest units.
+    fn read_whole_number(&self, unit: Option<&Unit>) -> Result<Amount, String> {
         let number = &self.number;
-        let units = match unit {
-            Some(unit) if mode == Mode::Sdk => self.decimal(unit)?,
-            _ => self.smallest_units()?,
-        };
+        let units = self.smallest_units()?;
         if units == Amount(0) || unit.is_some_and(|unit| unit.decimals == 0) {
-            return Ok(Reading::unambiguous(units));
+            return Ok(units);
         }
-        let (value, advice) = match unit {
-            Some(unit) => (
-                format!("{} ({units} units)", unit.count(units)),
-                format!(
-                    "Write \"{number} units\" if it counts smallest units, or \"{number} {0}\" if it counts whole {0}",
-                    shown(&unit.symbol)
-                ),
+        let advice = match unit {
+            Some(unit) => format!(
+                "Write \"{number} units\" if it counts smallest units, or \"{number} {0}\" if it counts whole {0}",
+                shown(&unit.symbol)
             ),
-            None => (
-                format!("{units} units"),
-                format!("The asset is unknown, so check its id, or write \"{number} units\""),
-            ),
+            None => format!("The asset is unknown, so check its id, or write \"{number} units\""),
         };
-        let problem = format!("the amount {number} is ambiguous, because it has no unit");
-        if mode == Mode::Strict {
-            return Err(format!("{problem}. {advice}"));
-        }
-        Ok(Reading { units, warning: Some(format!("{problem}. It is read as {value}. {advice}")) })
+        Err(format!("the amount {number} is ambiguous, because it has no unit. {advice}"))
     }
 
     /// Returns whether the number is like `1.250`. If the asset has three decimals or more, the point is a decimal point,
@@ -251,20 +194,5 @@ impl WrittenAmount {
         self.number.split_once('.').is_some_and(|(whole, group)| {
             group.len() == 3 && unit.decimals < 3 && !whole.trim_start_matches('0').is_empty()
         })
-    }
-
-    /// Reads a number such as `1.250`. The advice never spells out the larger value, which could be pasted by mistake.
-    fn read_doubtful_point(&self, units: Amount, unit: &Unit, mode: Mode) -> Result<Reading, String> {
-        let (number, value) = (&self.number, unit.count(units));
-        let problem = format!(
-            "the amount {number} is ambiguous, because {} has {} decimals and the point may separate thousands",
-            shown(&unit.symbol),
-            unit.decimals
-        );
-        let advice = format!("Write \"{value}\" if that is the amount, and never use thousands separators");
-        if mode != Mode::Sdk || self.symbol().is_some() {
-            return Err(format!("{problem}. {advice}"));
-        }
-        Ok(Reading { units, warning: Some(format!("{problem}. It is read as {value}. {advice}")) })
     }
 }

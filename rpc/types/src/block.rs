@@ -10,7 +10,7 @@ pub use ethereum::parse_id_or_hash;
 
 use crate::Call;
 use crate::call::{At, Provable, call, is_false};
-use crate::movements::Movement;
+use crate::movement::Movement;
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;

@@ -3,7 +3,7 @@
 use crate::call::call;
 use crate::description::Description;
 use crate::idempotency::IdempotencyKey;
-use crate::steps::{StepInput, WrittenStep};
+use crate::steps::WrittenStep;
 use quorate_types::codec::{Bytes, encode};
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::{
@@ -14,39 +14,13 @@ use serde::{Deserialize, Serialize};
 
 call! {
     /// Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted.
-    ///
-    /// [`PrepareWrittenTx`] calls the same method with amounts such as `5.25 EUR`.
+    #[derive(Default)]
+    #[non_exhaustive]
     PrepareTx = "prepare_tx" -> EncodedTxView {
         /// The address of the sending account.
         account: AccountId,
         /// The steps, which take effect together or not at all.
-        instructions: Vec<StepInput>,
-        /// The transaction's nonce. The default is the account's pending nonce. In that case, a transaction without an
-        /// idempotency key gets an extra step with a random number, so that equal payments never have the same id.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        nonce: Option<Nonce>,
-        /// The last height at which the transaction can be committed. By default, it never expires.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        valid_until: Option<Height>,
-        /// An account whose quota pays for the transaction. It must sign too.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        sponsor: Option<AccountId>,
-        /// A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most
-        /// one succeeds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        idempotency_key: Option<IdempotencyKey>,
-    }
-}
-
-call! {
-    /// Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted.
-    #[derive(Default)]
-    #[non_exhaustive]
-    PrepareWrittenTx = "prepare_tx" -> EncodedTxView {
-        /// The address of the sending account.
-        account: AccountId,
-        /// The steps, which take effect together or not at all.
-        #[cfg_attr(feature = "schema", schemars(with = "Vec<StepInput>"))]
+        #[cfg_attr(feature = "schema", schemars(with = "Vec<crate::steps::StepInput>"))]
         instructions: Vec<WrittenStep>,
         /// The transaction's nonce. The default is the account's pending nonce. In that case, a transaction without an
         /// idempotency key gets an extra step with a random number, so that equal payments never have the same id.
@@ -62,10 +36,9 @@ call! {
         /// one succeeds.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         idempotency_key: Option<IdempotencyKey>,
-        /// Whether to reject an ambiguous amount, such as `2500` of an asset with decimals. By default, that amount counts
-        /// smallest units, and the response has a warning in `amount_warnings`.
+        /// Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum.
         #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        strict_amounts: bool,
+        allow_unchecked_payees: bool,
     }
 }
 
@@ -172,9 +145,6 @@ pub struct EncodedTxView {
     pub signers: Vec<PublicKey>,
     /// An explanation for the people who must sign.
     pub description: Description,
-    /// A warning for each ambiguous amount in a request to `prepare_tx`. The field is omitted if there is none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub amount_warnings: Vec<String>,
 }
 
 impl EncodedTxView {
@@ -203,7 +173,6 @@ impl EncodedTxView {
             id: signed.map(Transaction::id),
             signers: signed.into_iter().flat_map(Transaction::signers).collect(),
             description,
-            amount_warnings: Vec::new(),
         }
     }
 }

@@ -8,8 +8,10 @@ pub use tokens::tokens_of;
 
 use crate::address::visible;
 use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker, keyed_payments};
+use crate::payees::check_spendable;
 use crate::state::AssetView;
 use crate::symbols::look_alike_note;
+use crate::token_call::TokenCall;
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::instruction::{DECIMALS_MAX, SYMBOL_BYTES_MAX};
@@ -84,7 +86,16 @@ pub fn assets_of(body: &TransactionBody) -> Vec<AssetId> {
 /// Describes a transaction. `assets` should contain a label for each of [`assets_of`].
 #[must_use]
 pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
-    let assets = Assets(assets);
+    describe_with(body, &Assets { labels: assets, has_decimals: true })
+}
+
+/// Describes a transaction with the labels that its author has supplied. An asset's id proves its symbol and issuer but not its
+/// decimals, so amounts are shown in smallest units.
+pub(crate) fn describe_unconfirmed(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
+    describe_with(body, &Assets { labels: assets, has_decimals: false })
+}
+
+fn describe_with(body: &TransactionBody, assets: &Assets<'_>) -> Description {
     let mut lines = vec![format!("The sender is {}, with nonce {}.", visible(body.account), body.nonce)];
     let mut warnings = Vec::new();
     match body.valid_until {
@@ -116,12 +127,15 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     }
     for ((step, guard), number) in steps.into_iter().zip(1..) {
         let actor = visible(body.actor(step));
-        let line = format!("Step {number}: {actor} {}.", action(&step.instruction, &assets));
-        let line = match explain_call(body, step, number, &assets, &mut warnings) {
+        let line = format!("Step {number}: {actor} {}.", action(&step.instruction, assets));
+        let line = match explain_call(body, step, number, assets, &mut warnings) {
             Some(sentence) => format!("{line} {sentence}"),
             None => line,
         };
         lines.push(line + &guard);
+        if let Err(cause) = check_spendable(&step.instruction) {
+            warnings.push(format!("In step {number}, {cause}."));
+        }
         if let Instruction::SetAccountKeys { account, .. } = step.instruction {
             warnings.push(format!("Step {number} changes who controls the account {}.", visible(account)));
         }
@@ -158,7 +172,7 @@ fn explain_call(
 ) -> Option<String> {
     step.instruction.gas_limit()?;
     let actor = visible(body.actor(step));
-    let token_call = tokens::TokenCall::of(&step.instruction);
+    let token_call = TokenCall::of(&step.instruction);
     warnings.extend(token_call.as_ref().and_then(|call| call.unlimited_warning(number, &actor)));
     warnings.extend(tokens::unknown_asset_warning(&step.instruction, assets));
     if let Some(meaning) = system::Meaning::of(step, body.account, assets) {
@@ -188,16 +202,20 @@ fn explain_call(
     token_call.map(|call| call.sentence(assets))
 }
 
-struct Assets<'a>(&'a [AssetLabel]);
+struct Assets<'a> {
+    labels: &'a [AssetLabel],
+    /// Whether the labels' decimals come from the chain.
+    has_decimals: bool,
+}
 
 impl Assets<'_> {
     fn label(&self, asset: AssetId) -> Option<&AssetLabel> {
-        self.0.iter().find(|label| label.id() == asset && label.decimals <= DECIMALS_MAX)
+        self.labels.iter().find(|label| label.id() == asset && label.decimals <= DECIMALS_MAX)
     }
 
     /// Returns the labelled asset whose token has this address.
     fn at(&self, token: quorate_types::Address) -> Option<AssetId> {
-        self.0
+        self.labels
             .iter()
             .map(AssetLabel::id)
             .find(|asset| quorate_types::contracts::asset_address(*asset) == token)
@@ -213,7 +231,7 @@ impl Assets<'_> {
 
     fn amount(&self, amount: Amount, asset: AssetId) -> String {
         let name = self.name(asset);
-        match self.label(asset) {
+        match self.label(asset).filter(|_| self.has_decimals) {
             Some(label) => format!("{} {name} ({amount} units)", amount.with_decimals(label.decimals)),
             None if asset == AssetId::NATIVE => format!("{amount} {name}"),
             None => format!("{amount} units of {name}"),

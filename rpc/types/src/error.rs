@@ -1,5 +1,6 @@
 //! The errors that a node returns, and the errors of verifying a response.
 
+use crate::health_status::HealthStatus;
 use crate::json;
 use quorate_types::proof::{Proof, ProofError};
 use quorate_types::text::shown;
@@ -39,6 +40,12 @@ impl RpcError {
             "stopping" | "timeout" | "commit_timeout" | "disk_low" => Some(Duration::from_secs(1)),
             _ => None,
         })
+    }
+
+    /// Returns the node's health if a `not_found` error is about a latest state that may be out of date.
+    #[must_use]
+    pub fn stale(&self) -> Option<HealthStatus> {
+        HealthStatus::deserialize(self.data.get("stale")?).ok()
     }
 
     /// Returns the unverified proof of absence in a `not_found` error. It is present only if the request set `prove`.

@@ -73,6 +73,12 @@ impl fmt::Display for IdempotencyKey {
 }
 
 impl IdempotencyKey {
+    /// Returns the key's text.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+
     /// Returns the key of the data entry, in the sender's namespace, that records the payment.
     #[must_use]
     pub fn entry_key(&self) -> Bytes<DATA_KEY_BYTES_MAX> {
@@ -98,6 +104,15 @@ impl IdempotencyKey {
         format!(
             "the idempotency key \"{self}\" was cancelled at height {height}. Nothing was paid with it, and nothing can \
              be. Use a new key for a new payment"
+        )
+    }
+
+    /// Returns the message for a user who asks for a payment whose key's entry was written by something else.
+    #[must_use]
+    pub fn misuse_message(&self, height: Height) -> String {
+        format!(
+            "the data entry of the idempotency key \"{self}\" was written at height {height} by a transaction that made no \
+             payment with it, and no payment can use the key now. Check the account's statement before you use a new key"
         )
     }
 
@@ -134,6 +149,14 @@ pub struct KeyedPayment {
     pub steps: Range<usize>,
     /// The [`fingerprint`] of the payment's own steps, which the guard records.
     pub fingerprint: Digest,
+}
+
+impl KeyedPayment {
+    /// Checks whether the payment, which is one of `body`, has a step of its own that is more than a marker.
+    #[must_use]
+    pub fn has_effect(&self, body: &TransactionBody) -> bool {
+        !body.instructions[self.steps.clone()].iter().all(is_unique_marker)
+    }
 }
 
 /// Returns the payments with an idempotency key in a transaction, in order.

@@ -32,8 +32,8 @@
 //!
 //! The node, the command line and the SDKs share these modules, so that they treat transactions alike. [`steps`] reads
 //! instructions from JSON, [`amount`] reads written amounts, [`idempotency`] makes a payment execute at most once,
-//! [`description`] explains a transaction to its signers, and [`transaction_file`] carries it from one signer to the
-//! next.
+//! [`payees`] and [`similar_payments`] find a payment that would be lost or repeated, [`description`] explains a
+//! transaction to its signers, and [`transaction_file`] carries it from one signer to the next.
 //!
 //! # Verification
 //!
@@ -69,6 +69,7 @@ mod error;
 pub mod fetched_response;
 pub mod folder;
 mod fork;
+mod health_status;
 pub mod history;
 pub mod idempotency;
 pub mod json;
@@ -76,9 +77,11 @@ pub mod key_signature;
 mod known;
 pub mod links;
 pub mod lists;
+mod movement;
 pub mod movements;
 pub mod node;
 pub mod operations;
+pub mod payees;
 pub mod private;
 pub mod proposals;
 pub mod proven;
@@ -90,6 +93,7 @@ mod saved;
 pub mod schemas;
 pub mod search;
 pub mod service;
+pub mod similar_payments;
 pub mod state;
 pub mod statement;
 pub mod status;
@@ -99,6 +103,7 @@ mod symbols;
 pub mod sync;
 pub mod system_state;
 mod time;
+mod token_call;
 pub mod traces;
 pub mod transaction_file;
 pub mod version_3;

@@ -13,6 +13,7 @@ use crate::private::{
     resembles_disclosure,
 };
 use crate::proven::{Verified, agreed, nothing, replay_state};
+use crate::state::ReadOptions;
 use crate::state::{
     Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, StateCall,
     Validators,
@@ -94,6 +95,18 @@ impl SavedProof {
             variable: None,
             disclosure: None,
         }
+    }
+
+    /// Checks that the node has not marked the response as stale, as [`ReadOptions::check_current`] does.
+    ///
+    /// # Errors
+    /// Fails with the reason `stale`.
+    pub fn check_current(&self) -> Result<(), RpcError> {
+        let of_result =
+            self.result.as_ref().and_then(|result| Deserialize::deserialize(&result["stale"]).ok());
+        let stale = of_result.or_else(|| self.error.as_ref()?.stale());
+        ReadOptions { max_age_ms: self.params["max_age_ms"].as_u64(), ..ReadOptions::default() }
+            .check_current(stale)
     }
 
     /// Turns a proof of `collection_record`, or of the first page of `collection_records`, into a disclosure
@@ -367,7 +380,7 @@ impl SavedProof {
         serde_json::to_value(self.call::<C>()?.replay(proof)?).map_err(unsound)
     }
 
-    /// Checks that the readable response in the file equals the proven value, apart from `age_ms`, which
+    /// Checks that the readable response in the file equals the proven value, apart from `age_ms` and `stale`, which
     /// cannot be proven. The text of a saved error is not checked. If `of_state` is set, the height and
     /// timestamp must match too.
     fn agreed(&self, proven: Verified<Value>, of_state: bool) -> Result<Verified<Value>, Unproven> {
@@ -378,8 +391,9 @@ impl SavedProof {
             if self.method == StatementOf::METHOD {
                 said.remove("evidence");
             }
-            // The age comes from the node's clock, so it cannot be proven.
+            // The age comes from the node's clock and the mark from its health, so neither can be proven.
             said.remove("age_ms");
+            said.remove("stale");
             if of_state {
                 expected.insert("height".to_owned(), proven.height.0.into());
                 expected.insert("timestamp_ms".to_owned(), proven.timestamp_ms.0.into());

@@ -3,7 +3,7 @@
 //! The file is JSON. Only its `body`, which is the encoded transaction body, is signed. The field `says` repeats the body
 //! for people, and adds the labels of its assets.
 
-use crate::description::{AssetLabel, Description, assets_of, describe};
+use crate::description::{AssetLabel, Description, assets_of, describe, describe_unconfirmed};
 use crate::json;
 use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
@@ -219,22 +219,17 @@ impl TransactionFile {
         Transaction::with_signatures(self.body.clone(), signatures).map_err(|error| error.0)
     }
 
-    /// Describes the transaction. Pass the asset labels from a node as `confirmed`, or `None` to use the
-    /// file's own.
+    /// Describes the transaction. Pass the asset labels from a node as `confirmed`. Without them, amounts are shown in
+    /// smallest units, because the file cannot prove its decimals.
     #[must_use]
     pub fn describe(&self, confirmed: Option<&[AssetLabel]>) -> Description {
-        let mut description = describe(&self.body, confirmed.unwrap_or(&self.assets));
-        let warnings = &mut description.warnings;
-        if confirmed.is_none() && !self.assets.is_empty() {
-            warnings.push(
-                "Symbols and issuers are verified, but the number of decimals comes from the file. Check the amounts in \
-                 units, or review the file with a node."
-                    .to_owned(),
-            );
-        }
+        let mut description = match confirmed {
+            Some(labels) => describe(&self.body, labels),
+            None => describe_unconfirmed(&self.body, &self.assets),
+        };
         let is_false = |label| confirmed.is_some_and(|confirmed| !confirmed.contains(label));
         if self.is_misleading || self.assets.iter().any(is_false) {
-            warnings.push(
+            description.warnings.push(
                 "The file's `says` field does not match the actual transaction, which is described here."
                     .to_owned(),
             );
@@ -283,9 +278,8 @@ mod tests {
         let renamed = edited("EUR", "JPY");
         assert!(renamed.assets.is_empty() && is_exposed(renamed.describe(None)));
         let scaled = edited("\"decimals\": 2", "\"decimals\": 4");
-        assert!(
-            scaled.describe(None).warnings.iter().any(|one| one.contains("decimals comes from the file"))
-        );
+        assert_eq!(scaled.describe(None), file.describe(None));
+        assert!(file.describe(None).lines.concat().contains("pays 525 units of EUR issued by"));
         assert!(
             is_exposed(scaled.describe(Some(&file.assets))) && !is_exposed(file.describe(Some(&file.assets)))
         );

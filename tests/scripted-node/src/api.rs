@@ -111,6 +111,9 @@ impl Api {
             }
             "pending_nonce" => Ok(json!(PendingNonceView::new(self.nonce(), &[], None, self.height()))),
             "signed_tx_status" if self.script == Script::HidesStatus => Err("forbidden"),
+            "similar_payments" => {
+                Ok(json!({ "spellings": [], "pending": null, "height": self.height(), "trust": "node" }))
+            }
             "signed_tx_status" => Ok(json!(self.status(&given()))),
             "payment_status" => {
                 let has_key = |block: &&Block| {

@@ -11,6 +11,7 @@ use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::lists::ListAssets;
 use quorate_rpc_client::types::state::{Asset, AssetView};
 use quorate_types::contracts::asset_address;
+use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::instruction::SYMBOL_BYTES_MAX;
 use quorate_types::{AccountId, Address, AssetId};
 use std::str::FromStr;
@@ -38,6 +39,10 @@ impl FromStr for AssetArg {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
+        // Any issuer can call an asset UNIT.
+        if text.eq_ignore_ascii_case(NATIVE_SYMBOL) {
+            return Ok(Self::Id(AssetId::NATIVE));
+        }
         if text.len() <= SYMBOL_BYTES_MAX {
             return Ok(Self::Symbol(text.to_owned()));
         }
@@ -79,7 +84,7 @@ impl AssetArg {
                 "no asset has the symbol {symbol:?}. List the assets with: quorate query assets"
             )),
             assets => reject(format!(
-                "several assets have the symbol {symbol:?}. Give the id of one instead:\n{}{}",
+                "several assets have the symbol {symbol:?}. Give the id of one, for a payment with --asset:\n{}{}",
                 assets.iter().map(choice).collect::<Vec<_>>().join("\n"),
                 if page.next.is_some() { "\nList the others with: quorate query assets" } else { "" }
             )),

@@ -1,12 +1,12 @@
 //! Looks up the symbols and decimals of assets, and formats amounts with them.
 
-use crate::error::{Error, reject};
+use crate::error::Error;
 use crate::session::Session;
 use quorate_rpc_client::types::address::visible;
-use quorate_rpc_client::types::amount::{Unit, WrittenAmount};
+use quorate_rpc_client::types::amount::Unit;
 use quorate_rpc_client::types::description::AssetLabel;
-use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
-use quorate_types::{AccountId, Amount, AssetId};
+use quorate_rpc_client::types::state::{Asset, StateCall};
+use quorate_types::{Amount, AssetId};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,8 +17,6 @@ const ADDRESS_FIELDS: [&str; 9] =
 
 /// A cached lookup of assets' symbols and decimals.
 pub struct Units {
-    /// Whether an ambiguous amount is rejected. Otherwise the session's user gets a warning.
-    pub strict: bool,
     pub(super) session: Option<Session>,
     known: RefCell<BTreeMap<AssetId, Option<AssetLabel>>>,
 }
@@ -27,13 +25,13 @@ impl Units {
     /// Creates a lookup without a node. Amounts of assets other than the native one can then be shown only in
     /// their smallest units.
     pub fn unknown() -> Self {
-        Self { strict: false, session: None, known: RefCell::default() }
+        Self { session: None, known: RefCell::default() }
     }
 
     /// Creates a lookup that queries a node, and verifies its responses if a genesis document is given.
     pub fn of(session: &Session) -> Result<Self, Error> {
         session.trusted()?;
-        Ok(Self { strict: false, session: Some(session.clone()), known: RefCell::default() })
+        Ok(Self { session: Some(session.clone()), known: RefCell::default() })
     }
 
     /// Adds the label of an asset, so that no node is asked for it.
@@ -129,53 +127,6 @@ impl Units {
                 Value::Object(object.iter().map(word).collect::<Map<_, _>>())
             }
             other => other.clone(),
-        }
-    }
-
-    /// Returns the asset with the amount's symbol that an account holds, or the native asset if there is no symbol.
-    pub(super) fn held(&self, holder: AccountId, written: &WrittenAmount) -> Result<AssetId, Error> {
-        let Some(symbol) = written.symbol() else { return Ok(AssetId::NATIVE) };
-        let account: Option<AccountView> = self.ask(Account::new(holder))?;
-        let exists = account.is_some();
-        let (balances, all) =
-            account.map_or_else(Default::default, |account| (account.balances, account.holdings));
-        if balances.len() < all as usize {
-            return reject(format!(
-                "the account holds {all} assets, too many to look up {symbol:?} by its symbol. Name the \
-                 asset with --asset ID"
-            ));
-        }
-        let mut found = Vec::new();
-        for asset in balances.iter().map(|balance| balance.asset).chain([AssetId::NATIVE]) {
-            if !found.contains(&asset) && self.unit(asset)?.is_some_and(|unit| unit.symbol == symbol) {
-                found.push(asset);
-            }
-        }
-        // A stranger can send the account an asset whose symbol is the rest of a mistyped number.
-        if found.is_empty() || self.strict {
-            let advice =
-                if found.is_empty() { "" } else { ". If this is a symbol, name the asset with --asset ID" };
-            written.check_stray_symbol().map_err(|cause| Error::Usage(cause + advice))?;
-        }
-        match found[..] {
-            [asset] => Ok(asset),
-            [] if !exists => reject(format!(
-                "the account {} does not exist, so it holds no asset with the symbol {symbol:?}. If the keys sign for \
-                 another account, name it with --account ADDRESS",
-                visible(holder)
-            )),
-            [] => reject(format!(
-                "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \
-                 asset with --asset ID"
-            )),
-            _ => {
-                let ids: Vec<_> =
-                    found.iter().map(|asset| format!("{asset}{}", self.issued_by(*asset))).collect();
-                reject(format!(
-                    "the account holds several assets with the symbol {symbol:?}. Choose one with --asset {}",
-                    ids.join(" or ")
-                ))
-            }
         }
     }
 }

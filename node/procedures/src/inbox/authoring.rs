@@ -5,10 +5,9 @@ use super::handle::Inbox;
 use super::reviewed::Reviewed;
 use crate::error::{Error, reject};
 use crate::links::name;
-use crate::references::{folded, used_spellings};
-use crate::sdk::{run, signers};
+use crate::references::{check_spellings, folded};
+use crate::sdk::{explain_refusal, run, signers};
 use crate::session::Session;
-use crate::tx::check_consent;
 use quorate_keys::OpenKey;
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::state;
@@ -34,6 +33,13 @@ pub fn withdraw_all(session: &Session, keys: &Arc<[OpenKey]>) -> Result<usize, E
     run(author(session, keys)?.withdraw_all_requests()).map_err(unproven)
 }
 
+fn explain_payee(error: Error) -> Error {
+    match &error {
+        Error::Sdk(refusal) if refusal.reason() == Some("unchecked_payee") => explain_refusal(error),
+        _ => error,
+    }
+}
+
 impl Inbox<'_> {
     /// Posts a request for payments, with the approvals of those `keys` that are the payer's. The first key is the author.
     /// If one of the keys has already requested the same payments, and for no longer, that request is used instead. Nothing
@@ -45,11 +51,7 @@ impl Inbox<'_> {
         payments: Vec<Payment>,
         lifetime: Duration,
     ) -> Result<Reviewed, Error> {
-        if let Some((_, used)) = used_spellings(self.session, payer, &payments)?.first() {
-            return reject(format!(
-                "no request was created, because the reference was already used as \"{used}\". A further payment needs a new reference"
-            ));
-        }
+        check_spellings(self.session, payer, payments.iter().map(|payment| &payment.reference))?;
         let references = payments.iter().map(|payment| folded(&payment.reference)).collect();
         let shared = |other: &PaymentRequest| shared_reference(other, &references);
         let latest_ms = u128::from(now().0) + lifetime.as_millis();
@@ -129,8 +131,7 @@ impl Inbox<'_> {
         }
         let author = author(self.session, keys)?;
         check_sends_alone(self.session, keys[0].public())?;
-        check_consent(self.session, [author.address()], &[keys[0].public()])?;
-        let request = create(&author)?;
+        let request = create(&author).map_err(explain_payee)?;
         let posted =
             self.review(request.clone(), None).and_then(|new| self.approve_if_possible(new, keys, true));
         // A failed post may still have arrived. Otherwise the request would only block one of the author's places.

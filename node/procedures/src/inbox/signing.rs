@@ -4,8 +4,8 @@ use super::handle::Inbox;
 use super::reading::write_file;
 use super::reviewed::Reviewed;
 use crate::error::{Error, reject};
+use crate::references::check_spellings;
 use crate::sdk::{run, signers};
-use crate::tx::check_consent;
 use quorate_keys::OpenKey;
 use quorate_sdk::Signer;
 use quorate_sdk::requests::RequestState;
@@ -44,12 +44,17 @@ impl Inbox<'_> {
         signers: &[Arc<dyn Signer>],
         poster: Option<&OpenKey>,
     ) -> Result<Reviewed, Error> {
-        let keys: Vec<_> = signers.iter().map(|signer| signer.public_key()).collect();
-        check_consent(self.session, [reviewed.request.payer()], &keys)?;
+        self.check_spellings(&reviewed)?;
         for signer in signers {
             run(self.session.sdk()?.approve_request(&mut reviewed.request, &**signer))?;
         }
         self.save(reviewed, poster)
+    }
+
+    /// Fails if an open request has a reference that was used in another spelling after the request was made.
+    fn check_spellings(&self, reviewed: &Reviewed) -> Result<(), Error> {
+        let payments = reviewed.request.payments().iter().filter(|_| reviewed.review.state.is_open());
+        check_spellings(self.session, reviewed.request.payer(), payments.map(|payment| &payment.reference))
     }
 
     /// Adds the declines of `keys` to the reviewed request and saves them.
@@ -81,6 +86,7 @@ impl Inbox<'_> {
 
     /// Submits an approved request, and returns its new state, which [`Reviewed::check_done`] checks. It is safe to repeat.
     pub fn submit(&self, reviewed: Reviewed) -> Result<Reviewed, Error> {
+        self.check_spellings(&reviewed)?;
         let review = run(self.session.sdk()?.submit_request(&reviewed.request)).map_err(|error| match error {
             // The usual advice, not to repeat the command, does not apply to a request.
             Error::Unknown { source, .. } => Error::Usage(format!(

@@ -5,7 +5,6 @@ use crate::amounts::{AssetArg, Unit, Units};
 use crate::error::{Error, reject};
 use crate::session::Session;
 use quorate_types::AssetId;
-use quorate_types::genesis::NATIVE_SYMBOL;
 use std::collections::BTreeMap;
 
 /// The maximum number of different asset names in one file that are looked up.
@@ -30,10 +29,7 @@ pub(super) struct Currency {
 impl Currency {
     /// Looks up an asset. An [`Error::Usage`] says why the name does not select one.
     pub(super) fn find(session: &Session, name: &AssetArg) -> Result<Self, Error> {
-        let id = match name {
-            AssetArg::Symbol(symbol) if symbol.eq_ignore_ascii_case(NATIVE_SYMBOL) => AssetId::NATIVE,
-            name => name.find_verified(session)?,
-        };
+        let id = name.find_verified(session)?;
         match Units::of(session)?.unit(id)? {
             Some(unit) => Ok(Self { id, unit }),
             None => reject(format!("there is no asset {id}. List the assets with: quorate query assets")),

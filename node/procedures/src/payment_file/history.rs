@@ -32,19 +32,21 @@ impl PaymentFile {
         Ok(())
     }
 
-    /// Adds a problem for each row to pay whose reference is used in another case. The chain would pay that row again.
+    /// Adds a problem for each row to pay whose reference is used in another spelling. The chain would pay that row again.
     pub(super) fn check_spellings(&mut self, session: &Session) -> Result<(), Error> {
-        let due: Vec<_> = self.rows.iter().filter(|row| row.is_to_pay()).collect();
-        let payments: Vec<_> = due.iter().map(|row| row.payment.clone()).collect();
-        for (position, used) in used_spellings(session, self.payer, &payments)? {
+        let due = self.rows.iter().filter(|row| row.is_to_pay());
+        let spellings = used_spellings(session, self.payer, due.clone().map(|row| &row.payment.reference))?;
+        let spellings: BTreeMap<_, _> = spellings.into_iter().map(|one| (one.reference, one.used)).collect();
+        for row in due {
+            let Some(used) = spellings.get(&row.payment.reference) else { continue };
             let used = excerpt(&used.to_string());
-            let advice = match &due[position].outcome {
+            let advice = match &row.outcome {
                 Outcome::Approved(id) => format!("Stop its request with `quorate inbox cancel {id}`"),
                 _ => "Write it in that way".to_owned(),
             };
             let message =
                 format!("the reference was already used as {used}. {advice}, so that it is not paid twice");
-            self.problems.push(Problem::new(due[position].number, message));
+            self.problems.push(Problem::new(row.number, message));
         }
         Ok(())
     }

@@ -5,9 +5,10 @@
 
 use super::assets::{Currency, is_like_currency, is_usual_currency};
 use super::cells;
+use super::column_names::{Role, names_identifiers};
 use super::dates::Day;
 use super::file::{PaymentFile, Problem, Row};
-use super::header::{Header, Role, column_letters, names_identifiers};
+use super::header::{Header, column_letters};
 use super::marks::{Mark, Meaning};
 use super::numbers::{Notation, Number};
 use super::records::Record;

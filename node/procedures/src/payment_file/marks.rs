@@ -1,6 +1,7 @@
 //! Finds the cells of ignored columns that forbid their row's payment: a status, a direction, a unit or an execution date.
 
 use super::dates::{self, Day, names_execution_date};
+use super::numbers::Number;
 use super::text::{excerpt, is_listed, plain};
 
 /// The words that stop a payment in any column. A phrase is written without its spaces.
@@ -34,7 +35,7 @@ const NAMES: [(Meaning, &str); 6] = [
         Meaning::Veto,
         "cancelled canceled cancel void hold onhold blocked exclude skip storniert storno gesperrt zahlsperre annule",
     ),
-    (Meaning::Paid, "paid alreadypaid bezahlt"),
+    (Meaning::Paid, "paid alreadypaid paidon datepaid paiddate bezahlt bezahltam"),
     (
         Meaning::Direction,
         "dc cd drcr crdr debitcredit creditdebit cdtdbtind dcindicator direction sign sh sollhaben sollhabenkennzeichen sens",
@@ -50,7 +51,7 @@ pub(super) enum Meaning {
     Approval,
     /// A row is to be paid only if its cell is empty or says no.
     Veto,
-    /// A row has been paid if its cell says anything but no. A number there is treated as in any other column.
+    /// A row has been paid if its cell says anything but no. An amount there is treated as in any other column.
     Paid,
     /// The column tells credits from debits.
     Direction,
@@ -91,13 +92,14 @@ impl Meaning {
         let is_one_of = |list| is_listed(list, &word);
         let is_no = || word.is_empty() || is_one_of(NO);
         let is_payable = || is_one_of(YES) || is_one_of(PAYABLE);
+        let is_money = || Number::parse(cell).is_ok_and(|number| number.is_like_money());
         match self {
             _ if starts_with_stop_word(cell) => stop("so the row is not to be paid. Delete the row"),
             _ if is_listed(SCALE_WORDS, word.strip_prefix("in").unwrap_or(&word)) => {
                 stop("but amounts count whole coins. Write them out in full")
             }
             Self::Status | Self::Other if is_one_of(PAID_WORDS) => Some(Mark::Paid),
-            Self::Paid if !is_no() && !cell.contains(|sign: char| sign.is_ascii_digit()) => Some(Mark::Paid),
+            Self::Paid if !is_no() && !is_money() => Some(Mark::Paid),
             Self::Status if !word.is_empty() && !is_payable() => {
                 stop("which does not say that the row is to be paid. Delete the row")
             }

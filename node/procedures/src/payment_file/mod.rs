@@ -11,6 +11,7 @@
 mod assets;
 mod cells;
 mod checks;
+mod column_names;
 mod dates;
 mod decoding;
 mod file;

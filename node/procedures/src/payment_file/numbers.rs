@@ -5,7 +5,7 @@
 use super::assets::is_like_currency;
 use super::cells::{is_formula_error, is_scientific};
 use super::text::excerpt;
-use quorate_rpc_client::types::amount::{self, Mode, Unit};
+use quorate_rpc_client::types::amount::{self, Unit};
 use quorate_types::Amount;
 use std::str::FromStr;
 
@@ -171,7 +171,7 @@ impl Notation {
                  thousands separators, or pass --decimal-mark point or --decimal-mark comma"
             ));
         }
-        match amount::read(&plain, Some(unit), Mode::Strict)?.units {
+        match amount::read(&plain, Some(unit))? {
             Amount(0) => Err("the amount is zero. Delete the row".to_owned()),
             units => Ok(units),
         }

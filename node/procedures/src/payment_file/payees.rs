@@ -7,19 +7,15 @@ use super::file::{Options, PaymentFile, Problem, Row};
 use crate::error::Error;
 use crate::links::name;
 use crate::query::{ask, has_code};
+use crate::sdk::run;
 use crate::session::Session;
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::state::{Account, AccountView, ConsensusParams, StateAnswer};
-use quorate_rpc_client::types::{At, Call, RpcError, fits};
+use quorate_rpc_client::types::state::{Account, AccountView, ConsensusParams};
+use quorate_rpc_client::types::{At, payees::check_spendable};
 use quorate_types::crypto::check_key_name;
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, AssetId, PublicKey};
-use serde::Deserialize;
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The number of calls in one JSON-RPC batch, which is the node's limit.
-const BATCH_CALLS: usize = 100;
 
 /// The facts about an existing account that decide whether it can be paid.
 struct Receiver {
@@ -56,7 +52,7 @@ impl PaymentFile {
     pub(super) fn check_payees(&mut self, session: &Session, options: &Options) -> Result<(), Error> {
         let due = || self.rows.iter().filter(|row| row.is_due());
         let payees: BTreeSet<_> = due().map(|row| row.payment.to).collect();
-        let receivers = find_receivers(&session.node, &Vec::from_iter(payees.iter().copied()))?;
+        let receivers = find_receivers(session, &payees)?;
         let new_accounts = payees.len() - receivers.len();
         let is_open = new_accounts > 0 && ask(&session.node, &ConsensusParams::new())?.value.open;
         for row in due() {
@@ -65,7 +61,9 @@ impl PaymentFile {
                 Some(receiver) => receiver.refusal(row.payment.asset),
                 None => refusal_to_create(row, is_open, options),
             };
-            if let Some(refusal) = refusal {
+            if let Err(cause) = check_spendable(&row.payment.step().instruction) {
+                self.problems.push(Problem::new(row.number, cause));
+            } else if let Some(refusal) = refusal {
                 // Showing a mistyped address with a checksum would invite the user to paste it.
                 let account = if row.has_checksum { name(to) } else { "at this address".to_owned() };
                 self.problems.push(Problem::new(row.number, format!("the account {account} {refusal}")));
@@ -101,44 +99,19 @@ fn refusal_to_create(row: &Row, is_open: bool, options: &Options) -> Option<&'st
 }
 
 /// Returns those of the payees that exist.
-fn find_receivers(node: &Client, payees: &[AccountId]) -> Result<BTreeMap<AccountId, Receiver>, Error> {
+fn find_receivers(
+    session: &Session,
+    payees: &BTreeSet<AccountId>,
+) -> Result<BTreeMap<AccountId, Receiver>, Error> {
+    let mut answers = session.sdk()?.ask_many(payees.iter().copied().map(Account::new).collect());
     let mut receivers = BTreeMap::new();
-    for batch in payees.chunks(BATCH_CALLS) {
-        let mut answered = ask_in_one_request(node, batch).unwrap_or_default();
-        for payee in batch {
-            let account = answered.remove(payee).map_or_else(|| ask_alone(node, *payee), Ok)?;
-            receivers.extend(account.map(|account| (*payee, Receiver::new(node, &account))));
+    for payee in payees {
+        match run(async { answers.next().await.transpose() }) {
+            Err(Error::Client(error)) if error.reason() == Some("not_found") => {}
+            answer => {
+                receivers.extend(answer?.map(|found| (*payee, Receiver::new(&session.node, &found.value))))
+            }
         }
     }
     Ok(receivers)
-}
-
-#[derive(Deserialize)]
-struct Reply {
-    id: usize,
-    result: Option<StateAnswer<AccountView>>,
-    error: Option<RpcError>,
-}
-
-/// Reads accounts with a JSON-RPC batch. The result omits the calls that have failed, so that they are repeated alone.
-fn ask_in_one_request(
-    node: &Client,
-    batch: &[AccountId],
-) -> Option<BTreeMap<AccountId, Option<AccountView>>> {
-    let call = |(id, payee): (usize, &AccountId)| json!({ "jsonrpc": "2.0", "id": id, "method": Account::METHOD, "params": Account::new(*payee) });
-    let request = serde_json::to_vec(&Vec::from_iter(batch.iter().enumerate().map(call))).ok()?;
-    let (_, body) = node.post("/", "application/json", &request).ok().filter(|(_, body)| fits(body))?;
-    let answer = |reply: Reply| {
-        let is_missing = reply.error.is_some_and(|error| error.reason() == "not_found");
-        let account = reply.result.map(|answer| answer.value);
-        (account.is_some() || is_missing).then_some((*batch.get(reply.id)?, account))
-    };
-    Some(serde_json::from_slice::<Vec<Reply>>(&body).ok()?.into_iter().filter_map(answer).collect())
-}
-
-fn ask_alone(node: &Client, payee: AccountId) -> Result<Option<AccountView>, Error> {
-    match ask(node, &Account::new(payee)) {
-        Err(Error::Client(error)) if error.reason() == Some("not_found") => Ok(None),
-        answer => Ok(Some(answer?.value)),
-    }
 }

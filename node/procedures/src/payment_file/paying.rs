@@ -5,7 +5,6 @@ use crate::error::{Error, reject};
 use crate::receipts::failure;
 use crate::sdk::{run, signers};
 use crate::session::Session;
-use crate::tx::check_consent;
 use quorate_keys::OpenKey;
 use quorate_sdk::{Account, ErrorKind, Receipt, SendOptions};
 use quorate_types::Step;
@@ -32,7 +31,9 @@ impl PaymentFile {
         stop: &AtomicBool,
     ) -> Result<(), Error> {
         self.check_payable()?;
-        check_consent(session, [self.payer], &Vec::from_iter(keys.iter().map(OpenKey::public)))?;
+        run(session
+            .sdk()?
+            .check_first_signature(self.payer, &Vec::from_iter(keys.iter().map(OpenKey::public))))?;
         self.write_result_before_sending(result)?;
         let account = session.sdk()?.account_at(self.payer, signers(keys));
         let (total, mut progressed, mut has_failed) = (self.due(), Instant::now(), false);
@@ -42,7 +43,7 @@ impl PaymentFile {
             }
             // The SDK would look up each row by itself that was paid while the node did not respond.
             let refreshed = if has_failed { self.read_history(session) } else { Ok(()) };
-            match refreshed.and_then(|()| self.send_batch(&account)) {
+            match refreshed.and_then(|()| self.send_batch(session, &account)) {
                 Ok(()) => {
                     (progressed, has_failed) = (Instant::now(), false);
                     session.user.progress(&format!("sent {} of {total} payments", total - self.due()));
@@ -74,8 +75,11 @@ impl PaymentFile {
     }
 
     /// Sends the next due rows. If it succeeds, each of them has a final outcome.
-    fn send_batch(&mut self, account: &Account) -> Result<(), Error> {
+    fn send_batch(&mut self, session: &Session, account: &Account) -> Result<(), Error> {
         let batch: Vec<_> = self.rows.iter_mut().filter(|row| row.is_due()).take(BATCH_ROWS).collect();
+        let sdk = session.sdk()?;
+        // The payees have been checked, with the options of the file.
+        batch.iter().for_each(|row| sdk.trust_payee(row.payment.to));
         let results = run(account.send_many(batch.iter().map(|row| row.transaction()).collect()))?;
         let recorded: Vec<_> =
             batch.into_iter().zip(results).map(|(row, result)| row.record(result)).collect();

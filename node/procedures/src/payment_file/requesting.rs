@@ -115,6 +115,9 @@ impl PaymentFile {
         let due = self.rows.iter().filter(|row| row.is_due());
         let payments: Vec<_> = due.map(|row| row.payment.clone()).collect();
         if !payments.is_empty() {
+            let sdk = requests.session.sdk()?;
+            // The payees have been checked, with the options of the file.
+            payments.iter().for_each(|payment| sdk.trust_payee(payment.to));
             let reviewed = requests.inbox.request(keys, self.payer, payments, lifetime)?;
             self.follow(&reviewed, reviewed.review.state == RequestState::Approved);
             requests.found.push((reviewed, true));

@@ -1,7 +1,8 @@
 //! Reads the table of a payment file, and rejects rows whose cells may have moved to other columns.
 
+use super::column_names::Role;
 use super::file::{Options, Problem};
-use super::header::{Header, Role};
+use super::header::Header;
 use super::marks::is_stop_word;
 use super::numbers::Number;
 use super::records::{Kind, Record};

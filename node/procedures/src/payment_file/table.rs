@@ -1,8 +1,8 @@
 //! Gives the rows of a CSV file and of a workbook one form.
 
+use super::column_names::find_header;
 use super::decoding::{Encoding, decode};
 use super::file::Problem;
-use super::header::find_header;
 use super::records::{Record, Records};
 use super::workbook;
 use std::cmp::Reverse;

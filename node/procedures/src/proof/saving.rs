@@ -1,6 +1,7 @@
 //! Writes a proof to its file, or the parts of a large statement's proof to numbered files.
 
 use crate::error::Error;
+use crate::query::check_current;
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_platform::{ErrorContext, files};
@@ -12,14 +13,17 @@ use std::path::{Path, PathBuf};
 
 /// Calls a method and saves its proof. Returns each file that was written, with a message that explains how to verify it.
 pub fn save(
-    node: &Client,
+    session: &Session,
     method: &str,
     params: &Value,
     path: &Path,
 ) -> Result<Vec<(PathBuf, String)>, Error> {
+    let node = &session.node;
     files::check_out(path, |text| asks_for(text, method, params))?;
     if method != StatementOf::METHOD {
-        return Ok(vec![(path.to_owned(), save_to(path, &node.save_proof(method, params.clone())?)?)]);
+        let saved = node.save_proof(method, params.clone())?;
+        check_current(session, &saved)?;
+        return Ok(vec![(path.to_owned(), save_to(path, &saved)?)]);
     }
     let parts = (1..).zip(statement_parts(node.clone(), params.clone()));
     parts.map(|(number, saved)| save_part(path, params, number, &saved?)).collect()

@@ -76,7 +76,7 @@ impl<'a> StepBuilder<'a> {
         self.session.user.progress(&format!("moving the account {}", name(account)));
         if self.session.node.account(account)?.roles.has(Roles::ADMIN) {
             let warning = format!("the move takes the role admin from {}", name(account));
-            self.session.user.warn_or_ask(&warning, "Continue?")?;
+            self.session.user.confirm_risk(&warning, "Continue?")?;
         }
         let operation = Operation::MoveAccount { account, organisation };
         self.announce(&operation)?;
@@ -210,7 +210,7 @@ impl<'a> StepBuilder<'a> {
         let lost = Powers::from(lost);
         let warning =
             format!("the issuer gives up these powers for ever, because --powers omits them: {lost}");
-        self.session.user.warn_or_ask(&warning, "Continue?")
+        self.session.user.confirm_risk(&warning, "Continue?")
     }
 
     fn announce(&self, operation: &Operation) -> Result<(), Error> {
@@ -233,7 +233,7 @@ impl<'a> StepBuilder<'a> {
                     let warning = format!(
                         "the payer cannot take the amount back before {deadline}, which is over a year away"
                     );
-                    user.warn_or_ask(&warning, "Continue?")?;
+                    user.confirm_risk(&warning, "Continue?")?;
                 }
             }
             Operation::Consent { organisation }

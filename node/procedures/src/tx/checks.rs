@@ -19,38 +19,19 @@ use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
 use quorate_rpc_client::types::operations::{explain_service_failure, explain_system_failure};
 use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{CREATE2_FACTORY, ContractMode, ESCROW, REGISTRY, SERVICE, encode_call};
+use quorate_types::contracts::{CREATE2_FACTORY, ContractMode, ESCROW, REGISTRY};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
-use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
+use quorate_types::{AccountId, AssetId, Instruction, Step, Word};
 
-/// The system addresses that users may try to pay, and what to do instead.
-const UNPAYABLE: [(Address, &str); 2] = [
-    (ESCROW, "cannot transfer to the escrow. To fund a hold, use `quorate tx create-hold`"),
-    (
-        SERVICE,
-        "cannot transfer to the service's address, because a service holds no money. Pay the account that the service names",
-    ),
-];
-
-/// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`, and an ERC-20 transfer to the
-/// escrow or the service, which would be lost.
+/// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`.
 pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error> {
     for step in steps {
-        if let Instruction::CallContract { input, .. } = &step.instruction {
-            let pays = |to: Address| {
-                input.starts_with(&encode_call("transfer(address,uint256)", &[to.into()], None))
-            };
-            UNPAYABLE.iter().find(|(to, _)| pays(*to)).map_or(Ok(()), |(_, advice)| reject(*advice))?;
-        }
         if let Instruction::Transfer { to, asset, .. } = &step.instruction
             && *asset == AssetId::NATIVE
             && let Some(address) = to.wallet_address()
             && has_code(node, address, At::Latest) == Some(true)
         {
-            if let Some((_, advice)) = UNPAYABLE.iter().find(|(to, _)| *to == address) {
-                return reject(*advice);
-            }
             return reject(format!(
                 "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
                  code. Use `quorate tx call --to {0} --value AMOUNT`",

@@ -108,12 +108,13 @@ pub fn sign(
     let mut review = review(file, online)?;
     if let Some((session, approvals)) = online.zip(review.approvals.as_ref()) {
         signers.iter().try_for_each(|key| approvals.check_signer(*key))?;
-        consent::check_consent(session, consent::consenting(&file.body), &signers)?;
+        if !signers.is_empty() {
+            run(session.sdk()?.check_consent(&file.body, &signers))?;
+        }
     } else {
         consent::check_offline(&file.body, &signers, user)?;
     }
     if !keys.is_empty() {
-        consent::check_explicit(&file.body)?;
         check_claim_is_alone(&file.body.instructions)
             .map_err(|cause| Error::Usage(format!("nothing was signed, because {cause}")))?;
         file.check_signatures().map_err(Error::Usage)?;
@@ -164,13 +165,17 @@ pub fn describe(path: &Path, file: &TransactionFile, review: &Review, user: &dyn
     let mut rows = vec![("chain", file.chain.to_string()), ("content", description.lines.join("\n"))];
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });
+    if approvals.is_none() {
+        // The file cannot prove the decimals of its assets.
+        json["says"].as_object_mut().map(|says| says.remove("assets"));
+    }
     let holds = created_holds(&file.body);
     if !holds.is_empty() {
         rows.extend(holds.iter().map(|id| ("hold", id.to_string())));
         json["holds"] = json!(holds);
     }
     let mut next = format!(
-        "\nTo add a signature:  quorate tx sign {0} --online --key FILE\nTo submit it:        quorate tx submit {0} --rpc URL --wait\n",
+        "\nTo add a signature:  quorate tx sign {0} --online --key FILE\nTo submit it:        quorate tx submit {0} --rpc URL\n",
         path.display()
     );
     if !invalid.is_empty() {

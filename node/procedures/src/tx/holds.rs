@@ -3,7 +3,7 @@
 use super::builder::StepBuilder;
 use super::control_failures::transfer_obstacle;
 use crate::error::Error;
-use crate::sdk::run;
+use crate::sdk::{explain_refusal, run};
 use crate::session::Session;
 use crate::system_state::party_name;
 use quorate_abi::Abi;
@@ -12,7 +12,6 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files::{folder_of, read_as, sync_name, unnamed_in};
 use quorate_rpc_client::types::operations::{HashLock, Operation, hold_id};
 use quorate_rpc_client::types::system_state::HoldOf;
-use quorate_sdk::ErrorKind;
 use quorate_types::contracts::ESCROW;
 use quorate_types::state::{Hold, HoldState};
 use quorate_types::{Instruction, Step, TransactionBody, Word};
@@ -88,25 +87,9 @@ pub(super) fn check_holds(session: &Session, body: &TransactionBody) -> Result<(
     let delayed = transfer_obstacle(&session.node, hold.asset, hold.beneficiary.account)
         .map(|obstacle| format!("the hold cannot be paid at present. {obstacle}"));
     for warning in contested.into_iter().chain(delayed) {
-        session.user.warn_or_ask(&warning, "Publish the preimage anyway?")?;
+        session.user.confirm_risk(&warning, "Publish the preimage anyway?")?;
     }
     Ok(())
-}
-
-/// Adds the option that accepts a risk to the SDK's refusal of a hold or a claim.
-pub(crate) fn explain_refusal(error: Error) -> Error {
-    let Error::Sdk(refusal) = &error else { return error };
-    let option = match refusal.reason() {
-        Some("short_deadline") => {
-            " with --allow-short-deadline, an option of `quorate tx create-hold`, `claim-hold`, `steps` and `submit`"
-        }
-        Some("seized_hold") => {
-            " with --allow-seized, an option of `quorate tx claim-hold`, `steps` and `submit`"
-        }
-        _ if refusal.kind() == ErrorKind::InvalidInput => "",
-        _ => return error,
-    };
-    Error::Usage(format!("nothing was sent, because {refusal}{option}"))
 }
 
 impl StepBuilder<'_> {
@@ -136,8 +119,7 @@ pub(super) fn hold_rows(body: &TransactionBody) -> Vec<(&'static str, String)> {
     };
     let paid = holds_of(&["pay"]);
     let unpaid = holds_of(&["claim", "release", "refund"]).into_iter().filter(|id| !paid.contains(id));
-    let reminder =
-        |id| format!("a decided hold must still be paid: quorate tx pay-hold {id} --key FILE --wait");
+    let reminder = |id| format!("a decided hold must still be paid: quorate tx pay-hold {id} --key FILE");
     let created = created_holds(body).into_iter().map(|id| ("hold", id.to_string()));
     created.chain(unpaid.map(|id| ("next", reminder(id)))).collect()
 }

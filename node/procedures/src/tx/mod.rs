@@ -13,13 +13,16 @@ mod control_failures;
 mod display_names;
 pub mod file;
 pub mod holds;
+mod repetition;
 mod report;
 pub mod review;
 mod sender;
+mod status;
 pub mod steps;
 
 pub use builder::StepBuilder;
-pub use consent::{awaiting_consent, check_consent};
+pub use consent::awaiting_consent;
 pub use quorate_sdk::{Sent, signer_name};
-pub use report::{describe, status};
+pub use report::describe;
 pub use sender::{Sender, commit, submit};
+pub use status::{Subject, status};

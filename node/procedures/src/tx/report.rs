@@ -9,20 +9,17 @@ use crate::session::Session;
 use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::table;
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::Call;
-use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{created_address, revert_data, revert_reason};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::service::replies;
-use quorate_rpc_client::types::status::TxStatusView;
+use quorate_rpc_client::types::status::TxState;
 use quorate_rpc_client::types::traces::TraceTx;
 use quorate_sdk::{Receipt, Sent};
 use quorate_types::contracts::SERVICE;
 use quorate_types::receipt::Event;
 use quorate_types::{Address, Instruction, Step, TransactionBody};
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// Describes the result of sending `body` as text and as JSON. A transaction that was committed but has failed is described
@@ -43,7 +40,9 @@ pub fn describe(
             let text = format!("{id}\n{}", table(&hold_rows(body)));
             return Ok((text.trim_end().to_owned(), with_created(json!({ "id": id }), body), None));
         }
-        Err(Error::Sdk(ref error)) if let Some(status) = error.status() => {
+        Err(Error::Sdk(ref error))
+            if let Some(status) = error.status().filter(|one| one.status == TxState::Committed) =>
+        {
             report_repetition();
             return Ok((status.message.clone(), json!(status), None));
         }
@@ -73,26 +72,16 @@ pub fn describe(
     if replies(&receipt.events).next().is_some() {
         json["replies"] = replies(&receipt.events).map(hex::encode).collect();
     }
-    rows.push((
-        "receipt",
-        failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}")),
-    ));
+    json["verified"] = session.trust.is_some().into();
+    let outcome = failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}"));
+    rows.push(("receipt", outcome + unless_verified(session.trust.is_some())));
     let failure = failed.map(|reason| Error::ReceiptFailed { height: height.0, reason });
     Ok((format!("{id}\n{}", table(&rows)), json, failure))
 }
 
-/// Asks the node for the status of a transaction or payment, and returns its unverified response as text and as JSON.
-pub fn status<C: Call<Answer = TxStatusView>>(session: &Session, call: &C) -> Result<(String, Value), Error> {
-    let answer: Value = session.node.call(C::METHOD, &json!(call))?;
-    let status = TxStatusView::deserialize(&answer).map_err(Error::other)?;
-    let word = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
-    let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
-    if let Some(transaction) = &status.transaction {
-        rows.push(("id", transaction.id.to_string()));
-        rows.extend([("account", visible(transaction.account)), ("nonce", transaction.nonce.to_string())]);
-    }
-    rows.push(("details", status.message));
-    Ok((table(&rows), answer))
+/// Returns the words that follow an outcome, which say so if it is only the node's word.
+pub(super) const fn unless_verified(is_verified: bool) -> &'static str {
+    if is_verified { "" } else { " (unverified)" }
 }
 
 /// Returns the receipt of a transaction that was waited for, even if it has failed.

@@ -3,17 +3,22 @@
 use super::checks::lost_roles;
 use crate::amounts::{Unit, Units};
 use crate::contract_output::abi_at;
+use crate::error::Error;
 use crate::links::name;
+use crate::sdk::{explain_refusal, run};
 use crate::session::Session;
 use quorate_abi::{Abi, Artifact};
 use quorate_rpc_client::types::contract_calls::created_address;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Address, Instruction, Step};
 
-/// Tells the user what the steps of `sender` move, create or take away.
-pub fn announce(session: &Session, units: &Units, sender: AccountId, steps: &[Step]) {
+/// Tells the user what the steps of `sender` move, create or take away. It checks their payees first, because showing a mistyped
+/// address with a checksum would invite the user to paste it.
+pub fn announce(session: &Session, units: &Units, sender: AccountId, steps: &[Step]) -> Result<(), Error> {
+    run(session.sdk()?.check_payees(&Vec::from_iter(steps))).map_err(explain_refusal)?;
     let effect = |step| moves(step, sender, units).or_else(|| lost_roles(&session.node, step));
     steps.iter().filter_map(effect).for_each(|text| session.user.progress(&text));
+    Ok(())
 }
 
 /// Describes a transaction step (instruction) that transfers, mints or burns an amount, creates an asset or

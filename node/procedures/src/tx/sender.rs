@@ -1,14 +1,14 @@
 //! Signs transactions with an account's keys, and sends them through the SDK.
 
 use super::checks::{check_callee, check_grants, check_transfers, failure_of, simulation_advice};
-use super::consent::{check_consent, check_explicit, consenting};
 use super::file::{add_signatures, to_transaction};
 use super::holds::{check_holds, claimed_hold};
+use super::repetition::{check_pending, check_references};
 use super::report::receipt;
 use crate::error::{Error, bad};
 use crate::links::name;
 use crate::receipts::failure_with_advice;
-use crate::sdk::run;
+use crate::sdk::{explain_refusal, run};
 use crate::session::Session;
 use quorate_abi::Abi;
 use quorate_keys::OpenKey;
@@ -22,7 +22,6 @@ use quorate_types::contracts::SERVICE;
 use quorate_types::{
     AccountId, ChainId, Height, Instruction, Nonce, PublicKey, Step, TransactionBody, TransactionId,
 };
-use std::cell::Cell;
 use std::future::ready;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
@@ -39,8 +38,6 @@ pub struct Sender<'a> {
     keys: &'a [OpenKey],
     /// The ABI that decodes the error of a failed simulation.
     pub abi: Option<&'a Abi>,
-    /// Whether consent has been checked, so that the user is not asked again for another nonce.
-    has_consent: Cell<bool>,
 }
 
 impl<'a> Sender<'a> {
@@ -53,7 +50,7 @@ impl<'a> Sender<'a> {
     ) -> Result<Self, Error> {
         let chain = session.chain_id(chain, "--chain-id")?;
         let account = session.sdk()?.account_at(account, Vec::new());
-        Ok(Self { session, chain, account, keys, abi: None, has_consent: Cell::new(false) })
+        Ok(Self { session, chain, account, keys, abi: None })
     }
 
     /// Returns a body that lacks only its nonce and gas limits. Of all transactions with one `key`, at most one succeeds.
@@ -81,7 +78,7 @@ impl<'a> Sender<'a> {
 
     /// Completes and signs a body for other signers, with `nonce` or else the account's next one. Nothing is sent.
     pub fn prepare(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<TransactionFile, Error> {
-        self.check(body)?;
+        self.check(body, nonce)?;
         if claimed_hold(body).is_some() {
             self.session.user.warn("the transaction file shows the preimage to everybody who can read it");
         }
@@ -97,9 +94,9 @@ impl<'a> Sender<'a> {
     /// body with an idempotency key is waited for, unless it is a replacement. A transaction that was committed but has failed
     /// is an [`Error::Sdk`].
     pub fn send(&self, body: &TransactionBody, nonce: Option<Nonce>, wait: bool) -> Result<Sent, Error> {
-        self.check(body)?;
+        self.check(body, nonce)?;
         for mistake in find_mistakes(&body.instructions) {
-            self.session.user.warn_or_ask(&mistake, "Send it anyway?")?;
+            self.session.user.confirm_risk(&mistake, "Send it anyway?")?;
         }
         if nonce.is_none() && body.instructions.iter().any(|step| step.instruction.gas_limit().is_some()) {
             // This reports a missing account before a simulation does, and the SDK keeps the nonces.
@@ -146,9 +143,16 @@ impl<'a> Sender<'a> {
         self.keys.iter().map(OpenKey::public).collect()
     }
 
-    fn check(&self, body: &TransactionBody) -> Result<(), Error> {
+    fn check(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<(), Error> {
         check_version(self.session, body, self.signers())?;
-        check_explicit(body)?;
+        let sdk = self.session.sdk()?;
+        run(sdk.check_payees(&Vec::from_iter(body.instructions.iter()))).map_err(explain_refusal)?;
+        run(sdk.check_key_changes(&body.instructions)).map_err(explain_refusal)?;
+        check_references(self.session, body)?;
+        // With a given nonce, the user decides whether an earlier attempt can be committed too.
+        if nonce.is_none() {
+            check_pending(self.session, body)?;
+        }
         check_holds(self.session, body)?;
         check_transfers(&self.session.node, &body.instructions)
     }
@@ -165,10 +169,7 @@ impl<'a> Sender<'a> {
             let gas: u64 = complete.instructions.iter().filter_map(|step| step.instruction.gas_limit()).sum();
             self.session.user.progress(&format!("the gas limit is {gas}, from a simulation"));
         }
-        if !self.has_consent.get() {
-            check_consent(self.session, consenting(&complete), &self.signers())?;
-            self.has_consent.set(true);
-        }
+        run(self.session.sdk()?.check_consent(&complete, &self.signers()))?;
         let mut file = TransactionFile::new(self.chain, complete);
         add_signatures(&mut file, self.keys).map(|()| file)
     }
@@ -211,15 +212,15 @@ pub fn commit(
 pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<Sent, Error> {
     let sdk = session.sdk()?;
     check_version(session, &file.body, file.keys())?;
-    // Wallets and offline signers have not been warned.
-    check_explicit(&file.body)?;
+    check_references(session, &file.body)?;
     check_holds(session, &file.body).map_err(|error| match error {
         Error::Usage(refusal) => Error::Usage(format!(
             "{refusal}. If the file was submitted before, that copy can still commit. Check its id with `quorate tx status`"
         )),
         other => other,
     })?;
-    check_consent(session, consenting(&file.body), &file.keys())?;
+    // Wallets and offline signers cannot check their consent.
+    run(sdk.check_consent(&file.body, &file.keys()))?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;
     let verdict = run(sdk.send_signed(&transaction, sending(None, wait)));

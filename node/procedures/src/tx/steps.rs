@@ -15,13 +15,19 @@ use quorate_types::contracts::LinkKind;
 use quorate_types::{AccountId, AssetId, Digest, Instruction};
 use std::path::Path;
 
-/// Reads a transaction's steps (instructions) from a file, and reports a note for each field that is read as
-/// hex, because digits can be meant as text. [`Units::read_steps`] converts their amounts.
+/// Reads a transaction's steps (instructions) from a file, which a person may have typed. Digits can be meant as text,
+/// so it refuses a hex memo without the prefix `0x`, and reports a note for any other such field. [`Units::read_steps`] converts their amounts.
 pub fn read(path: &Path, user: &dyn User) -> Result<Vec<WrittenStep>, Error> {
     let written: Vec<WrittenStep> = json::parse_list(&read_as(path, FileKind::STEPS)?, FileKind::STEPS)
         .map_err(|error| Error::in_file(path, error))?;
     for (index, step) in written.iter().enumerate() {
         for (name, bytes) in step.hex_fields() {
+            if name == "memo" {
+                let cause = format!(
+                    "[{index}].memo may be text or hex. Give text as `memo_text`, or put 0x before hex"
+                );
+                return Err(Error::in_file(path, cause));
+            }
             user.progress(&format!(
                 "note: [{index}].{name} is read as hex and has {bytes} bytes. To give text, use `{name}_text` instead"
             ));
@@ -71,8 +77,9 @@ mod tests {
 
     fn transfer(fields: &str) -> Result<WrittenStep, String> {
         let id = "ab".repeat(32);
-        let text =
-            format!(r#"[{{"type": "transfer", "to": "{id}", "asset": "{id}", "amount": "1", {fields}}}]"#);
+        let text = format!(
+            r#"[{{"type": "transfer", "to": "{id}", "asset": "{id}", "amount": "1 units", {fields}}}]"#
+        );
         json::parse_list(&text, FileKind::STEPS)
             .map(|mut steps| steps.remove(0))
             .map_err(|error| error.to_string())
@@ -81,10 +88,16 @@ mod tests {
     #[test]
     fn a_memo_is_hex_and_has_a_text_form() {
         let (text, hex) =
-            (transfer(r#""memo_text": "2027""#).unwrap(), transfer(r#""memo": "32303237""#).unwrap());
-        assert_eq!((text.hex_fields().next(), hex.hex_fields().next()), (None, Some(("memo", 4))));
+            (transfer(r#""memo_text": "2027""#).unwrap(), transfer(r#""memo": "0x32303237""#).unwrap());
         let steps = crate::amounts::Units::unknown().read_steps(&[text, hex], Default::default()).unwrap();
         assert_eq!(steps[0], steps[1]);
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("steps.json");
+        for (memo, is_accepted) in [("1042", false), ("4B20", false), ("0x1042", true), ("", true)] {
+            let step = transfer(&format!(r#""memo": "{memo}""#)).unwrap();
+            std::fs::write(&path, serde_json::json!([step]).to_string()).unwrap();
+            assert_eq!(read(&path, &()).is_ok(), is_accepted, "{memo}");
+        }
         for (fields, expected) in [
             (r#""memo": "Invoice 5""#, "[0].memo at line 1: `memo` must be hex"),
             (r#""memo": "", "memo_text": "a""#, "not both"),

@@ -50,7 +50,7 @@ pub fn verify_parameters(chain: &ChainState, home: &Path) -> Result<(), Error> {
         Some(genesis.parameters().clone())
     } else {
         VerifyingClient::new(chain.node.clone(), genesis.to_light_client())
-            .state(ConsensusParams::new())?
+            .possibly_stale(ConsensusParams::new())?
             .value
     };
     if proven.as_ref() != Some(&chain.parameters) {

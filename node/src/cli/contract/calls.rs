@@ -9,10 +9,10 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::{Output, table};
+use quorate_procedures::abi_files;
 use quorate_procedures::contract::function::{FunctionCall, init_code};
 use quorate_procedures::contract::trace::{trace_json, trace_text};
 use quorate_procedures::query::explain_pruned;
-use quorate_procedures::{Session, abi_files};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::parse_id_or_hash;
 use quorate_rpc_client::types::contract_calls::deployment;
@@ -120,7 +120,7 @@ pub(super) fn call(args: &CallArgs, output: Output) -> Result<(), CliError> {
 }
 
 pub(super) fn read(args: &ReadArgs, output: Output) -> Result<(), CliError> {
-    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let function = args.function.encode(&session.node)?;
     let result = function.read(&session, args.from, args.moment.height(&session)?)?;
     let decoded = function.call.function.decode_result(&result.output)?;
@@ -139,9 +139,11 @@ pub(super) fn read(args: &ReadArgs, output: Output) -> Result<(), CliError> {
     };
     let json = json!({
         "height": result.height, "function": decoded.signature, "value": decoded.value(), "results": decoded.arguments,
-        "output": raw, "gas_used": result.gas_used,
+        "output": raw, "gas_used": result.gas_used, "verified": false,
     });
-    Ok(output.answer(&text, &json)?)
+    output.answer(&text, &json)?;
+    Terminal::new(output).note_unverified();
+    Ok(())
 }
 
 pub(super) fn trace(args: &TraceArgs, output: Output) -> Result<(), CliError> {
@@ -150,5 +152,7 @@ pub(super) fn trace(args: &TraceArgs, output: Output) -> Result<(), CliError> {
     if output.is_json() {
         return Ok(output.answer("", &trace_json(&trace, &abi))?);
     }
-    Ok(output.text(&trace_text(&node, args.id, &trace, &abi))?)
+    output.text(&trace_text(&node, args.id, &trace, &abi))?;
+    Terminal::new(output).note_unverified();
+    Ok(())
 }

@@ -22,7 +22,7 @@ pub(crate) enum ContractCommand {
     Deploy(calls::DeployArgs),
     /// Call a contract's function in a transaction.
     ///
-    /// With --wait, the command prints the function's result and the decoded logs, or the contract's error.
+    /// The command prints the function's result and the decoded logs, or the contract's error.
     #[command(visible_alias = "send")]
     Call(calls::CallArgs),
     /// Run a contract's function without a transaction.

@@ -108,7 +108,7 @@ pub(super) fn verify(args: &VerifySourceArgs, output: Output) -> Result<(), CliE
     let chain = open(&args.source, args.address, output)?;
     let VerifiedSource { contract, publisher, compiler, comparison, .. } =
         verify_source(&chain, args.publisher, &args.solc)?;
-    let is_proven = args.source.trust.genesis().is_some();
+    let is_proven = args.source.node.trust.genesis().is_some();
     let mut rows = vec![
         ("result", verdict(&comparison).to_owned()),
         ("contract", contract.clone()),

@@ -3,22 +3,19 @@
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::Credentials;
-use crate::cli::terminal::Terminal;
 use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
 use quorate_files::{Age, Folder};
-use quorate_platform::output::Output;
 use quorate_procedures::folders::Nodes;
 use quorate_types::AccountId;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
 /// The options that select the nodes to use, and the genesis document that their responses are verified
 /// against.
 #[derive(Debug, Args)]
-#[command(mut_arg("genesis", |genesis| genesis.required(true).env("QUORATE_GENESIS")))]
+#[command(mut_arg("genesis", |genesis| genesis.required(true)))]
 pub(crate) struct Network {
     /// The API address of a node. If you name several, the next one is used when a node fails or returns an
     /// invalid proof.
@@ -48,9 +45,8 @@ fn parse_patience(text: &str) -> Result<Duration, String> {
 }
 
 impl Network {
-    pub(super) fn nodes(&self, output: Output) -> Result<Nodes<'_>, CliError> {
-        let user = Arc::new(Terminal::new(output));
-        Ok(Nodes::new(&self.rpc, self.credentials.access()?, self.trust.get()?, self.patience, user))
+    pub(super) fn nodes(&self) -> Result<Nodes<'_>, CliError> {
+        Ok(Nodes::new(&self.rpc, self.credentials.access()?, self.trust.get()?, self.patience))
     }
 }
 
@@ -69,15 +65,9 @@ pub(crate) struct FolderArgs {
 }
 
 impl FolderArgs {
-    pub(super) fn open(
-        &self,
-        strict: bool,
-        age: Option<Age>,
-        may_change: bool,
-        output: Output,
-    ) -> Result<Folder, CliError> {
+    pub(super) fn open(&self, strict: bool, age: Option<Age>, may_change: bool) -> Result<Folder, CliError> {
         let keys =
             self.keys.iter().map(|path| Unlocking::default().secret(path)).collect::<Result<_, _>>()?;
-        self.network.nodes(output)?.open(self.folder, keys, strict, age, may_change)
+        self.network.nodes()?.open(self.folder, keys, strict, age, may_change)
     }
 }

@@ -101,7 +101,7 @@ impl RelayArgs {
             FileError::Encrypted(why) => CliError::Usage(format!("--age: {why}")),
             error => error.into(),
         })?;
-        let relay = Relay::new(self.folder.open(self.strict, age, true, output)?);
+        let relay = Relay::new(self.folder.open(self.strict, age, true)?);
         // A relay runs until it is stopped, so its warnings cannot wait for the end.
         terminal::conclude(None, output);
         let rights = match relay.folder().may_write_files() {

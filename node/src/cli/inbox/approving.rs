@@ -52,6 +52,9 @@ pub(crate) struct SubmitArgs {
     /// The id of a request, or a request file.
     #[arg(value_name = "ID|FILE")]
     request: Wanted,
+    /// Submit the request despite the warnings in its review, without asking for confirmation.
+    #[arg(long)]
+    yes: bool,
     #[command(flatten)]
     lookup: Lookup,
 }
@@ -130,11 +133,11 @@ pub(super) fn decline(args: &DeclineArgs, output: Output) -> Result<(), CliError
 }
 
 pub(super) fn submit(args: &SubmitArgs, output: Output) -> Result<(), CliError> {
-    let session = args.lookup.session(Terminal::new(output))?;
+    let session = args.lookup.session(Terminal { output, yes: args.yes })?;
     let inbox = args.lookup.inbox(&session)?;
     let reviewed = find(&inbox, &args.request)?;
     if reviewed.review.state == RequestState::Approved && !reviewed.review.warnings.is_empty() {
-        session.user.warn_or_ask(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
+        session.user.confirm_risk(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
     }
     let submitted = inbox.submit(reviewed)?;
     print_request(&submitted, output)?;

@@ -3,7 +3,6 @@
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
-use crate::cli::trust::Trust;
 use crate::cli::tx::{account_id, open_keys};
 use crate::error::CliError;
 use clap::Args;
@@ -59,13 +58,11 @@ pub(super) struct Places {
     board: BoardArgs,
     #[command(flatten)]
     node: NodeAddress,
-    #[command(flatten)]
-    trust: Trust,
 }
 
 impl Places {
     pub(super) fn session(&self, terminal: Terminal) -> Result<Session, CliError> {
-        let session = self.trust.session(&self.node)?.reporting(terminal);
+        let session = self.node.session()?.reporting(terminal);
         if session.trust.is_none() {
             session.user.warn(
                 "the node is trusted for states, keys, symbols and decimals. To verify them, pass --genesis FILE",

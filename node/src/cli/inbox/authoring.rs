@@ -6,8 +6,7 @@ use super::text::print_request;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
-use crate::cli::trust::Trust;
-use crate::cli::tx::{account_id, open_keys, sender};
+use crate::cli::tx::{UncheckedPayees, account_id, open_keys, payee, sender};
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
@@ -16,9 +15,8 @@ use quorate_platform::output::{Output, quoted};
 use quorate_procedures::amounts::{Units, WrittenAmount};
 use quorate_procedures::bad;
 use quorate_procedures::inbox::{Inbox, Reviewed, Wanted, allow_requests, withdraw_all, write_setup};
-use quorate_procedures::links::name;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
-use quorate_rpc_client::types::state::Account;
+use quorate_rpc_client::types::payees::Payee;
 use quorate_sdk::requests::{Payment, PaymentState};
 use quorate_types::codec::Bytes;
 use quorate_types::{AccountId, AssetId};
@@ -33,12 +31,12 @@ pub(crate) struct RequestArgs {
     #[arg(long, visible_alias = "from", value_name = "ADDRESS", value_parser = account_id)]
     account: AccountId,
     /// The address of the receiving account.
-    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
-    to: AccountId,
-    /// The amount with its symbol, such as "5.25 EUR". With --asset, it can be "525 units". An ambiguous amount is rejected.
+    #[arg(long, value_name = "ADDRESS", value_parser = payee)]
+    to: Payee,
+    /// The amount with its symbol, such as "5.25 EUR". With --asset, it can be "525 units".
     #[arg(long, value_name = "AMOUNT")]
     amount: WrittenAmount,
-    /// The asset's id [default: the paying account's asset with the amount's symbol].
+    /// The asset's id [default: the chain's only asset with the amount's symbol].
     #[arg(long, value_name = "ID")]
     asset: Option<AssetId>,
     /// A name for this payment, such as an invoice number. The account pays each reference at most once. It becomes public
@@ -51,6 +49,8 @@ pub(crate) struct RequestArgs {
     /// The time after which the request can no longer be paid, such as 12h or 30d.
     #[arg(long, value_name = "DURATION", default_value = "7d", value_parser = lifetime)]
     expires: Duration,
+    #[command(flatten)]
+    payees: UncheckedPayees,
     #[command(flatten)]
     keys: KeyFiles,
     #[command(flatten)]
@@ -128,12 +128,10 @@ pub(crate) struct SetupArgs {
     unlocking: Unlocking,
     #[command(flatten)]
     node: NodeAddress,
-    #[command(flatten)]
-    trust: Trust,
 }
 
 pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), CliError> {
-    let session = args.places.session(Terminal::new(output))?;
+    let session = args.places.session(Terminal::new(output))?.accepting(args.payees.accepted());
     let inbox = args.places.inbox(&session, Some(args.account))?;
     args.result.check(&inbox)?;
     if args.amount.symbol().is_none() && args.asset.is_none() {
@@ -142,18 +140,8 @@ pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), CliError
         );
     }
     let memo = Bytes::new(args.memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
-    let mut units = Units::of(&session)?;
-    units.strict = true;
-    let (asset, amount) = units.read(&args.amount, args.asset, args.account)?;
-    if session.find(Account::new(args.to))?.is_none() {
-        let warning = format!(
-            "the recipient {} has no account. On an open chain the payment creates one, so a wrong address loses the \
-             money. On a permissioned chain, an admin must register it first",
-            name(args.to)
-        );
-        session.user.warn_or_ask(&warning, "Request the payment anyway?")?;
-    }
-    let payment = Payment::new(args.reference.clone(), args.to, asset, amount, memo);
+    let (asset, amount) = Units::of(&session)?.read(&args.amount, args.asset, args.account)?;
+    let payment = Payment::new(args.reference.clone(), session.payee(args.to)?, asset, amount, memo);
     let reviewed = inbox.request(&args.keys.open()?, args.account, vec![payment], args.expires)?;
     args.result.conclude(&inbox, reviewed, output)
 }
@@ -213,7 +201,7 @@ pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> 
 }
 
 pub(super) fn setup(args: &SetupArgs, output: Output) -> Result<(), CliError> {
-    let session = args.trust.session(&args.node)?.reporting(Terminal::new(output));
+    let session = args.node.session()?.reporting(Terminal::new(output));
     let author: Arc<[OpenKey]> = Arc::new([args.unlocking.open(&args.key)?]);
     let ready = format!("This key can have {} requests open at once.", args.requests);
     let Some(path) = &args.out else {
@@ -222,10 +210,8 @@ pub(super) fn setup(args: &SetupArgs, output: Output) -> Result<(), CliError> {
         return Ok(output.answer(&ready, &json!({ "requests": args.requests, "added": added }))?);
     };
     let (written, remaining) = write_setup(&session, &author, args.requests, path)?;
-    let send = format!(
-        "Send the file to an admin, who runs:  quorate tx steps {} --key ADMIN.json --wait",
-        quoted(path)
-    );
+    let send =
+        format!("Send the file to an admin, who runs:  quorate tx steps {} --key ADMIN.json", quoted(path));
     let text = match (written, remaining) {
         (0, _) => ready,
         (_, 0) => send,

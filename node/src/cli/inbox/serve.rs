@@ -1,7 +1,6 @@
 //! `quorate inbox serve`.
 
 use crate::cli::node_address::NodeAddress;
-use crate::cli::trust::Anchors;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_config::ConfigFile;
@@ -30,6 +29,7 @@ const CONNECTIONS_MAX: usize = 256;
 const HEAD_TIMEOUT: Duration = Duration::from_secs(75);
 
 #[derive(Debug, Args)]
+#[command(mut_arg("genesis", |genesis| genesis.required(true)))]
 pub(crate) struct ServeArgs {
     /// The directory that holds the requests. It must exist.
     #[arg(long, value_name = "DIR")]
@@ -37,11 +37,6 @@ pub(crate) struct ServeArgs {
     /// A file whose first line is the token that approvers need. If it does not exist, it is created with a random token.
     #[arg(long, value_name = "FILE")]
     board_token_file: PathBuf,
-    /// The chain's genesis document, against which the page verifies the node's responses.
-    #[arg(long, value_name = "FILE")]
-    genesis: PathBuf,
-    #[command(flatten)]
-    anchors: Anchors,
     /// The address to listen on. One that other machines can reach needs --tls-cert or --allow-plain-http.
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:26950")]
     listen: SocketAddr,
@@ -98,16 +93,16 @@ impl ServeArgs {
 pub(super) fn run(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     let config = args.config()?;
     let board = DirectoryBoard::open(&args.board)?;
-    let trust = args.anchors.with(&args.genesis)?;
+    let session = args.node.session()?.reporting(Logged);
+    let Some(trust) = session.trust.clone() else { return reject("--genesis is required") };
     let checkpoint = trust.checkpoint;
-    let session = Session::new(args.node.client()?, Some(trust)).reporting(Logged);
     let _log = Log::start(&ConfigFile::default()).map_err(CliError::other)?;
     match session.chain_id(None, "the board") {
         Err(error) if error.may_pass() => tracing::warn!(%error, "the node is not available yet"),
         checked => checked.map(drop)?,
     }
     let token = server_token(&args.board_token_file)?;
-    let genesis = read_as(&args.genesis, FileKind::GENESIS)?;
+    let genesis = read_as(&trust.genesis, FileKind::GENESIS)?;
     let mut settings =
         ServerSettings::new(board.clone(), session.node.clone(), keys_source(&session), &token, genesis);
     settings.checkpoint = checkpoint;

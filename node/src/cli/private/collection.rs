@@ -184,7 +184,7 @@ fn sign(args: &SignArgs, output: Output) -> Result<(), CliError> {
     }
     let node = session.as_ref().map(|session| &session.node);
     let identity = args.identity.as_ref().map(|path| identity_key(path, &args.unlocking)).transpose()?;
-    let chains = lineage(file.chain_id, args.chain.trust.genesis(), node)?;
+    let chains = lineage(file.chain_id, args.chain.node.trust.genesis(), node)?;
     let review = if let Some(identity) = identity {
         collection::sign(&mut file, &identity, &chains, node, &Terminal { output, yes: args.yes })?;
         String::new()

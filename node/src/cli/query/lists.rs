@@ -3,10 +3,10 @@
 
 use super::text_output::word;
 use crate::cli::node_address::NodeAddress;
+use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::output::{Output, end_with_reader, quoted};
-use quorate_procedures::Session;
 use quorate_procedures::amounts::{AssetArg, Unit, Units};
 use quorate_procedures::links::{ADDRESS_COLUMNS, issuer_name, name};
 use quorate_procedures::query::{bad_response, explain_pruned, fetch};
@@ -144,7 +144,7 @@ pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), CliError>
             paging.print(&call, &heading, asset, output)
         }
         ListCommand::Holders { asset, paging } => {
-            let units = Units::of(&Session::new(paging.node.client()?, None))?;
+            let units = Units::of(&paging.node.checked_session()?)?;
             let mut call = ListHolders::default();
             call.id = asset.find(&paging.node.client()?)?;
             let line = |row: &HolderRow| {
@@ -192,7 +192,7 @@ fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), 
     call.action = filter.action;
     call.hold = filter.hold;
     (call.from, call.to) = (filter.period.from, filter.period.to);
-    let units = Units::of(&Session::new(paging.node.client()?, None))?;
+    let units = Units::of(&paging.node.checked_session()?)?;
     paging.print(&call, "", |row| transaction(row, &units), output)
 }
 
@@ -310,7 +310,11 @@ impl Paging {
                 is_empty = false;
             }
             match page.next.as_deref().filter(|_| self.all) {
-                None => return Ok(output.text(&footer(&page, is_empty))?),
+                None => {
+                    output.text(&footer(&page, is_empty))?;
+                    Terminal::new(output).note_unverified();
+                    return Ok(());
+                }
                 Some(next) if params["cursor"] == next => return Err(bad_response("it repeats its cursor")),
                 Some(next) => params["cursor"] = json!(next),
             }

@@ -1,8 +1,7 @@
 //! The options that select the node and the block to read, and the printing of a result with its block.
 
 use crate::cli::node_address::NodeAddress;
-use crate::cli::trust::Trust;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
@@ -13,7 +12,7 @@ use quorate_rpc_client::types::call::Provable;
 use quorate_rpc_client::types::state::StateCall;
 use quorate_rpc_client::types::{At, Time};
 use quorate_types::TimestampMs;
-use serde_json::json;
+use serde_json::{Value, json};
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct Moment {
@@ -43,13 +42,11 @@ impl Moment {
 pub(crate) struct Source {
     #[command(flatten)]
     pub(crate) node: NodeAddress,
-    #[command(flatten)]
-    pub(crate) trust: Trust,
 }
 
 impl Source {
     pub(crate) fn session(&self) -> Result<Session, CliError> {
-        self.trust.session(&self.node)
+        self.node.session()
     }
 
     /// Prints the result of a state query. `text` formats the item.
@@ -59,14 +56,16 @@ impl Source {
         text: impl FnOnce(&T) -> Result<String, CliError>,
         output: Output,
     ) -> Result<(), CliError> {
+        let height = read.found.height;
+        let age = age(read.found.timestamp_ms);
+        let Some(value) = &read.found.value else {
+            return reject(format!("there is no {}: proven for height {height}, {age} ago", read.name));
+        };
         if output.is_json() {
             return Ok(output.answer("", &read.json)?);
         }
-        let item =
-            read.found.value.as_ref().map_or_else(|| Ok(format!("there is no {}: ", read.name)), text)?;
-        let grounds = if self.trust.genesis().is_some() { "proven for" } else { "at" };
-        let (height, age) = (read.found.height, age(read.found.timestamp_ms));
-        output.text(&format!("{item}{grounds} height {height}, {age} ago"))?;
+        let grounds = if self.node.trust.genesis().is_some() { "proven for" } else { "unverified, at" };
+        output.text(&format!("{}{grounds} height {height}, {age} ago", text(value)?))?;
         Ok(read.note.as_ref().map_or(Ok(()), |note| output.text(note))?)
     }
 
@@ -86,14 +85,16 @@ impl Source {
         };
         let Some(found) = session.verified(verify)? else {
             if output.is_json() {
-                return Ok(output.answer("", &session.node.call(C::METHOD, &json!(call))?)?);
+                let mut json: Value = session.node.call(C::METHOD, &json!(call))?;
+                json["verified"] = false.into();
+                return Ok(output.answer("", &json)?);
             }
             let (at, text) = text(&session.node.ask(&call)?.split().0, &session)?;
-            return Ok(output.text(&format!("{text}created {} ago", age(at)))?);
+            return Ok(output.text(&format!("{text}unverified, created {} ago", age(at)))?);
         };
         let (height, at) = (found.height, found.timestamp_ms);
         let text = if output.is_json() { String::new() } else { text(&found.value, &session)?.1 };
-        let json = json!({ "height": height, "timestamp_ms": at, "value": found.value });
+        let json = query::verified_json(&found);
         Ok(output.answer(&format!("{text}proven for height {height}, created {} ago", age(at)), &json)?)
     }
 }

@@ -2,13 +2,15 @@
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
-use crate::cli::trust::Trust;
+use crate::cli::terminal::Terminal;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_keys::OpenKey;
-use quorate_procedures::AcceptedRisks;
+use quorate_platform::output::Output;
+use quorate_procedures::{AcceptedRisks, Session};
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::payees::Payee;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
 use std::path::PathBuf;
 
@@ -17,9 +19,48 @@ use std::path::PathBuf;
 pub(crate) struct SendingArgs {
     #[command(flatten)]
     pub(super) node: NodeAddress,
-    /// Wait until the transaction is committed, and print its height and receipt.
+    /// Wait until the transaction is committed, print its receipt, and fail if it has failed [default].
+    #[arg(long, overrides_with = "no_wait")]
+    wait: bool,
+    /// Print only the transaction's id once a node has accepted it. It may still fail, or never be committed.
+    #[arg(long, overrides_with = "wait")]
+    pub(super) no_wait: bool,
+    /// Accept the risks that the command warns of, without asking for confirmation.
     #[arg(long)]
-    pub(super) wait: bool,
+    yes: bool,
+}
+
+impl SendingArgs {
+    pub(super) fn session(&self, output: Output) -> Result<Session, CliError> {
+        Ok(self.node.session()?.reporting(Terminal { output, yes: self.yes }))
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct UncheckedPayees {
+    /// Pay an address at which nobody may be able to spend: an unknown one without a checksum, an asset's id, or a system address.
+    #[arg(long)]
+    allow_unchecked_payees: bool,
+}
+
+impl UncheckedPayees {
+    pub(crate) fn accepted(&self) -> AcceptedRisks {
+        AcceptedRisks { unchecked_payees: self.allow_unchecked_payees, ..AcceptedRisks::default() }
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct WeakerKeys {
+    /// Change an account's keys so that fewer of its present keys suffice. Requests and files that lack approvals now may then
+    /// become payable.
+    #[arg(long)]
+    allow_weaker_keys: bool,
+}
+
+impl WeakerKeys {
+    pub(super) fn accepted(&self) -> AcceptedRisks {
+        AcceptedRisks { weaker_keys: self.allow_weaker_keys, ..AcceptedRisks::default() }
+    }
 }
 
 #[derive(Debug, Args)]
@@ -73,12 +114,10 @@ pub(crate) struct CancelArgs {
     #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     pub(super) sponsor: Option<AccountId>,
     /// Write the cancellation to this file instead of submitting it, so that others can add signatures.
-    #[arg(long, value_name = "FILE", conflicts_with = "wait")]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["wait", "no_wait"])]
     pub(super) out: Option<PathBuf>,
     #[command(flatten)]
     pub(super) unlocking: Unlocking,
-    #[command(flatten)]
-    pub(super) trust: Trust,
     #[command(flatten)]
     pub(super) sending: SendingArgs,
 }
@@ -113,29 +152,26 @@ pub(crate) struct SigningArgs {
     #[arg(long, value_name = "N")]
     pub(super) nonce: Option<u64>,
     /// Replace the account's pending transaction that has the nonce --nonce. That transaction can still be committed
-    /// first, so add --wait to learn the outcome.
+    /// first.
     #[arg(long, requires = "nonce")]
     pub(super) replace: bool,
     /// A name for this payment, such as an invoice number, that makes it safe to repeat the command. Of all
-    /// transactions of the account with this key, at most one succeeds. The key is public. It implies --wait, except
+    /// transactions of the account with this key, at most one succeeds. The key is public. It overrides --no-wait, except
     /// with --replace.
     #[arg(long, value_name = "TEXT")]
     pub(super) idempotency_key: Option<IdempotencyKey>,
-    /// Reject an ambiguous amount, such as 2500 of an asset with decimals, instead of warning about it.
-    #[arg(long, env = "QUORATE_STRICT_AMOUNTS", value_parser = clap::builder::BoolishValueParser::new())]
-    pub(super) strict_amounts: bool,
     /// The expected chain id. The command fails if the node runs another chain [default: the node's chain].
     #[arg(long, value_name = "ID")]
     pub(super) chain_id: Option<ChainId>,
     /// Write the signed transaction to this file instead of submitting it, so that others can add signatures.
     /// The command still needs a node, for the chain id, the nonce and asset symbols. To sign offline, use
     /// `quorate tx sign`.
-    #[arg(long, value_name = "FILE", conflicts_with = "wait")]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["wait", "no_wait"])]
     pub(super) out: Option<PathBuf>,
     #[command(flatten)]
-    pub(super) unlocking: Unlocking,
+    pub(super) payees: UncheckedPayees,
     #[command(flatten)]
-    pub(super) trust: Trust,
+    pub(super) unlocking: Unlocking,
     #[command(flatten)]
     pub(super) sending: SendingArgs,
 }
@@ -194,6 +230,11 @@ pub(crate) fn account_id(text: &str) -> Result<AccountId, String> {
         }
         Err(_) => error.to_string(),
     })
+}
+
+/// Parses a payee's address as [`account_id`] does.
+pub(crate) fn payee(text: &str) -> Result<Payee, String> {
+    Ok(Payee::written(account_id(text)?, text))
 }
 
 pub(crate) fn open_keys(files: &[PathBuf], unlocking: &Unlocking) -> Result<Vec<OpenKey>, CliError> {

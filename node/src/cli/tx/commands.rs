@@ -1,13 +1,17 @@
 //! The subcommands of `quorate tx` that each build one instruction.
 
-use super::arguments::{SigningArgs, account_id};
+use super::arguments::{SigningArgs, WeakerKeys, account_id, payee};
 use crate::error::{CliError, reject};
 use clap::{Subcommand, ValueEnum};
 use quorate_input::FileKind;
 use quorate_platform::files::read_bytes;
-use quorate_procedures::amounts::{AssetArg, Unit, Units, WrittenAmount};
-use quorate_procedures::bad;
+use quorate_procedures::amounts::{AssetArg, Unit, WrittenAmount};
+use quorate_procedures::query::ask;
+use quorate_procedures::tx::StepBuilder;
 use quorate_procedures::tx::steps::anchor;
+use quorate_procedures::{AcceptedRisks, Session, bad};
+use quorate_rpc_client::types::payees::Payee;
+use quorate_rpc_client::types::state::Account;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::crypto::check_registrable;
 use quorate_types::instruction::Instruction;
@@ -22,13 +26,12 @@ pub(crate) enum InstructionCommand {
     #[command(visible_alias = "send")]
     Transfer {
         /// The address of the receiving account.
-        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
-        to: AccountId,
-        /// The amount, such as "5.25 EUR" or "525 units". A whole number without a unit counts the asset's smallest
-        /// units, so with two decimals 525 means 5.25 and causes a warning.
+        #[arg(long, value_name = "ADDRESS", value_parser = payee)]
+        to: Payee,
+        /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
-        /// The asset's id [default: the sender's asset with the amount's symbol, or the native asset UNIT if
+        /// The asset's id [default: the chain's only asset with the amount's symbol, or the native asset UNIT if
         /// there is no symbol].
         #[arg(long, value_name = "ID")]
         asset: Option<AssetId>,
@@ -85,12 +88,14 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: Option<AccountId>,
         /// The name or address of a key that can sign for the account, with an optional weight (1 if
-        /// omitted). Repeat the option for up to 16 keys. Without it, only the key in the account's address can sign.
-        #[arg(long, value_name = "KEY[=WEIGHT]")]
+        /// omitted). Repeat the option for up to 16 keys. The list replaces all present keys.
+        #[arg(long, value_name = "KEY[=WEIGHT]", required = true)]
         with: Vec<KeyArg>,
-        /// The total weight of signatures that a transaction needs.
-        #[arg(long, value_name = "N", default_value_t = 1)]
-        threshold: u16,
+        /// The total weight of signatures that a transaction needs. You can omit it only to replace an account's single key.
+        #[arg(long, value_name = "N")]
+        threshold: Option<u16>,
+        #[command(flatten)]
+        weaker: WeakerKeys,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -144,8 +149,7 @@ pub(crate) enum InstructionCommand {
         /// The number of decimal places with which amounts are displayed.
         #[arg(long, value_name = "N", default_value_t = 0)]
         decimals: u8,
-        /// The initial supply, which the issuer receives, such as "1000.00". A whole number without a symbol
-        /// counts the asset's smallest units.
+        /// The initial supply, which the issuer receives, such as "1000.00".
         #[arg(long, value_name = "AMOUNT", default_value = "0")]
         supply: WrittenAmount,
         /// The maximum supply, in the same format as --supply [default: no maximum].
@@ -170,10 +174,9 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "ASSET")]
         asset: AssetArg,
         /// The address of the receiving account.
-        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
-        to: AccountId,
-        /// The amount, such as "5.25 EUR" or "525 units". A whole number without a unit counts the asset's smallest
-        /// units, so with two decimals 525 means 5.25 and causes a warning.
+        #[arg(long, value_name = "ADDRESS", value_parser = payee)]
+        to: Payee,
+        /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
         #[command(flatten)]
@@ -184,8 +187,7 @@ pub(crate) enum InstructionCommand {
         /// The asset's id.
         #[arg(long, value_name = "ID")]
         asset: AssetId,
-        /// The amount, such as "5.25 EUR" or "525 units". A whole number without a unit counts the asset's smallest
-        /// units, so with two decimals 525 means 5.25 and causes a warning.
+        /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
         #[command(flatten)]
@@ -315,6 +317,18 @@ fn all(roles: &[Roles]) -> Roles {
     roles.iter().fold(Roles::NONE, |all, role| all | *role)
 }
 
+/// Returns the threshold of an account whose single key is replaced by another. Any other change must state its threshold.
+fn single_key_threshold(session: &Session, account: AccountId, new_keys: usize) -> Result<u16, CliError> {
+    let present = ask(&session.node, &Account::new(account))?.value;
+    if new_keys == 1 && present.keys.len() <= 1 {
+        return Ok(1);
+    }
+    reject(format!(
+        "pass --threshold with the total weight of signatures that a transaction is to need. The account's threshold is now {}",
+        present.threshold
+    ))
+}
+
 impl InstructionCommand {
     pub(super) const fn signing(&self) -> &SigningArgs {
         let (Self::Transfer { signing, .. }
@@ -336,15 +350,23 @@ impl InstructionCommand {
         signing
     }
 
+    pub(super) fn accepted_risks(&self) -> AcceptedRisks {
+        match self {
+            Self::SetKeys { weaker, .. } => weaker.accepted(),
+            _ => AcceptedRisks::default(),
+        }
+    }
+
     #[allow(clippy::too_many_lines, reason = "one arm an instruction")]
-    pub(super) fn instruction(&self, sender: AccountId, units: &Units) -> Result<Instruction, CliError> {
+    pub(super) fn instruction(&self, builder: &StepBuilder) -> Result<Instruction, CliError> {
+        let StepBuilder { session, units, sender, .. } = *builder;
         let key = |text: &str| Bytes::new(text.as_bytes().to_vec()).map_err(bad("--data-key"));
         Ok(match *self {
             Self::Transfer { to, ref amount, asset, ref memo, .. } => {
                 let memo =
                     Bytes::new(memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
                 let (asset, amount) = units.read(amount, asset, sender)?;
-                Instruction::Transfer { to, asset, amount, memo }
+                Instruction::Transfer { to: session.payee(to)?, asset, amount, memo }
             }
             Self::RegisterOrganisation { organisation, ref name, .. } => {
                 if check_registrable(PublicKey(organisation.0)).is_err() {
@@ -366,7 +388,10 @@ impl InstructionCommand {
                 let mut keys: Vec<_> = with.iter().map(|key| key.0).collect();
                 keys.sort_unstable_by_key(|key| key.key);
                 let keys = List::new(keys).map_err(bad("--with"))?;
-                Instruction::SetAccountKeys { account: address.unwrap_or(sender), keys, threshold }
+                let account = address.unwrap_or(sender);
+                let threshold =
+                    threshold.map_or_else(|| single_key_threshold(session, account, keys.len()), Ok)?;
+                Instruction::SetAccountKeys { account, keys, threshold }
             }
             Self::SetRoles { address, ref roles, .. } => {
                 Instruction::SetAccountRoles { account: address, roles: all(roles) }
@@ -390,14 +415,21 @@ impl InstructionCommand {
                 let rules = AssetRules { mint: mintable, burn: burnable, freeze: freezable };
                 let unit = Unit::new(symbol, decimals);
                 let symbol = Text::new(symbol.as_str()).map_err(bad("--symbol"))?;
-                let supply = units.read_in(supply, Some(&unit))?;
-                let supply_max =
-                    supply_max.as_ref().map(|most| units.read_in(most, Some(&unit))).transpose()?;
+                let supply = supply.read(Some(&unit)).map_err(CliError::Usage)?;
+                let supply_max = supply_max
+                    .as_ref()
+                    .map(|most| most.read(Some(&unit)))
+                    .transpose()
+                    .map_err(CliError::Usage)?;
                 Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply }
             }
             Self::Mint { ref asset, to, ref amount, .. } => {
                 let asset = asset.managed_by(sender, units)?;
-                Instruction::Mint { asset, to, amount: units.read(amount, Some(asset), sender)?.1 }
+                Instruction::Mint {
+                    asset,
+                    to: session.payee(to)?,
+                    amount: units.read(amount, Some(asset), sender)?.1,
+                }
             }
             Self::Burn { asset, ref amount, .. } => {
                 Instruction::Burn { asset, amount: units.read(amount, Some(asset), sender)?.1 }

@@ -18,7 +18,7 @@ use std::path::PathBuf;
 pub(crate) enum ContractCommand {
     /// Call a contract with ABI-encoded input.
     ///
-    /// The contract sees the sending account's Ethereum address as `msg.sender`. With --wait, the command prints the gas
+    /// The contract sees the sending account's Ethereum address as `msg.sender`. The command prints the gas
     /// used and the logs, or the revert data.
     Call {
         /// The contract's Ethereum address.
@@ -82,7 +82,7 @@ pub(crate) struct CallArgs {
 impl CallArgs {
     pub(crate) fn value(&self) -> Result<Amount, CliError> {
         // The native asset has no decimals, so no amount that is accepted is ambiguous.
-        Units::unknown().read_in(&self.value, Some(&Unit::native()))
+        self.value.read(Some(&Unit::native())).map_err(CliError::Usage)
     }
 
     pub(crate) fn gas(&self) -> u64 {

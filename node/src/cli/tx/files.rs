@@ -5,7 +5,6 @@ use crate::cli::abi_files::AbiFiles;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
-use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
@@ -21,7 +20,7 @@ pub(crate) enum FileCommand {
     /// Review a transaction file and add signatures to it.
     ///
     /// The command describes each step, and warns if the transaction never expires. Unless you pass --online, it contacts
-    /// no node, so it cannot confirm an asset's decimals, or notice a void file or a wrong key.
+    /// no node, so it shows amounts in smallest units, and cannot notice a void file or a wrong key.
     Sign {
         /// The transaction file, as written by the --out option of another `quorate tx` command.
         file: PathBuf,
@@ -39,8 +38,6 @@ pub(crate) enum FileCommand {
         abis: AbiFiles,
         #[command(flatten)]
         node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
     },
     /// Show what a wallet, passkey or key service must sign for a file.
     ///
@@ -89,13 +86,13 @@ pub(crate) enum FileCommand {
 pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), CliError> {
     let (user, mut reviewed) = (Terminal::new(output), None);
     let (path, file) = match command {
-        FileCommand::Sign { file: path, keys, unlocking, online, abis, node, trust } => {
+        FileCommand::Sign { file: path, keys, unlocking, online, abis, node } => {
             let mut file = read(path)?;
             let abi = abis.is_given().then(|| abis.read()).transpose()?;
             for call in contract_steps(&file.body.instructions, abi.as_ref(), &artifacts(&abis.abis)) {
                 output.progress(&call);
             }
-            let session = online.then(|| trust.session(node)).transpose()?.map(|one| one.reporting(user));
+            let session = online.then(|| node.session()).transpose()?.map(|one| one.reporting(user));
             reviewed = Some(sign(&mut file, &open_keys(keys, unlocking)?, session.as_ref(), &user)?);
             if !keys.is_empty() {
                 update(path, &file)?;

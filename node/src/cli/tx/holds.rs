@@ -89,7 +89,7 @@ pub(crate) struct Terms {
     /// The amount, such as "5.25 EUR" or "525 units".
     #[arg(long, value_name = "AMOUNT")]
     amount: WrittenAmount,
-    /// The asset's id [default: the sender's asset with the amount's symbol, or the native asset UNIT if there is no
+    /// The asset's id [default: the chain's only asset with the amount's symbol, or the native asset UNIT if there is no
     /// symbol].
     #[arg(long, value_name = "ID")]
     asset: Option<AssetId>,

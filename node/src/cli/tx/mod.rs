@@ -17,8 +17,8 @@ mod tests;
 use super::abi_files::AbiFiles;
 use super::terminal::Terminal;
 use crate::error::CliError;
-use arguments::{CancelArgs, ClaimRisks, SendingArgs};
-pub(super) use arguments::{SigningArgs, account_id, open_keys, sender};
+use arguments::{CancelArgs, ClaimRisks, SendingArgs, WeakerKeys};
+pub(super) use arguments::{SigningArgs, UncheckedPayees, account_id, open_keys, payee, sender};
 use clap::Subcommand;
 use commands::InstructionCommand;
 use contracts::ContractCommand;
@@ -36,7 +36,6 @@ use quorate_procedures::AcceptedRisks;
 use quorate_procedures::Session;
 use quorate_procedures::amounts::Units;
 use quorate_procedures::tx::{Sender, Sent, StepBuilder, describe, file, review, steps, submit};
-use quorate_rpc_client::Client;
 use quorate_types::transaction::replacement_marker;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
 use std::path::PathBuf;
@@ -60,8 +59,8 @@ pub(crate) enum TxCommand {
     /// "transfer", "actor": …, "to": …, "asset": …, "amount": "5.25 EUR", "memo_text": "Invoice 5"}]`.
     ///
     /// The fields `memo`, `key`, `value` and `metadata` are hex. To give text, use `memo_text`, `key_text`,
-    /// `value_text` or `metadata_text` instead. Write an amount in quotes, as "5.25 EUR" or "525 units". A whole
-    /// number without a unit counts the smallest units.
+    /// `value_text` or `metadata_text` instead. A hex `memo` needs the prefix 0x. Write an amount
+    /// in quotes, as "5.25 EUR" or "525 units".
     ///
     /// A `call_contract` step has an `address`, and optionally `input` in hex, an amount as `value`, and `gas`. The field
     /// `time_ms` of a time condition can be a date such as "2027-03-31T17:00Z".
@@ -72,6 +71,8 @@ pub(crate) enum TxCommand {
         files: Vec<PathBuf>,
         #[command(flatten)]
         risks: ClaimRisks,
+        #[command(flatten)]
+        keys: WeakerKeys,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -93,12 +94,12 @@ pub(crate) enum TxCommand {
     ///
     /// The status is committed, pending, never or unknown. Only after never, or after a committed transaction has failed,
     /// is it safe to make the payment with a new transaction, unless the transaction that took its nonce made or
-    /// cancelled the same payment. The command reports what the node says, without a proof.
+    /// cancelled the same payment. The command fails unless the transaction has succeeded.
     Status(status::StatusArgs),
     /// Cancel a pending transaction by replacing it with an empty one.
     ///
-    /// The pending transaction can still be committed first. It is cancelled only once the empty one is committed, which
-    /// --wait reports. Behind a missing nonce, the empty transaction waits until that nonce is used. To send other steps
+    /// The pending transaction can still be committed first. It is cancelled only once the empty one is committed.
+    /// Behind a missing nonce, the empty transaction waits until that nonce is used, so pass --no-wait. To send other steps
     /// instead, give another command the options --nonce and --replace.
     Cancel(CancelArgs),
     /// Get past stuck nonces by using them for empty transactions.
@@ -112,9 +113,11 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
     // With any ABI, the JSON output has the decoded logs of the system contracts.
     let built_in = Some(&Abi::default());
     match command {
-        TxCommand::Instruction(command) => make(command.signing(), None, output, |builder| {
-            Ok(vec![command.instruction(builder.sender, builder.units)?.into()])
-        }),
+        TxCommand::Instruction(command) => {
+            make_accepting(command.accepted_risks(), command.signing(), None, output, |builder| {
+                Ok(vec![command.instruction(builder)?.into()])
+            })
+        }
         TxCommand::Contract(command) => make(command.signing(), None, output, |builder| {
             Ok(vec![command.instruction(builder.sender, builder.units)?.into()])
         }),
@@ -129,8 +132,8 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
                 command.steps(builder)
             })
         }
-        TxCommand::Steps { files, risks, signing } => {
-            make_accepting(risks.accepted(), &signing, None, output, |builder| {
+        TxCommand::Steps { files, risks, keys, signing } => {
+            make_accepting(risks.accepted().and(keys.accepted()), &signing, None, output, |builder| {
                 let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
                 let written = lists.collect::<Result<Vec<_>, _>>()?.concat();
                 builder.units.read_steps(&written, builder.sender)
@@ -138,13 +141,15 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
         }
         TxCommand::File(command) => files::run(&command, output),
         TxCommand::Submit { file, risks, sending, abis } => {
-            let session = Session::new(sending.node.client()?, None).reporting(Terminal::new(output));
-            let session = session.accepting(risks.accepted());
+            let session = sending.session(output)?.accepting(risks.accepted());
             let file = file::read(&file)?;
+            if session.trust.is_some() {
+                session.chain_id(Some(file.chain), "the file")?;
+            }
             // The logs and results of linked assets and system contracts are decoded without --abi.
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
-            print(submit(&session, &file, sending.wait), &session, &file.body, abi.as_ref(), output)
+            print(submit(&session, &file, !sending.no_wait), &session, &file.body, abi.as_ref(), output)
         }
         TxCommand::Status(args) => status::show(&args, output),
         TxCommand::Cancel(args) => cancel(&args, output),
@@ -164,7 +169,7 @@ pub(super) fn send_with_abi(
 
 /// Signs one step, and writes it to a file or else waits for its receipt.
 pub(super) fn send_and_wait(mut args: SigningArgs, step: Step, output: Output) -> Result<(), CliError> {
-    args.sending.wait = true;
+    args.sending.no_wait = false;
     make(&args, None, output, |_| Ok(vec![step]))
 }
 
@@ -178,7 +183,7 @@ fn make(
     make_accepting(AcceptedRisks::default(), args, abi, output, steps)
 }
 
-/// Runs [`make`] for a command whose options can accept the risks of holds.
+/// Runs [`make`] for a command whose own options can accept risks.
 fn make_accepting(
     risks: AcceptedRisks,
     args: &SigningArgs,
@@ -189,17 +194,16 @@ fn make_accepting(
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
-    let session = args.trust.session(args.node())?.reporting(Terminal::new(output)).accepting(risks);
-    let (mut sender, mut units) =
-        (Sender::new(&session, account, &keys, args.chain_id)?, Units::of(&session)?);
+    let session = args.sending.session(output)?.accepting(risks.and(args.payees.accepted()));
+    let mut sender = Sender::new(&session, account, &keys, args.chain_id)?;
     sender.abi = abi;
-    units.strict = args.strict_amounts;
+    let units = Units::of(&session)?;
     let mut builder = StepBuilder::new(&session, &units, account);
     builder.signers = keys.iter().map(OpenKey::public).collect();
     builder.signers.retain(|key| Some(AccountId::from(*key)) != args.sponsor);
     builder.is_repeatable = args.idempotency_key.is_some();
     let mut steps = steps(&builder)?;
-    review::announce(&session, &units, account, &steps);
+    review::announce(&session, &units, account, &steps)?;
     if !steps.is_empty() {
         steps.splice(0..0, args.conditions()?);
         steps.extend(args.replace.then(|| replacement_marker(now())));
@@ -208,7 +212,7 @@ fn make_accepting(
     (body.valid_until, body.sponsor) = (Height(args.valid_until), args.sponsor);
     let nonce = args.nonce.map(Nonce);
     let Some(path) = &args.out else {
-        return print(sender.send(&body, nonce, args.sending.wait), &session, &body, abi, output);
+        return print(sender.send(&body, nonce, !args.sending.no_wait), &session, &body, abi, output);
     };
     let (text, json) = file::create(path, sender.prepare(&body, nonce)?, &session)?;
     Ok(output.answer(&text, &json)?)
@@ -219,7 +223,7 @@ fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
-    let session = args.trust.session(&args.sending.node)?.reporting(Terminal::new(output));
+    let session = args.sending.session(output)?;
     let sender = Sender::new(&session, account, &keys, None)?;
     let of_key = args.idempotency_key.iter().flat_map(|key| key.cancellation(account));
     let mut body = sender.body(of_key.chain([replacement_marker(now())]).collect(), None)?;
@@ -229,7 +233,7 @@ fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> {
         let (text, json) = file::create(path, sender.prepare(&body, nonce)?, &session)?;
         return Ok(output.answer(&text, &json)?);
     }
-    let sent = sender.send(&body, nonce, args.sending.wait);
+    let sent = sender.send(&body, nonce, !args.sending.no_wait);
     if let Ok(Sent::Accepted(id)) = &sent {
         output.progress(&format!(
             "nothing is cancelled until the cancellation is committed. To check that, run: quorate tx status {id}"
@@ -240,15 +244,14 @@ fn cancel(args: &CancelArgs, output: Output) -> Result<(), CliError> {
 
 /// Sends one instruction by itself, and prints its receipt.
 pub(super) fn send_alone(
-    node: &Client,
+    session: &Session,
     key: &OpenKey,
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
-    let session = Session::new(node.clone(), None).reporting(Terminal::new(output));
-    let sender = Sender::new(&session, key.public().into(), std::slice::from_ref(key), None)?;
+    let sender = Sender::new(session, key.public().into(), std::slice::from_ref(key), None)?;
     let body = sender.body(vec![instruction.clone().into()], None)?;
-    print(sender.send(&body, None, true), &session, &body, None, output)
+    print(sender.send(&body, None, true), session, &body, None, output)
 }
 
 /// Prints the outcome of a transaction, and fails if the transaction did.

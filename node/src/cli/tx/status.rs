@@ -7,10 +7,9 @@ use crate::cli::terminal::Terminal;
 use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args};
 use quorate_platform::output::Output;
-use quorate_procedures::Session;
-use quorate_procedures::tx::{Sender, file, status};
+use quorate_procedures::tx::{Sender, Subject, file, status};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
-use quorate_rpc_client::types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
+use quorate_rpc_client::types::status::PendingNonce;
 use quorate_types::{AccountId, Nonce, TransactionId};
 use serde_json::json;
 use std::path::PathBuf;
@@ -56,25 +55,22 @@ pub(crate) struct SkipArgs {
 }
 
 pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
-    let session = Session::new(args.node.client()?, None);
-    let (text, json) = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
-        (Some(id), ..) => status(&session, &TxStatus { id, prove: false })?,
-        (_, Some(path), _) => {
-            let tx = hex::encode(file::to_transaction(file::read(path)?, &session)?.bytes());
-            status(&session, &SignedTxStatus { tx, wait_ms: 0, prove: false })?
-        }
-        (.., Some((address, idempotency_key))) => {
-            status(&session, &PaymentStatus { address, idempotency_key, min_height: None, prove: false })?
-        }
+    let session = args.node.checked_session()?;
+    let subject = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
+        (Some(id), ..) => Subject::Id(id),
+        (_, Some(path), _) => Subject::Signed(Box::new(file::to_transaction(file::read(path)?, &session)?)),
+        (.., Some((payer, key))) => Subject::Payment(payer, key),
         _ => return reject("give a transaction id, --file or --idempotency-key"),
     };
-    Ok(output.answer(&text, &json)?)
+    let (text, json, failure) = status(&session, subject)?;
+    output.answer(&text, &json)?;
+    failure.map_or(Ok(()), Err)
 }
 
 pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let address = sender(args.account, &keys)?;
-    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let sender = Sender::new(&session, address, &keys, None)?;
     if let Some((path, nonce)) = args.out.as_deref().zip(args.nonce) {
         if Nonce(nonce) < session.node.account(address)?.nonce {

@@ -2,41 +2,33 @@
 
 use super::*;
 use clap::{Command, FromArgMatches};
-use quorate_procedures::User;
+use quorate_rpc_client::Client;
 use quorate_rpc_client::types::description::AssetLabel;
 use quorate_types::AssetId;
 use serde_json::{Value, json};
 use std::net::TcpListener;
-use std::sync::mpsc::{Sender, channel};
-
-struct Warnings(Sender<String>);
-
-impl User for Warnings {
-    fn warn(&self, warning: &str) {
-        self.0.send(warning.to_owned()).unwrap();
-    }
-}
 
 /// Returns the instruction that a `quorate tx` command line builds.
-fn instruction(parser: &mut Command, words: &[&str], units: &Units) -> Result<Value, String> {
+fn instruction(parser: &mut Command, words: &[&str], builder: &StepBuilder) -> Result<Value, String> {
     let words = ["tx"].iter().chain(words).chain(&["--key", "unused.json"]);
     let matches = parser.try_get_matches_from_mut(words).map_err(|error| error.to_string())?;
     let built = match TxCommand::from_arg_matches(&matches).unwrap() {
-        TxCommand::Instruction(command) => command.instruction(AccountId::default(), units),
-        TxCommand::Contract(command) => command.instruction(AccountId::default(), units),
+        TxCommand::Instruction(command) => command.instruction(builder),
+        TxCommand::Contract(command) => command.instruction(builder.sender, builder.units),
         other => panic!("{other:?}"),
     };
     built.map(|instruction| json!(instruction)).map_err(|error| error.to_string())
 }
 
 #[test]
-fn every_amount_option_reads_the_table_in_both_modes() {
+fn every_amount_option_reads_the_table() {
     let table: Value = serde_json::from_str(include_str!("../../../../tests/amounts/table.json")).unwrap();
     // The labels are known in advance, so nothing connects to this port.
     let node = TcpListener::bind("127.0.0.1:0").unwrap();
     let node = Client::new(&format!("http://{}", node.local_addr().unwrap())).unwrap();
-    let (sender, warnings) = channel();
-    let mut units = Units::of(&Session::new(node, None).reporting(Warnings(sender))).unwrap();
+    let session = Session::new(node, None);
+    let units = Units::of(&session).unwrap();
+    let builder = StepBuilder::new(&session, &units, AccountId::default());
     let mut parser = TxCommand::augment_subcommands(Command::new("tx"));
     let (account, contract) = ("ab".repeat(32), format!("0x{}", "11".repeat(20)));
     for row in table["amounts"].as_array().unwrap() {
@@ -57,19 +49,12 @@ fn every_amount_option_reads_the_table_in_both_modes() {
         ];
         for (field, words) in commands.iter().filter(|(field, _)| *field != "value" || symbol == "UNIT") {
             let option = format!("--{}={text}", field.replace('_', "-"));
-            for mode in ["command_line", "strict"] {
-                units.strict = mode == "strict";
-                let expected = row[mode].as_str().unwrap();
-                match instruction(&mut parser, &[&words[..], &[&option]].concat(), &units) {
-                    Ok(built) => {
-                        let warned = " warning".repeat(warnings.try_iter().count());
-                        let found = format!("{}{warned}", built[field].as_str().unwrap());
-                        assert_eq!(found, expected, "{words:?} {mode}: {row}");
-                    }
-                    Err(error) => {
-                        let words = table["errors"][expected].as_str();
-                        assert!(words.is_some_and(|words| error.contains(words)), "{mode}: {row}: {error}");
-                    }
+            let expected = row["outcome"].as_str().unwrap();
+            match instruction(&mut parser, &[&words[..], &[&option]].concat(), &builder) {
+                Ok(built) => assert_eq!(built[field], expected, "{words:?}: {row}"),
+                Err(error) => {
+                    let words = table["errors"][expected].as_str();
+                    assert!(words.is_some_and(|words| error.contains(words)), "{row}: {error}");
                 }
             }
         }

@@ -4,7 +4,6 @@ use super::submission::{how_to_submit, sent_by};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
-use crate::cli::trust::Trust;
 use crate::error::{CliError, reject};
 use clap::Args;
 use quorate_governance::ChainState;
@@ -25,8 +24,6 @@ pub(crate) struct ProposalsArgs {
     id: Option<String>,
     #[command(flatten)]
     node: NodeAddress,
-    #[command(flatten)]
-    trust: Trust,
 }
 
 #[derive(Debug, Args)]
@@ -61,7 +58,7 @@ fn described(chain: &ChainState, proposal: &PendingProposal) -> String {
 }
 
 pub(super) fn list(args: &ProposalsArgs, output: Output) -> Result<(), CliError> {
-    let session = args.trust.session(&args.node)?.reporting(Terminal::new(output));
+    let session = args.node.session()?.reporting(Terminal::new(output));
     if let Some(id) = &args.id {
         return show_proposal(&session, id, output);
     }
@@ -119,7 +116,7 @@ pub(crate) fn approve_proposal(
 }
 
 pub(super) fn post(args: &PostArgs, output: Output) -> Result<(), CliError> {
-    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let (chain, key) = (ChainState::ask(&session.node)?, Unlocking::default().open(&args.key)?);
     let signed =
         Posting::new(&session, &chain, &key, &args.without).file(&args.file, args.home.as_deref())?;

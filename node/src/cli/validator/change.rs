@@ -79,7 +79,7 @@ pub(crate) struct RenewArgs {
 impl Sender {
     fn open(&self, output: Output) -> Result<(OpenKey, Session), CliError> {
         let key = self.unlocking.open(&self.key)?;
-        Ok((key, Session::new(self.node.client()?, None).reporting(Terminal::new(output))))
+        Ok((key, self.node.checked_session()?.reporting(Terminal::new(output))))
     }
 }
 

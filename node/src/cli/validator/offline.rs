@@ -9,7 +9,6 @@ use clap::Args;
 use quorate_governance::ChainState;
 use quorate_keys::SecretSource;
 use quorate_platform::output::{Output, quoted, table};
-use quorate_procedures::Session;
 use quorate_procedures::validator::{decision_json, offline};
 use serde_json::json;
 use std::path::PathBuf;
@@ -33,7 +32,7 @@ pub(crate) struct SignArgs {
     #[arg(long, value_name = "FILE")]
     identity: PathBuf,
     /// Your own copy of the genesis document, against which the file's proofs are verified.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, env = "QUORATE_GENESIS", value_name = "FILE")]
     genesis: PathBuf,
     #[command(flatten)]
     anchors: Anchors,
@@ -46,7 +45,7 @@ pub(crate) struct SignArgs {
 }
 
 pub(super) fn export(args: &ExportArgs, output: Output) -> Result<(), CliError> {
-    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let chain = ChainState::ask(&session.node)?;
     let proposal = wanted(&args.proposed, &session, &chain)?;
     let (mut rows, warnings) = offline::export(&chain, &proposal, &args.out)?;

@@ -6,14 +6,12 @@ use super::submission::{how_to_submit, sent_by};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
-use crate::cli::trust::Trust;
 use crate::cli::tx;
 use crate::error::CliError;
 use clap::Args;
 use quorate_governance::ChainState;
 use quorate_keys::SecretSource;
 use quorate_platform::output::{Output, command_line, quoted, table};
-use quorate_procedures::Session;
 use quorate_procedures::validator::{
     Decided, Member, Posting, Signed, chain_state, confirm, decision_json, default_file, pending_by_id,
 };
@@ -46,8 +44,6 @@ pub(crate) struct ApproveArgs {
     yes: bool,
     #[command(flatten)]
     node: NodeAddress,
-    #[command(flatten)]
-    trust: Trust,
 }
 
 #[derive(Debug, Args)]
@@ -71,7 +67,7 @@ pub(crate) struct ApplyArgs {
 }
 
 pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError> {
-    let session = args.trust.session(&args.node)?.reporting(Terminal { output, yes: args.yes });
+    let session = args.node.session()?.reporting(Terminal { output, yes: args.yes });
     let chain = chain_state(&session)?;
     let pin = SecretSource::default();
     let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref(), &pin)?;
@@ -122,7 +118,7 @@ fn report_file(chain: &ChainState, signed: &Signed, output: Output) -> Result<()
 }
 
 pub(super) fn apply(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
-    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let chain = ChainState::ask(&session.node)?;
     let decided = match &args.proposal {
         Some(id) => Decided::posted(&chain, pending_by_id(&session, id)?, &args.approvals)?,
@@ -139,7 +135,7 @@ pub(super) fn apply(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
         (Ok(instruction), Some(key)) if !matches!(instruction, Instruction::ChangeSeat { .. }) => {
             output.progress(&shown);
             decided.check_releases(&chain, &args.without)?;
-            return tx::send_alone(&chain.node, &Unlocking::default().open(key)?, &instruction, output);
+            return tx::send_alone(&session, &Unlocking::default().open(key)?, &instruction, output);
         }
         (Ok(instruction), _) => how_to_submit(&chain, &instruction, !args.approvals.is_empty())?,
     };

@@ -14,6 +14,7 @@ use quorate_procedures::validator::{
 use quorate_procedures::{Session, tx};
 use quorate_types::Instruction;
 use serde_json::json;
+use std::io::IsTerminal;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -44,7 +45,9 @@ pub(crate) struct UpgradeArgs {
 }
 
 pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), CliError> {
-    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    // The command signs nothing but the upgrade that it was asked for, so only a person is shown each proposal first.
+    let yes = output.is_json() || !std::io::stdin().is_terminal() || !std::io::stdout().is_terminal();
+    let session = args.node.checked_session()?.reporting(Terminal { output, yes });
     let key = args.key.as_ref().map(|path| Unlocking::default().open(path)).transpose()?;
     loop {
         let chain = ChainState::ask(&session.node)?;
@@ -86,7 +89,7 @@ fn sign(
     let confirm = |rows: &Rows| {
         let changes: Vec<_> = rows.iter().map(|(name, change)| format!("{name} {change}")).collect();
         let notice = format!("an approval cannot be revoked. This one is for: {}", changes.join(", "));
-        session.user.warn_or_ask(&notice, "Sign it?")
+        session.user.confirm_risk(&notice, "Sign it?")
     };
     let out = args.out.clone().or_else(|| args.key.is_none().then(|| default_file(&member.seat)));
     member.approve(chain, next, out, &*session.user, confirm).map(Some)

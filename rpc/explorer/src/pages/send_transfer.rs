@@ -13,7 +13,7 @@ use axum::extract::rejection::FormRejection;
 use axum::http::Extensions;
 use axum::response::Redirect;
 use maud::{Markup, html};
-use quorate_rpc_types::amount::{self, Mode, Unit};
+use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::state::Account;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::Domain;
@@ -106,9 +106,8 @@ async fn sign(explorer: &Explorer, from: &DemoAccount, order: &Order) -> Result<
         None => order.to.trim().parse().map_err(|error| bad("to", &error))?,
     };
     let memo = Bytes::new(order.memo.clone().into_bytes()).map_err(|error| bad("memo", &error))?;
-    // The native asset has no decimals, so no amount that is accepted is ambiguous.
-    let amount = amount::read(&order.amount, Some(&Unit::native()), Mode::Step);
-    let amount = amount.map_err(|error| bad("amount", &error))?.units;
+    let amount = amount::read(&order.amount, Some(&Unit::native()));
+    let amount = amount.map_err(|error| bad("amount", &error))?;
     let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo };
     let (chain, account) = (explorer.reader().chain(), AccountId::from(from.key.public()));
     let nonce = explorer.backend.account(Account::new(account)).await?.value.nonce;

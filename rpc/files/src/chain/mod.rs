@@ -133,7 +133,7 @@ impl Chain {
     /// Reads the folder's data entries with a proof from one node, at a height no lower than any seen before.
     fn proven(&self, node: &Node, keys: &[Key]) -> Result<(Height, Vec<Option<Entry>>), ClientError> {
         let call = self.call(keys.iter().copied())?;
-        let found = self.nodes.verifying(node, |client| client.state(call))?;
+        let found = self.nodes.verifying(node, |client| client.possibly_stale(call))?;
         let entries = found.value.into_iter().flat_map(|view| view.entries);
         let entry =
             |one: Option<_>| one.map(|Written { value, written }| Entry { value: value.to_vec(), written });
@@ -189,8 +189,9 @@ impl Chain {
         let (account, parameters) = self.nodes.once(|node| {
             let floor = Some(lock(&self.cache).floor());
             self.nodes.verifying(node, |client| {
-                let account = client.state(Account { min_height: floor, ..Account::new(self.folder) })?;
-                Ok((account.value, client.state(ConsensusParams::new())?.value))
+                let account =
+                    client.possibly_stale(Account { min_height: floor, ..Account::new(self.folder) })?;
+                Ok((account.value, client.possibly_stale(ConsensusParams::new())?.value))
             })
         })?;
         let used = account.as_ref().map_or(0, |account| account.quota.state_bytes);
@@ -206,8 +207,9 @@ impl Chain {
         if self.keys.is_empty() || self.transaction_bytes_max() == TRANSACTION_BYTES_MAX {
             return Ok(());
         }
-        let proven =
-            self.nodes.once(|node| self.nodes.verifying(node, |client| client.state(Rules::new())))?;
+        let proven = self
+            .nodes
+            .once(|node| self.nodes.verifying(node, |client| client.possibly_stale(Rules::new())))?;
         if let Some(rules) = proven.value.and_then(|view| quorate_types::execution::Rules::of(view.version)) {
             self.transaction_bytes_max.fetch_max(rules.transaction_bytes_max(), Ordering::Relaxed);
         }

@@ -6,6 +6,7 @@ mod legacy_hash;
 mod lists;
 mod log_blocks;
 mod past_state;
+mod references;
 mod search;
 mod series;
 mod statement;

@@ -4,7 +4,7 @@
 use super::stored::{IDS_PER_PAGE, from_json};
 use crate::batch::Rows;
 use crate::error::IndexError;
-use crate::movements;
+use crate::rows::add_movements;
 use crate::store::{Store, parsed};
 use crate::tables::ASSETS;
 use crate::tables::Value::{Id, Number};
@@ -74,7 +74,7 @@ fn replay(store: &mut dyn Store) -> Result<(), IndexError> {
         for row in &transactions {
             let (height, index) = place(row)?;
             let events = events.remove(&(height, index)).unwrap_or_default();
-            movements::add(&mut rows, Height(height), index, &body(row)?, &events);
+            add_movements(&mut rows, Height(height), index, &body(row)?, &events);
         }
         write(store, rows)?;
         after = last;

@@ -569,6 +569,10 @@ type ParametersAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -745,6 +749,10 @@ type RulesViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -769,6 +777,10 @@ type ContractSettingsViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -820,6 +832,10 @@ type EthereumAddressViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -860,6 +876,10 @@ type ContractCodeViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -881,6 +901,10 @@ type VaultsViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -939,6 +963,10 @@ type CollectionViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1018,6 +1046,10 @@ type RecordsViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1104,6 +1136,10 @@ type RecordViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1134,6 +1170,10 @@ type RegistrySettingsViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1169,6 +1209,10 @@ type MembershipViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1196,6 +1240,10 @@ type HoldsViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1309,6 +1357,10 @@ type AssetControlsViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1395,6 +1447,10 @@ type HoldViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1434,6 +1490,10 @@ type ValidatorsViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1507,6 +1567,10 @@ type SeatViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1626,6 +1690,10 @@ type AccountViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1709,6 +1777,10 @@ type AccountNameViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1750,6 +1822,10 @@ type AssetViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1790,6 +1866,10 @@ type OrganisationViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1820,6 +1900,10 @@ type DataViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1854,6 +1938,10 @@ type FileViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -1905,6 +1993,10 @@ type DocumentViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -1926,6 +2018,10 @@ type EntryViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -2873,6 +2969,34 @@ type FrameLog struct {
 	Log Log `json:"log"`
 }
 
+// SimilarPaymentsView is the payments that new ones would probably repeat, as returned by `similar_payments`.
+type SimilarPaymentsView struct {
+	// The references that are unused in their own spelling, but used or pending in another.
+	Spellings []Spelling `json:"spellings"`
+
+	// The id of a transaction with the given fingerprint in this node's mempool, or `null`.
+	Pending *TransactionID `json:"pending"`
+
+	// The height of the latest committed block.
+	Height Height `json:"height"`
+
+	// Always `node`, because the response has no proof.
+	Trust Trust `json:"trust"`
+}
+
+// Spelling is a reference that an account has used in another letter case or Unicode form.
+type Spelling struct {
+	// The reference in the request.
+	Reference IdempotencyKey `json:"reference"`
+
+	// The spelling in which the account has used it.
+	Used IdempotencyKey `json:"used"`
+}
+
+// IdempotencyKey is a name for a payment, such as an invoice number, that is unique among the payments of its sender.
+// It is public.
+type IdempotencyKey = string
+
 // PendingNonceView is an account's nonces, as returned by `pending_nonce`.
 type PendingNonceView struct {
 	// The account's next nonce after the latest committed block.
@@ -3682,6 +3806,10 @@ type DataManyViewAnswer struct {
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
 
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
 }
@@ -3718,6 +3846,10 @@ type ContractStorageViewAnswer struct {
 	// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
 	// `timestamp_ms` with your own clock if you do not trust the node.
 	AgeMs uint64 `json:"age_ms"`
+
+	// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+	// halted. The field is omitted otherwise, and if the request named a height.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The proof of the data. It is present only if the request set `prove`.
 	Proof *Proof `json:"proof,omitzero"`
@@ -3816,9 +3948,6 @@ type EncodedTxView struct {
 
 	// An explanation for the people who must sign.
 	Description Description `json:"description"`
-
-	// A warning for each ambiguous amount in a request to `prepare_tx`. The field is omitted if there is none.
-	AmountWarnings []string `json:"amount_warnings,omitzero"`
 }
 
 // Description is an explanation of a transaction.
@@ -6186,9 +6315,8 @@ type PrepareTxParams struct {
 	// succeeds.
 	IdempotencyKey *string `json:"idempotency_key,omitzero"`
 
-	// Whether to reject an ambiguous amount, such as `2500` of an asset with decimals. By default, that amount counts
-	// smallest units, and the response has a warning in `amount_warnings`.
-	StrictAmounts bool `json:"strict_amounts,omitzero"`
+	// Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum.
+	AllowUncheckedPayees bool `json:"allow_unchecked_payees,omitzero"`
 }
 
 // QueryStateParams has the parameters of the method query_state.
@@ -6286,6 +6414,19 @@ type SignedTxStatusParams struct {
 
 	// The maximum time to wait for the status `committed` or `never`, in milliseconds and at most 10,000.
 	WaitMs uint64 `json:"wait_ms,omitzero"`
+}
+
+// SimilarPaymentsParams has the parameters of the method similar_payments.
+type SimilarPaymentsParams struct {
+	// The address of the paying account.
+	Address AccountID `json:"address"`
+
+	// The references (idempotency keys) of new payments, at most 1,000.
+	References []string `json:"references,omitzero"`
+
+	// The BLAKE3 hash of the Borsh list of a new payment's transfers, mints, burns and contract calls, with gas limits and
+	// the deadlines of new holds set to 0.
+	Fingerprint *string `json:"fingerprint,omitzero"`
 }
 
 // SimulateTxParams has the parameters of the method simulate_tx.

@@ -2,7 +2,6 @@ package quorate
 
 import (
 	"context"
-	"log/slog"
 	"math/big"
 	"sync"
 
@@ -32,20 +31,12 @@ func Native() Asset { return native() }
 func (a Asset) Units(units int64) Amount { return Amount{a, big.NewInt(units)} }
 
 // Amount parses text such as "5.25", "5.25 EUR" or "525 units". It never rounds, and rejects ambiguous text.
-func (a Asset) Amount(text string) (Amount, error) { return a.parse(text, true) }
-
-// LenientAmount also accepts ambiguous text, with a warning to [slog.Default]. With two decimals, "5" is then 5.00.
-func (a Asset) LenientAmount(text string) (Amount, error) { return a.parse(text, false) }
-
-func (a Asset) parse(text string, strict bool) (Amount, error) {
-	reading, err := offline[struct{ Units, Warning string }]("read_amount", object{"asset": a, "text": text, "strict": strict})
+func (a Asset) Amount(text string) (Amount, error) {
+	units, err := offline[api.Amount]("read_amount", object{"asset": a, "text": text})
 	if err != nil {
 		return Amount{}, err
 	}
-	if reading.Warning != "" {
-		slog.Warn(reading.Warning)
-	}
-	return Amount{a, api.Amount(reading.Units).BigInt()}, nil
+	return Amount{a, units.BigInt()}, nil
 }
 
 // String returns the amount with its symbol and issuer. An invalid amount, such as a negative one, is shown in units.
@@ -54,6 +45,12 @@ func (a Amount) String() string {
 		return text
 	}
 	return a.Units.String() + " units"
+}
+
+// Payee parses an address as [ParseAddress] does. If the text has a checksum, this client can then pay the address although
+// its account does not exist yet.
+func (c *Client) Payee(ctx context.Context, text string) (Address, error) {
+	return run[Address](ctx, c.driver, "payee", object{"address": text})
 }
 
 // Asset looks up the asset that the issuer created with this symbol.

@@ -31,12 +31,15 @@ type Config struct {
 	RequestTimeout time.Duration // The time limit of one request. The default is 10 s.
 	Logger         *slog.Logger  // The receiver of warnings. The default is [slog.Default].
 
-	// Consent applies when a transaction would give an account's consent to its organisation. It is "refuse" or the id of
-	// the only organisation to accept. The default is the variable QUORATE_CONSENT, or else a warning.
+	// Consent is the id of the only organisation to which an account's first signature or a step may give its consent, or
+	// "refuse". The default is the variable QUORATE_CONSENT, or else to consent only by a step that names the organisation.
 	Consent string
 
-	AllowShortDeadlines bool // Allows a hash-locked hold with under three hours left, and a claim with under ten minutes.
-	AllowSeizedHolds    bool // Allows the claim of a hold from which forced transfers have taken a part.
+	AllowShortDeadlines  bool // Allows a hash-locked hold with under three hours left, and a claim with under ten minutes.
+	AllowSeizedHolds     bool // Allows the claim of a hold from which forced transfers have taken a part.
+	AllowUncheckedPayees bool // Allows a payment to an address at which nobody may be able to spend.
+	AllowWeakerKeys      bool // Allows a change of an account's keys after which fewer of its present keys suffice.
+	AllowStale           bool // Allows the latest state of a node that is catching up or reaches no quorum.
 }
 
 // Client is a client of one or more nodes of a chain. It fails over between them, and is safe for concurrent use.
@@ -64,6 +67,9 @@ func NewClient(config Config) (*Client, error) {
 	arguments["consent"] = cmp.Or(config.Consent, os.Getenv("QUORATE_CONSENT"))
 	arguments["allow_short_deadlines"] = config.AllowShortDeadlines
 	arguments["allow_seized_holds"] = config.AllowSeizedHolds
+	arguments["allow_unchecked_payees"] = config.AllowUncheckedPayees
+	arguments["allow_weaker_keys"] = config.AllowWeakerKeys
+	arguments["allow_stale"] = config.AllowStale
 
 	lifetime, cancel := context.WithCancel(context.Background())
 	d := &driver{new(core.Core), make([]*endpoint, len(nodes)), config.Logger, lifetime}

@@ -455,6 +455,12 @@ func (m Methods) SignedTxStatus(ctx context.Context, params api.SignedTxStatusPa
 	return run[*api.TxStatusView](ctx, m.driver, "call", object{"method": "signed_tx_status", "params": params})
 }
 
+// SimilarPayments finds an account's payments that a new one would probably repeat: those with the same reference in
+// another letter case or Unicode form, and a pending one with equal steps.
+func (m Methods) SimilarPayments(ctx context.Context, params api.SimilarPaymentsParams) (*api.SimilarPaymentsView, error) {
+	return run[*api.SimilarPaymentsView](ctx, m.driver, "call", object{"method": "similar_payments", "params": params})
+}
+
 // SimulateTx simulates a transaction on the current state and returns its receipt, without checking its signatures or
 // nonce.
 func (m Methods) SimulateTx(ctx context.Context, params api.SimulateTxParams) (*api.SimulatedView, error) {

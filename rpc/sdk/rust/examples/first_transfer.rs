@@ -8,7 +8,7 @@ async fn main() -> Result<(), Error> {
     let client = Client::builder([url]).genesis_file(".quorate/devnet/genesis.json").build()?;
     let me = client.account(signer_from_file(".quorate/devnet/accounts/demo-1.json")?);
     let bob = signer_from_file(".quorate/devnet/accounts/demo-2.json")?.public_key().into();
-    let transfer = steps::transfer(bob, &client.native().strict_amount("5")?, "Hello")?;
+    let transfer = steps::transfer(bob, &client.native().amount("5")?, "Hello")?;
     let receipt = me.send(vec![transfer], SendOptions::idempotent("hello-rust")?).await?;
     println!("paid at height {}", receipt.committed.height);
     Ok(())

@@ -29,7 +29,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let (me, workers) = (client.account(signer_from_file(key)?), Arc::new(Semaphore::new(WORKERS)));
     let mut payments = JoinSet::new();
     for number in std::io::read_to_string(std::io::stdin())?.split_whitespace().map(str::to_owned) {
-        let transfer = steps::transfer(receiver.parse()?, &client.native().amount("1")?, &number)?;
+        let transfer = steps::transfer(client.payee(receiver)?, &client.native().amount("1")?, &number)?;
         let (me, worker) = (me.clone(), Arc::clone(&workers).acquire_owned().await?);
         payments.spawn(async move { pay(&me, transfer, &number).await.map(|()| drop(worker)) });
     }

@@ -208,6 +208,6 @@ impl Client {
     pub async fn has_code(&self, address: Address, height: At) -> Result<bool, Error> {
         let mut call = EthereumAddress::new(AnyAddress::Ethereum(address));
         call.height = height;
-        Ok(self.state(call).await?.value.is_some_and(|view| view.code_hash.is_some()))
+        Ok(self.possibly_stale(call).await?.value.is_some_and(|view| view.code_hash.is_some()))
     }
 }

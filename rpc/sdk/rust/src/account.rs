@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
 use crate::receipt::Receipt;
-use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer};
+use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer, Tx};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, fingerprint, is_repetition, protect, unique_marker,
 };
@@ -14,8 +14,7 @@ use quorate_sdk_logic::{Nonces, Status, Transport};
 use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::instruction::INSTRUCTIONS_MAX;
-use quorate_types::{AccountId, Height, Nonce, Step, Transaction, TransactionBody};
-use std::collections::BTreeSet;
+use quorate_types::{AccountId, Height, Nonce, PublicKey, Step, Transaction, TransactionBody};
 use std::sync::Arc;
 
 /// The options of one transaction.
@@ -72,6 +71,7 @@ impl Client {
     /// Returns an account with several keys, or one whose key has been replaced.
     #[must_use]
     pub fn account_at(&self, address: AccountId, signers: Vec<Arc<dyn Signer>>) -> Account {
+        signers.iter().for_each(|signer| self.trust_payee(signer.public_key().into()));
         Account { client: self.clone(), address, signers, nonces: self.nonces_of(address) }
     }
 
@@ -92,6 +92,17 @@ impl Client {
             }
             status => Err(Error::already_executed(status.into())),
         }
+    }
+
+    /// Returns the receipt of a successful transaction. If no node supplies the ids that its movements lack, they keep Ethereum
+    /// addresses, because an error could make the caller pay again.
+    async fn receipt_of(&self, mut answer: TransactionAnswer) -> Receipt {
+        if answer.lacks_ids()
+            && let Ok(named) = self.ask(&Tx { id: answer.committed.id, prove: false }).await
+        {
+            answer.identify_like(&named.value);
+        }
+        answer.into()
     }
 
     /// Turns a committed transaction into the result of the call that sent it.
@@ -140,15 +151,16 @@ impl Account {
     /// Prepares a transaction from the caller's steps (instructions). It adds the steps that enforce the
     /// idempotency key, or without a key a step that makes the transaction unique.
     pub(crate) async fn plan(&self, steps: Vec<Step>, options: SendOptions) -> Result<Plan, Error> {
-        self.plan_in_batch(steps, options, &mut BTreeSet::new()).await
+        let plan = self.plan_without_payees(steps, options).await?;
+        self.client.check_payees(&Vec::from_iter(plan.body.instructions.iter())).await?;
+        Ok(plan)
     }
 
-    /// Prepares one transaction of a batch. `tried` collects the accounts whose consent the batch has tried to check.
-    pub(crate) async fn plan_in_batch(
+    /// Prepares one transaction of a batch, whose payees are checked together.
+    pub(crate) async fn plan_without_payees(
         &self,
         steps: Vec<Step>,
         options: SendOptions,
-        tried: &mut BTreeSet<AccountId>,
     ) -> Result<Plan, Error> {
         let allowed = INSTRUCTIONS_MAX - if options.idempotency_key.is_some() { GUARD_STEPS } else { 1 };
         if !(1..=allowed).contains(&steps.len()) {
@@ -164,9 +176,9 @@ impl Account {
             sponsor: options.sponsor,
             ..self.body(steps).await?
         };
-        let signers = self.signers.iter().chain(&options.co_signers).map(|signer| signer.public_key());
-        self.client.check_version(&body, signers.collect()).await?;
-        self.client.check_consent_in_batch(&body, tried).await?;
+        self.client.check_version(&body, self.public_keys(&options.co_signers)).await?;
+        self.client.0.consent.check_steps(&body)?;
+        self.client.check_key_changes(&body.instructions).await?;
         self.client.check_linked(&body).await?;
         Ok(Plan { body, options })
     }
@@ -216,7 +228,11 @@ impl Account {
         signers
     }
 
-    /// Returns one signed transaction for each body.
+    pub(crate) fn public_keys(&self, co_signers: &[Arc<dyn Signer>]) -> Vec<PublicKey> {
+        self.signers.iter().chain(co_signers).map(|signer| signer.public_key()).collect()
+    }
+
+    /// Returns one signed transaction for each body. The caller must check their consent.
     pub(crate) async fn sign(
         &self,
         bodies: Vec<TransactionBody>,
@@ -248,12 +264,12 @@ impl Account {
         body: TransactionBody,
         co_signers: &[Arc<dyn Signer>],
     ) -> Result<Transaction, Error> {
+        self.client.check_consent(&body, &self.public_keys(co_signers)).await?;
         Ok(self.sign(vec![body], co_signers).await?.remove(0))
     }
 
     pub(crate) async fn empty_transaction(&self, nonce: Nonce) -> Result<Transaction, Error> {
         let body = TransactionBody { nonce, ..self.empty_body().await? };
-        self.client.check_consent(&body).await?;
         self.sign_one(body, &[]).await
     }
 

@@ -3,7 +3,7 @@
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use quorate_rpc_types::address::visible;
-use quorate_rpc_types::amount::{self, Mode, Reading, Unit};
+use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::{At, state};
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
@@ -12,7 +12,6 @@ use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use std::io::Write;
 
 /// An asset with the properties that are needed to read and display its amounts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,37 +45,14 @@ impl Asset {
 
     /// Reads an amount such as `5.25`, `5.25 EUR` or `525 units`. It is never rounded.
     ///
-    /// An ambiguous amount causes a warning on standard error. With two decimals, `5` is then 5.00 and `1.250` is 1.25.
-    /// Prefer [`Self::strict_amount`], which rejects both.
-    ///
     /// # Errors
-    /// Fails if the text is not an amount of this asset, has too many decimals, or is too large.
-    pub fn amount(&self, decimal: &str) -> Result<AssetAmount, Error> {
-        let reading = self.read_amount(decimal, false)?;
-        if let Some(warning) = reading.warning {
-            // A failure to print the warning must not fail the payment.
-            let _ = writeln!(std::io::stderr(), "warning: {warning}");
-        }
-        Ok(self.units(reading.units))
-    }
-
-    /// Reads an amount in strict mode, in which a text has the same value on the command line, in the API and in every SDK.
-    ///
-    /// # Errors
-    /// Fails as [`Self::amount`] does, and if the amount is ambiguous.
-    pub fn strict_amount(&self, text: &str) -> Result<AssetAmount, Error> {
-        Ok(self.units(self.read_amount(text, true)?.units))
-    }
-
-    /// Reads an amount as [`Self::amount`] or [`Self::strict_amount`] does, but returns a warning instead of printing it.
-    ///
-    /// # Errors
-    /// Fails as [`Self::amount`] does, and if `strict` is set and the amount is ambiguous.
-    pub fn read_amount(&self, text: &str, strict: bool) -> Result<Reading, Error> {
-        let unit = Unit::new(&self.symbol, self.decimals);
-        amount::read(text, Some(&unit), Mode::Sdk.strict_if(strict)).map_err(|cause| {
+    /// Fails if the text is not an amount of this asset, has too many decimals, is too large, or is ambiguous, as `5` and
+    /// `1.250` are with two decimals.
+    pub fn amount(&self, text: &str) -> Result<AssetAmount, Error> {
+        let units = amount::read(text, Some(&Unit::new(&self.symbol, self.decimals))).map_err(|cause| {
             Error::invalid(format_args!("{text:?} is not an amount of {}: {cause}", shown(&self.symbol)))
-        })
+        })?;
+        Ok(self.units(units))
     }
 
     /// Returns an amount that is given in the asset's smallest unit.
@@ -125,7 +101,7 @@ impl Client {
         if id == AssetId::NATIVE {
             return Ok(Asset::native());
         }
-        let found = self.state(state::Asset::new(id)).await?.value;
+        let found = self.possibly_stale(state::Asset::new(id)).await?.value;
         let found =
             found.ok_or_else(|| Error::new(ErrorKind::NotFound, format_args!("there is no asset {id}")))?;
         Ok(Asset { id, symbol: found.symbol.to_string(), issuer: found.issuer, decimals: found.decimals })

@@ -168,7 +168,7 @@ impl Client {
             if approvals.accounts.iter().any(|approval| approval.account == id) {
                 continue;
             }
-            let found = self.state(Account::new(id)).await?;
+            let found = self.possibly_stale(Account::new(id)).await?;
             match &found.value {
                 Some(sender) if id == body.account => {
                     approvals.check_sender(body, sender, found.height, self.0.host.unix_ms())
@@ -187,7 +187,7 @@ impl Client {
             match step.instruction {
                 Instruction::RegisterAccount { account, .. } => permitted.push(PublicKey(account.0)),
                 Instruction::SetAccountOrganisation { account, .. } => {
-                    let found = self.state(Account::new(account)).await?.value;
+                    let found = self.possibly_stale(Account::new(account)).await?.value;
                     permitted.extend(keys_of(account, found.as_ref()).iter().map(|listed| listed.key));
                 }
                 _ => {}
@@ -203,6 +203,7 @@ impl Client {
     pub async fn approve(&self, file: &mut TransactionFile, signer: &dyn Signer) -> Result<(), Error> {
         self.check_file(file).await?;
         self.approvals(file).await?.check_signer(signer.public_key())?;
+        self.check_consent(&file.body, &[signer.public_key()]).await?;
         sign_file(file, signer).await
     }
 }

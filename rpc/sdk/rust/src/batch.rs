@@ -17,7 +17,7 @@ use quorate_sdk_logic::{Delivery, Status, Wait, is_nonce_conflict, may_be_done, 
 use quorate_types::codec::{List, encode};
 use quorate_types::{Height, Step, TimestampMs, Transaction, TransactionId};
 use serde::Deserialize;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::time::Duration;
 
 /// The number of transactions in one request, which is the node's limit.
@@ -78,12 +78,14 @@ impl Account {
         transactions: Vec<(Vec<Step>, SendOptions)>,
     ) -> Result<Vec<Result<Receipt, Error>>, Error> {
         let mut plans = Vec::new();
-        let mut tried = BTreeSet::new();
         for (steps, options) in transactions {
-            let plan = self.plan_in_batch(steps, options, &mut tried).await?;
+            let plan = self.plan_without_payees(steps, options).await?;
             self.client.check_holds(&plan.body).await?;
             plans.push(plan);
         }
+        self.client
+            .check_payees(&Vec::from_iter(plans.iter().flat_map(|plan| plan.body.instructions.iter())))
+            .await?;
         let (mut results, mut stopped): (Results, _) = (plans.iter().map(|_| None).collect(), None);
         for batch in batches(&plans, &self.recorded(&plans).await) {
             stopped = self.send_batch(&plans, &batch, &mut results).await.err();
@@ -128,8 +130,12 @@ impl Account {
     async fn send_batch(&self, plans: &[Plan], batch: &[usize], results: &mut Results) -> Result<(), Error> {
         let (client, before) = (&self.client, self.pending_nonces().await?.height);
         let reserved: Vec<_> = batch.iter().map(|_| self.nonces.reserve()).collect();
-        let bodies =
+        let bodies: Vec<_> =
             batch.iter().zip(&reserved).map(|(index, one)| plans[*index].with_nonce(one.nonce)).collect();
+        let keys = self.public_keys(&[]);
+        for body in &bodies {
+            client.check_consent(body, &keys).await?;
+        }
         let signed_at = TimestampMs(client.0.host.unix_ms());
         let transactions = self.sign(bodies, &[]).await?;
         let node = client.preferred_node();

@@ -4,6 +4,7 @@ use crate::consent_policy::Consent;
 use crate::error::{Error, ErrorKind};
 use crate::host::Host;
 use crate::lock::lock;
+use crate::recent_accounts::RecentAccounts;
 use crate::trust::Trust;
 use quorate_genesis::Genesis;
 use quorate_rpc_types::node::StatusOf;
@@ -37,14 +38,20 @@ pub struct Settings {
     pub timeout: Duration,
     /// The time limit of one request, apart from the time that the node is asked to wait. The default is 10 seconds.
     pub request_timeout: Duration,
-    /// The response to a transaction that would give an account's consent to its organisation.
+    /// The organisations to which this client may give an account's consent.
     pub consent: Consent,
-    /// The function that receives warnings. Without one, [`Consent::Warn`] checks nothing.
+    /// The function that receives warnings.
     pub on_warning: Option<fn(&str)>,
     /// Whether [`Client::check_holds`] demands no margin before the deadline of a hash-locked hold.
     pub allow_short_deadlines: bool,
     /// Whether [`Client::check_claims`] accepts a hold from which forced transfers have taken a part.
     pub allow_seized_holds: bool,
+    /// Whether the client pays an address at which nobody may be able to spend. See [`Client::check_payees`].
+    pub allow_unchecked_payees: bool,
+    /// Whether the client changes an account's keys so that fewer of its present keys suffice. See [`Client::check_key_changes`].
+    pub allow_weaker_keys: bool,
+    /// Whether the client accepts the latest state of a node that is catching up or reaches no quorum.
+    pub allow_stale: bool,
 }
 
 impl Settings {
@@ -60,10 +67,13 @@ impl Settings {
             trusted_checkpoint: None,
             timeout,
             request_timeout,
-            consent: Consent::Warn,
+            consent: Consent::Explicit,
             on_warning: None,
             allow_short_deadlines: false,
             allow_seized_holds: false,
+            allow_unchecked_payees: false,
+            allow_weaker_keys: false,
+            allow_stale: false,
         }
     }
 }
@@ -81,8 +91,13 @@ pub(crate) struct Shared {
     pub(crate) on_warning: Option<fn(&str)>,
     pub(crate) allow_short_deadlines: bool,
     pub(crate) allow_seized_holds: bool,
+    pub(crate) allow_unchecked_payees: bool,
+    pub(crate) allow_weaker_keys: bool,
+    pub(crate) allow_stale: bool,
+    /// The payees whose addresses are known not to be mistyped.
+    pub(crate) sound_payees: RecentAccounts,
     /// The accounts whose next signature needs no further check of consent.
-    pub(crate) consent_checked: Mutex<HashSet<AccountId>>,
+    pub(crate) consent_checked: RecentAccounts,
     /// The positions of the nodes whose chain id must still be compared with the genesis document.
     pub(crate) unchecked: Mutex<HashSet<usize>>,
     /// The position of the node that is tried first.
@@ -150,7 +165,11 @@ impl Client {
             on_warning,
             allow_short_deadlines: settings.allow_short_deadlines,
             allow_seized_holds: settings.allow_seized_holds,
-            consent_checked: Mutex::default(),
+            allow_unchecked_payees: settings.allow_unchecked_payees,
+            allow_weaker_keys: settings.allow_weaker_keys,
+            allow_stale: settings.allow_stale,
+            sound_payees: RecentAccounts::default(),
+            consent_checked: RecentAccounts::default(),
             unchecked,
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),

@@ -1,100 +1,106 @@
-//! Warns before an account's first signature, which gives its organisation power over it.
+//! Refuses an account's first signature if it would give an unnamed organisation power over the account.
 //!
 //! An organisation's admin can register any unused address, so the owner may never have chosen that organisation.
 
+use crate::approvals::keys_of;
 use crate::client::Client;
 use crate::consent_policy::Consent;
 use crate::error::{Error, ErrorKind};
-use crate::lock::lock;
 use quorate_rpc_types::At;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::state::{Account, AccountView, QueryState};
 use quorate_rpc_types::system_state::RegistrySettings;
 use quorate_types::proof::Hexed;
-use quorate_types::state::{Standing, StateKey, StateValue};
-use quorate_types::{AccountId, Nonce, OrganisationId, TransactionBody};
-use std::collections::BTreeSet;
-use std::iter::once;
+use quorate_types::state::{AccountStatus, Standing, StateKey, StateValue};
+use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
 
-/// When a client has checked this many accounts, it forgets them.
-const CHECKED_ACCOUNTS: usize = 65_536;
+/// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
+///
+/// A party that closes its own account is left out, because it ends up empty and closed, or the transaction fails and gives
+/// no consent. So is a party that the transaction registers, because that step names the organisation. The sender consents even
+/// by a failed transaction.
+pub fn consenting(body: &TransactionBody) -> impl Iterator<Item = AccountId> {
+    let is_exempt = move |party: AccountId| {
+        body.instructions.iter().any(|step| match step.instruction {
+            Instruction::SetAccountStatus { account, status: AccountStatus::Closed } => {
+                account == party && step.actor == Some(party)
+            }
+            Instruction::RegisterAccount { account, .. } => account == party,
+            _ => false,
+        })
+    };
+    let sender = (body.nonce == Nonce::ZERO).then_some(body.account);
+    sender.into_iter().chain(body.parties().into_iter().filter(move |party| !is_exempt(*party)))
+}
 
 impl Client {
-    /// Warns or fails if the transaction would give the consent of its sender or of a step's actor. It reads each account
-    /// once, because an account that has acted gets another organisation only with its own signature.
-    pub(crate) async fn check_consent(&self, body: &TransactionBody) -> Result<(), Error> {
-        self.check_consent_in_batch(body, &mut BTreeSet::new()).await
-    }
-
-    /// Checks consent as [`Self::check_consent`] does. `tried` collects the accounts of a batch, so that a read which
-    /// fails is not repeated for each transaction.
-    pub(crate) async fn check_consent_in_batch(
-        &self,
-        body: &TransactionBody,
-        tried: &mut BTreeSet<AccountId>,
-    ) -> Result<(), Error> {
-        let (consent, checked) = (self.0.consent, &self.0.consent_checked);
-        consent.check_steps(body)?;
-        if consent == Consent::Warn && self.0.on_warning.is_none() {
-            return Ok(());
-        }
-        for account in once(body.account).chain(body.parties()) {
-            if lock(checked).contains(&account) || !tried.insert(account) {
-                continue;
-            }
-            let (warning, is_final) = match self.organisation_awaiting(account).await {
-                Ok(Some(organisation)) if consent != Consent::Only(organisation) => {
-                    let warning = Consent::warning(visible(account), organisation);
-                    if consent != Consent::Warn {
-                        return Err(Error::consent_refused(&warning));
-                    }
-                    (Some(warning), true)
-                }
-                Ok(_) => (None, true),
-                Err(error) if consent != Consent::Warn => return Err(error),
-                Err(error) => (
-                    describe_failure(account, &error),
-                    !error.is_temporary()
-                        && error.kind() != ErrorKind::NotFound
-                        && !is_before_first_block(&error),
-                ),
-            };
-            let is_first = {
-                let mut checked = lock(checked);
-                if checked.len() >= CHECKED_ACCOUNTS {
-                    checked.clear();
-                }
-                // A concurrent call may have warned meanwhile.
-                !is_final || checked.insert(account)
-            };
-            if let Some((warn, warning)) = self.0.on_warning.zip(warning).filter(|_| is_first) {
-                warn(&warning);
-            }
+    /// Checks that `signers` give no consent with this transaction that the client's [`Consent`] forbids. The body needs its nonce.
+    ///
+    /// # Errors
+    /// Fails with the reason `consent_refused`, or if an account cannot be read. That includes an account that the node does not
+    /// have, because the node may lag behind the one that receives the transaction.
+    pub async fn check_consent(&self, body: &TransactionBody, signers: &[PublicKey]) -> Result<(), Error> {
+        self.0.consent.check_steps(body)?;
+        for account in consenting(body) {
+            self.check_first_signature(account, signers).await?;
         }
         Ok(())
+    }
+
+    /// Checks one account as [`Self::check_consent`] does. It is read only once, because an account that has acted gets another
+    /// organisation only with its own signature.
+    ///
+    /// # Errors
+    /// Fails as [`Self::check_consent`] does.
+    pub async fn check_first_signature(&self, id: AccountId, signers: &[PublicKey]) -> Result<(), Error> {
+        if signers.is_empty() || self.0.consent_checked.contains(id) {
+            return Ok(());
+        }
+        let consent = self.0.consent;
+        let account = match self.existing_account(id).await {
+            Ok(account) => account,
+            // All accounts then come from the genesis document.
+            Err(error) if error.is_before_first_block() && consent == Consent::Explicit => return Ok(()),
+            // An account that a stranger has registered still has the key of its address.
+            Err(_) if !signers.contains(&PublicKey(id.0)) => return Ok(()),
+            Err(error) => return Err(error),
+        };
+        if !keys_of(id, Some(&account)).iter().any(|listed| signers.contains(&listed.key)) {
+            return Ok(());
+        }
+        match self.awaiting_consent(&account, At::Latest).await? {
+            Some(organisation) if consent != Consent::Only(organisation) => {
+                Err(Error::consent_refused(&Consent::describe(id, organisation), organisation))
+            }
+            _ => {
+                self.0.consent_checked.insert(id);
+                Ok(())
+            }
+        }
     }
 
     /// Returns a warning for each account whose consent the transaction would give.
     pub(crate) async fn consent_warnings(&self, body: &TransactionBody) -> Vec<String> {
         let mut warnings = Vec::new();
-        for account in once(body.account).chain(body.parties()) {
-            warnings.extend(match self.organisation_awaiting(account).await {
-                Ok(organisation) => {
-                    organisation.map(|organisation| Consent::warning(visible(account), organisation))
-                }
-                Err(error) => describe_failure(account, &error),
+        for id in consenting(body) {
+            let awaiting =
+                async { self.awaiting_consent(&self.existing_account(id).await?, At::Latest).await };
+            warnings.extend(match awaiting.await {
+                Ok(organisation) => organisation.map(|organisation| Consent::describe(id, organisation)),
+                Err(error) if error.is_before_first_block() => None,
+                Err(error) => Some(format!(
+                    "cannot check whether this transaction gives an organisation control of {}: {error}",
+                    visible(id)
+                )),
             });
         }
         warnings
     }
 
-    /// Returns the account's organisation if the account has not consented to it yet. A missing account is an error,
-    /// because the node may lag behind the one that receives the transaction.
-    async fn organisation_awaiting(&self, id: AccountId) -> Result<Option<OrganisationId>, Error> {
+    async fn existing_account(&self, id: AccountId) -> Result<AccountView, Error> {
         let missing =
             || Error::new(ErrorKind::NotFound, format_args!("the node has no account {}", visible(id)));
-        let account = self.state(Account::new(id)).await?.value.ok_or_else(missing)?;
-        self.awaiting_consent(&account, At::Latest).await
+        self.possibly_stale(Account::new(id)).await?.value.ok_or_else(missing)
     }
 
     /// Returns an account's organisation if the account, as read at `height`, has neither sent a transaction nor agreed as
@@ -111,11 +117,13 @@ impl Client {
         let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO) else {
             return Ok(None);
         };
+        if self.has_explicit_consent(height).await {
+            return Ok(None);
+        }
         let standing = QueryState { height, ..QueryState::new(Hexed(StateKey::Standing(account.address))) };
-        let entry = self.state(standing).await?.value;
+        let entry = self.possibly_stale(standing).await?.value;
         Ok(match entry.and_then(|entry| entry.value) {
             Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => None,
-            _ if self.has_explicit_consent(height).await => None,
             _ => Some(organisation),
         })
     }
@@ -124,20 +132,34 @@ impl Client {
     async fn has_explicit_consent(&self, height: At) -> bool {
         let mut call = RegistrySettings::new();
         call.height = height;
-        self.state(call)
+        self.possibly_stale(call)
             .await
             .is_ok_and(|found| found.value.is_some_and(|settings| settings.explicit_consent))
     }
 }
 
-/// Returns the warning for a failed check. There is none while all accounts come from the genesis document.
-fn describe_failure(account: AccountId, error: &Error) -> Option<String> {
-    let account = visible(account);
-    (!is_before_first_block(error)).then(|| {
-        format!("cannot check whether this transaction gives an organisation control of {account}: {error}")
-    })
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::List;
+    use quorate_types::{ChainId, Step};
 
-fn is_before_first_block(error: &Error) -> bool {
-    error.reason() == Some("not_provable")
+    #[test]
+    fn only_a_party_that_closes_its_own_account_is_exempt() {
+        let [sender, party, admin] = [1, 2, 3].map(|byte| AccountId([byte; 32]));
+        let set = |status| Instruction::SetAccountStatus { account: party, status };
+        // The party acts in the first step, and `closer` closes the party's account in the second.
+        let is_checked = |closer: Option<AccountId>| {
+            let steps = vec![
+                Step { actor: Some(party), instruction: set(AccountStatus::Frozen) },
+                Step { actor: closer, instruction: set(AccountStatus::Closed) },
+            ];
+            let mut body =
+                TransactionBody::new(ChainId([1; 32]), sender, Nonce(1), vec![set(AccountStatus::Frozen)])
+                    .unwrap();
+            body.instructions = List::new(steps).unwrap();
+            consenting(&body).any(|account| account == party)
+        };
+        assert_eq!([Some(party), Some(admin), None].map(is_checked), [false, true, true]);
+    }
 }

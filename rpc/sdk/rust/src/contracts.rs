@@ -41,7 +41,7 @@ impl Client {
         if known >= 4 {
             return Ok(known);
         }
-        let version = match self.exact_state(Rules::new()).await {
+        let version = match self.read_state(Rules::new(), true).await {
             Ok(rules) => rules.value.map_or(0, |rules| rules.version),
             // If the chain started with version 4, the genesis document has already settled that.
             Err(error) if error.reason() == Some("not_provable") => self.unproven_version().await?,

@@ -72,7 +72,7 @@ impl Account {
     ///
     /// `inspect` is that of [`Client::with_gas`]. `sign` receives the body with its gas limits and nonce, once for each
     /// nonce that is tried. It must randomise its signatures, unless the body has an idempotency key or a unique marker.
-    /// The call adds no step, and checks neither the protocol version nor consent.
+    /// The call adds no step, and checks neither the protocol version, consent, payees nor keys.
     ///
     /// # Errors
     /// Fails as [`Self::send`] does, and with the errors of the two functions.

@@ -33,7 +33,7 @@ impl Client {
         reserved.extend(&unlinked);
         let mut assets = assets_of(&file.body);
         for token in reserved {
-            let view = self.state(EthereumAddress::new(AnyAddress::Ethereum(token))).await?.value;
+            let view = self.possibly_stale(EthereumAddress::new(AnyAddress::Ethereum(token))).await?.value;
             if let Some(asset) = view.and_then(|view| view.asset) {
                 assets.push(asset);
                 unlinked.remove(&token);
@@ -46,6 +46,12 @@ impl Client {
         }
         description.warnings.extend(unlinked.into_iter().map(|token| do_not_sign(&not_linked(token))));
         description.warnings.extend(find_mistakes(&file.body.instructions));
+        match self.check_key_changes(&file.body.instructions).await {
+            Err(error) if error.reason() == Some("weaker_keys") => {
+                description.warnings.push(format!("Note that {error}."))
+            }
+            checked => checked?,
+        }
         if needs_version_4(&file.body.instructions).is_some() {
             let checks = async {
                 self.check_version(&file.body, Vec::new()).await?;
@@ -74,7 +80,7 @@ impl Client {
     pub async fn labels(&self, assets: Vec<AssetId>) -> Result<Vec<AssetLabel>, Error> {
         let mut labels = Vec::new();
         for id in assets {
-            labels.extend(self.state(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
+            labels.extend(self.possibly_stale(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
         }
         Ok(labels)
     }
@@ -84,7 +90,7 @@ impl Client {
         let twins: Vec<_> =
             ascii_look_alikes(&label.symbol).filter_map(|twin| Text::new(twin).ok()).collect();
         for twin in twins {
-            if self.state(Asset::new(asset_id(label.issuer, &twin))).await?.value.is_some() {
+            if self.possibly_stale(Asset::new(asset_id(label.issuer, &twin))).await?.value.is_some() {
                 return Ok(Some(format!(
                     "The issuer of {} also has the look-alike {}. Check that {} is the asset that you mean.",
                     shown(&label.symbol),

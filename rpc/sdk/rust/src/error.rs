@@ -14,7 +14,7 @@ use quorate_types::ids::ParseIdError;
 use quorate_types::proof::ProofError;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::text::shown;
-use quorate_types::{Instruction, Step, Transaction};
+use quorate_types::{Instruction, OrganisationId, Step, Transaction};
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;
 use std::time::Duration;
@@ -143,8 +143,11 @@ impl Error {
     }
 
     /// Creates the error for a transaction that the client's [`Consent`](crate::Consent) forbids.
-    pub(crate) fn consent_refused(warning: &str) -> Self {
-        let message = format!("nothing was sent, because the consent setting forbids it: {warning}");
+    pub(crate) fn consent_refused(cause: &str, organisation: OrganisationId) -> Self {
+        let message = format!(
+            "nothing was signed, because {cause}. To give that consent, set QUORATE_CONSENT or the client's option `consent` \
+             to {organisation}"
+        );
         Self::refused("consent_refused", message)
     }
 
@@ -325,6 +328,11 @@ impl Error {
             Some(digits) => hex::decode(digits).ok().filter(|data| !data.is_empty()),
             None => revert_data(&self.simulation()?).map(<[u8]>::to_vec),
         }
+    }
+
+    /// Checks whether a verified read has failed because the chain has no block yet, which every proof needs.
+    pub(crate) fn is_before_first_block(&self) -> bool {
+        self.reason() == Some("not_provable")
     }
 
     /// Checks whether another node might give a different result.

@@ -11,7 +11,7 @@
 //! async fn pay() -> Result<(), Error> {
 //!     let client = Client::builder(["http://127.0.0.1:26600"]).genesis_file("genesis.json").build()?;
 //!     let me = client.account(signer_from_file("treasury.json")?);
-//!     let transfer = steps::transfer("quorate1…".parse()?, &client.native().amount("5")?, "INV-7")?;
+//!     let transfer = steps::transfer(client.payee("quorate1…")?, &client.native().amount("5")?, "INV-7")?;
 //!     let receipt = me.send(vec![transfer], SendOptions::idempotent("INV-7")?).await?;
 //!     println!("paid at height {}", receipt.committed.height);
 //!     Ok(())
@@ -43,16 +43,20 @@ mod events;
 mod failover;
 mod holds;
 mod host;
+mod key_changes;
 mod lists;
 mod lock;
+mod many_calls;
 mod mistakes;
 mod multi_party;
 #[cfg(feature = "native")]
 mod native;
+mod payees;
 pub mod private;
 mod proxy;
 mod reads;
 mod receipt;
+mod recent_accounts;
 mod replacement;
 pub mod requests;
 #[cfg(test)]
@@ -70,6 +74,7 @@ pub use account::{Account, SendOptions};
 pub use amount::{Asset, AssetAmount};
 pub use approvals::{Approval, Approvals, merge_files, signer_name};
 pub use client::{Client, Settings};
+pub use consent::consenting;
 pub use consent_policy::Consent;
 pub use delivery::{Sending, Sent};
 pub use error::{Error, ErrorKind};
@@ -77,6 +82,7 @@ pub use events::{Checkpoint, Events};
 pub use holds::check_claim_is_alone;
 pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
 pub use lists::{Items, ListCall};
+pub use many_calls::Answers;
 pub use mistakes::find_mistakes;
 pub use multi_party::sign_file;
 #[cfg(feature = "native")]

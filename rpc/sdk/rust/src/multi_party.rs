@@ -46,6 +46,7 @@ impl Account {
     ) -> Result<TransactionFile, Error> {
         let plan = self.plan(steps, options).await?;
         let body = plan.with_nonce(self.next_nonce().await?);
+        self.client.check_consent(&body, &self.public_keys(&plan.options.co_signers)).await?;
         let body = self.client.with_gas::<Error>(&body, |_| Ok(())).await?;
         let mut file = TransactionFile::new(self.client.chain_id().await?, body);
         file.assets = self.client.labels(assets_of(&file.body)).await?;
@@ -91,7 +92,7 @@ impl Client {
     pub async fn submit(&self, file: &TransactionFile) -> Result<Receipt, Error> {
         self.check_file(file).await?;
         self.check_version(&file.body, file.keys()).await?;
-        self.check_consent(&file.body).await?;
+        self.check_consent(&file.body, &file.keys()).await?;
         self.send_signed(&file.transaction().map_err(Error::invalid)?, Sending::default()).await?.receipt()
     }
 }

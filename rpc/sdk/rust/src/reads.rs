@@ -3,9 +3,10 @@
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use quorate_rpc_types::block::{BlockCall, Light};
+use quorate_rpc_types::node::HealthStatus;
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::{StateAnswer, StateCall};
-use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof, Unproven};
+use quorate_rpc_types::{At, RpcError, SAVED_BYTES_MAX, SavedProof, Unproven};
 use quorate_sdk_logic::required;
 use quorate_types::TimestampMs;
 use quorate_types::proof::Proof;
@@ -13,10 +14,16 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
 
-/// The only part of a response that a verifying client reads.
+/// The only parts of a response that a verifying client reads.
 #[derive(Deserialize)]
 struct Proven {
     proof: Option<Box<Proof>>,
+    stale: Option<HealthStatus>,
+}
+
+/// Returns a node's report that an item does not exist, and passes any other error on.
+fn absence(error: Error) -> Result<RpcError, Error> {
+    error.rpc().filter(|_| error.kind() == ErrorKind::NotFound).cloned().ok_or(error)
 }
 
 impl Client {
@@ -28,9 +35,19 @@ impl Client {
     ///
     /// # Errors
     /// Fails if no node gives a valid response. A verified query also fails, with the reason `not_provable`, before the
-    /// chain's first block.
+    /// chain's first block. A node that marks its latest state as stale counts as failed, with the reason `stale`, unless the
+    /// query has `max_age_ms` or the client has [`allow_stale`](crate::Settings::allow_stale).
     pub async fn state<C: StateCall>(&self, call: C) -> Result<Verified<Option<C::Value>>, Error> {
         self.exact_state(self.for_chain(call).await?).await
+    }
+
+    /// Runs a state query as [`Self::state`] does, but accepts a stale state. This suits facts that never change, and the checks
+    /// of a transaction that must reach a node without a quorum, such as a cancellation.
+    pub(crate) async fn possibly_stale<C: StateCall>(
+        &self,
+        call: C,
+    ) -> Result<Verified<Option<C::Value>>, Error> {
+        self.read_state(self.for_chain(call).await?, true).await
     }
 
     /// Returns a state query in the form that the chain's protocol version needs, for example to get the code of a
@@ -61,6 +78,14 @@ impl Client {
         &self,
         call: C,
     ) -> Result<Verified<Option<C::Value>>, Error> {
+        self.read_state(call, self.0.allow_stale).await
+    }
+
+    pub(crate) async fn read_state<C: StateCall>(
+        &self,
+        call: C,
+        allow_stale: bool,
+    ) -> Result<Verified<Option<C::Value>>, Error> {
         let (options, mut params) = (call.options(), json!(call));
         let mut min_height = options.min_height.unwrap_or_default();
         if options.height == At::Latest {
@@ -69,7 +94,8 @@ impl Client {
         (params["min_height"], params["prove"]) = (json!(min_height), json!(self.is_verifying()));
         let (call, params) = (&call, &params);
         let read = |node| async move {
-            let found = self.state_at_node(node, call, params).await?;
+            let (found, stale) = self.state_at_node(node, call, params).await?;
+            options.check_current(stale.filter(|_| !allow_stale))?;
             if found.height < min_height {
                 return Err(Error::unverified("it is older than a block that was seen before"));
             }
@@ -78,38 +104,35 @@ impl Client {
         self.on_any_node(read).await
     }
 
+    /// Returns one node's answer, and its health if it has marked the answer as stale.
     async fn state_at_node<C: StateCall>(
         &self,
         node: usize,
         call: &C,
         params: &Value,
-    ) -> Result<Verified<Option<C::Value>>, Error> {
+    ) -> Result<(Verified<Option<C::Value>>, Option<HealthStatus>), Error> {
         let Some(known) = self.light_client() else {
-            let found = match self.call_node::<StateAnswer<C::Value>>(node, C::METHOD, params).await {
-                Ok(StateAnswer { value, height, timestamp_ms, .. }) => {
-                    Verified { value: Some(value), height, timestamp_ms }
+            let (found, stale) = match self.call_node::<StateAnswer<C::Value>>(node, C::METHOD, params).await
+            {
+                Ok(StateAnswer { value, height, timestamp_ms, stale, .. }) => {
+                    (Verified { value: Some(value), height, timestamp_ms }, stale)
                 }
-                Err(error) if error.kind() == ErrorKind::NotFound => {
-                    let height =
-                        error.rpc().and_then(|rpc| Deserialize::deserialize(&rpc.data["height"]).ok());
-                    Verified {
-                        value: None,
-                        height: height.unwrap_or_default(),
-                        timestamp_ms: TimestampMs::ZERO,
-                    }
+                Err(error) => {
+                    let absence = absence(error)?;
+                    let height = Deserialize::deserialize(&absence.data["height"]).unwrap_or_default();
+                    (Verified { value: None, height, timestamp_ms: TimestampMs::ZERO }, absence.stale())
                 }
-                Err(error) => return Err(error),
             };
             self.note_height(found.height);
-            return Ok(found);
+            return Ok((found, stale));
         };
-        let proof = required(match self.call_node::<Proven>(node, C::METHOD, params).await {
-            Ok(answer) => answer.proof,
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                error.rpc().and_then(quorate_rpc_types::RpcError::proof)
+        let Proven { proof, stale } = match self.call_node(node, C::METHOD, params).await {
+            Ok(answer) => answer,
+            Err(error) => {
+                absence(error).map(|absence| Proven { proof: absence.proof(), stale: absence.stale() })?
             }
-            Err(error) => return Err(error),
-        })?;
+        };
+        let proof = required(proof)?;
         self.verify(node, &proof).await?;
         self.check_form(call, &proof)?;
         if call.options().height == At::Latest {
@@ -122,7 +145,8 @@ impl Client {
                 "its block is {age} ms old, but max_age_ms allows only {max} ms"
             )));
         }
-        Ok(Verified { value: call.replay(&proof)?, height: header.height, timestamp_ms: header.timestamp_ms })
+        let value = call.replay(&proof)?;
+        Ok((Verified { value, height: header.height, timestamp_ms: header.timestamp_ms }, stale))
     }
 
     /// Reads a block, a header, a transaction or receipts. The response is verified if the client has a genesis document.
@@ -188,6 +212,9 @@ impl Client {
             Err(error) => Err(error.rpc().filter(|rpc| rpc.proof().is_some()).cloned().ok_or(error)?),
         };
         let (mut saved, mut bytes) = (SavedProof::new(method, params.clone(), answer), 0);
+        if !self.0.allow_stale {
+            saved.check_current()?;
+        }
         while let Some(from) = saved.lacks_end_of() {
             let page: <Light as quorate_rpc_types::Call>::Answer =
                 self.call_node(node, "light", &json!(Light { from })).await?;

@@ -1,7 +1,6 @@
 //! The receipt that a successful call to send a transaction returns.
 
-use crate::client::Client;
-use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView, Tx};
+use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView};
 use quorate_rpc_types::movements::{Action, Movement};
 use quorate_types::TimestampMs;
 use quorate_types::contracts::Log;
@@ -54,19 +53,6 @@ impl Receipt {
     /// Returns the logs that contracts emitted, in order.
     pub fn logs(&self) -> impl Iterator<Item = &Log> {
         self.committed.receipt.events.iter().flat_map(Event::logs)
-    }
-}
-
-impl Client {
-    /// Returns the receipt of a successful transaction. If no node supplies the ids that its movements lack, they keep Ethereum
-    /// addresses, because an error could make the caller pay again.
-    pub(crate) async fn receipt_of(&self, mut answer: TransactionAnswer) -> Receipt {
-        if answer.lacks_ids()
-            && let Ok(named) = self.ask(&Tx { id: answer.committed.id, prove: false }).await
-        {
-            answer.identify_like(&named.value);
-        }
-        answer.into()
     }
 }
 

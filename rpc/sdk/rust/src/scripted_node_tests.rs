@@ -1,6 +1,6 @@
 //! Tests the client against a node whose responses the test chooses.
 
-use crate::{BoxFuture, Client, Consent, ErrorKind, Host, Request, Response, Settings};
+use crate::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings};
 use quorate_rpc_types::lists::ListBlocks;
 use quorate_types::codec::List;
 use quorate_types::{AccountId, ChainId, Height, Nonce, TransactionBody};
@@ -45,12 +45,7 @@ fn error(reason: &str, message: &str) -> Value {
 
 #[tokio::test]
 async fn a_node_that_lacks_the_account_does_not_pass_the_check_of_consent() {
-    static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
-    let client = |consent| {
-        let on_warning: fn(&str) = |text| WARNINGS.lock().unwrap().push(text.to_owned());
-        let settings = Settings { consent, on_warning: Some(on_warning), ..settings() };
-        Client::with_host(settings, Node(|_, _| error("not_found", "no such account"))).unwrap()
-    };
+    let client = Client::with_host(settings(), Node(|_, _| error("not_found", "no such account"))).unwrap();
     let body = TransactionBody {
         chain: ChainId([1; 32]).into(),
         account: AccountId([2; 32]),
@@ -59,12 +54,9 @@ async fn a_node_that_lacks_the_account_does_not_pass_the_check_of_consent() {
         sponsor: None,
         instructions: List::new(vec![crate::steps::require_height_below(Height(9))]).unwrap(),
     };
-    assert_eq!(client(Consent::Refuse).check_consent(&body).await.unwrap_err().kind(), ErrorKind::NotFound);
-    let lenient = client(Consent::Warn);
-    for _ in 0..2 {
-        lenient.check_consent(&body).await.unwrap();
-    }
-    assert_eq!(WARNINGS.lock().unwrap().concat().matches("cannot check").count(), 2);
+    let own_key = [quorate_types::PublicKey(body.account.0)];
+    assert_eq!(client.check_consent(&body, &own_key).await.unwrap_err().kind(), ErrorKind::NotFound);
+    client.check_consent(&TransactionBody { nonce: Nonce(1), ..body }, &own_key).await.unwrap();
 }
 
 #[tokio::test]

@@ -116,9 +116,9 @@ impl Client {
             prove: true,
         };
         let view: TxStatusView = match self.call_node(node, PaymentStatus::METHOD, &json!(call)).await {
-            // This is how a node reports a cancelled key, which the state must confirm.
+            // This is how a node reports a key that was cancelled or has paid nothing, which the state must confirm.
             Err(error) if error.kind() == ErrorKind::InvalidInput => {
-                return self.recorded_payment(sender, key).await?.map(Ok).ok_or(error);
+                return self.recorded_payment(sender, key, false).await?.map(Ok).ok_or(error);
             }
             view => view?,
         };
@@ -134,35 +134,46 @@ impl Client {
             })
         };
         let Some(proof) = view.proof.filter(|proof| !precedes_checkpoint(proof)) else {
-            return self.recorded_payment(sender, key).await?.map(Ok).ok_or_else(unrelated);
+            return self.recorded_payment(sender, key, true).await?.map(Ok).ok_or_else(unrelated);
         };
         self.verify(node, &proof).await?;
         let (transaction, answer) = proven_transaction(&proof).ok_or_else(unrelated)?;
         let is_success = answer.committed.receipt.status == Outcome::Success;
         let mut payments = keyed_payments(transaction.body()).into_iter();
-        let payment = payments.find(|one| is_success && one.payer == sender && one.key == *key);
+        let payment = payments.find(|one| {
+            is_success && one.payer == sender && one.key == *key && one.has_effect(transaction.body())
+        });
         let fingerprint = payment.ok_or_else(unrelated)?.fingerprint;
         Ok(Ok(Payment { fingerprint, status: Status::Committed(answer) }))
     }
 
     /// Returns the payment that the state records under this key, without its receipt. It fails if the key is cancelled.
+    /// Unless the node has `reported` a payment, the status is unknown, because any transaction can write the key's entry.
     async fn recorded_payment(
         &self,
         sender: AccountId,
         key: &IdempotencyKey,
+        reported: bool,
     ) -> Result<Option<Payment>, Error> {
-        let Some(entry) = self.state(Data::new(sender, key.entry_key())).await?.value else {
+        let Some(entry) = self.possibly_stale(Data::new(sender, key.entry_key())).await?.value else {
             return Ok(None);
         };
         if entry.value[..] == *CANCELLED {
             return Err(Error::cancelled(key.cancellation_message(entry.written)));
         }
-        let message = format!(
-            "The payment was made at height {}, but no node has a receipt that can be verified.",
-            entry.written
-        );
-        let view = TxStatusView::new(TxState::Committed, StatusReason::Success, message, entry.written);
-        let fingerprint = Digest(entry.value[..].try_into().unwrap_or_default());
+        let height = entry.written;
+        let Ok(fingerprint) = entry.value[..].try_into().map(Digest) else {
+            return Err(Error::new(ErrorKind::IdempotencyConflict, key.misuse_message(height)));
+        };
+        let view = if reported {
+            let message = format!(
+                "The payment was made at height {height}, but no node has a receipt that can be verified."
+            );
+            TxStatusView::new(TxState::Committed, StatusReason::Success, message, height)
+        } else {
+            let message = format!("According to the node, {}.", key.misuse_message(height));
+            TxStatusView::new(TxState::Unknown, StatusReason::NoHistory, message, height)
+        };
         Ok(Some(Payment { fingerprint, status: Status::Open(Box::new(view)) }))
     }
 }

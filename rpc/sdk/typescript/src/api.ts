@@ -401,6 +401,8 @@ export interface ParametersAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -537,6 +539,8 @@ export interface RulesViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -555,6 +559,8 @@ export interface ContractSettingsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -582,6 +588,8 @@ export interface EthereumAddressViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -617,6 +625,8 @@ export interface ContractCodeViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -633,6 +643,8 @@ export interface VaultsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -678,6 +690,8 @@ export interface CollectionViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -740,6 +754,8 @@ export interface RecordsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -800,6 +816,8 @@ export interface RecordViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -822,6 +840,8 @@ export interface RegistrySettingsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -847,6 +867,8 @@ export interface MembershipViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -867,6 +889,8 @@ export interface HoldsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -941,6 +965,8 @@ export interface AssetControlsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -992,6 +1018,8 @@ export interface HoldViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1022,6 +1050,8 @@ export interface ValidatorsViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1072,6 +1102,8 @@ export interface SeatViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1158,6 +1190,8 @@ export interface AccountViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1214,6 +1248,8 @@ export interface AccountNameViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1243,6 +1279,8 @@ export interface AssetViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1273,6 +1311,8 @@ export interface OrganisationViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1295,6 +1335,8 @@ export interface DataViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1319,6 +1361,8 @@ export interface FileViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1349,6 +1393,8 @@ export interface DocumentViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1365,6 +1411,8 @@ export interface EntryViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -1812,6 +1860,29 @@ export interface FrameLog {
   /** The log's address, topics and data. */
   log: Log;
 }
+
+/** The payments that new ones would probably repeat, as returned by `similar_payments`. */
+export interface SimilarPaymentsView {
+  /** The references that are unused in their own spelling, but used or pending in another. */
+  spellings: Array<Spelling>;
+  /** The id of a transaction with the given fingerprint in this node's mempool, or `null`. */
+  pending: TransactionId | null;
+  /** The height of the latest committed block. */
+  height: Height;
+  /** Always `node`, because the response has no proof. */
+  trust: Trust;
+}
+
+/** A reference that an account has used in another letter case or Unicode form. */
+export interface Spelling {
+  /** The reference in the request. */
+  reference: IdempotencyKey;
+  /** The spelling in which the account has used it. */
+  used: IdempotencyKey;
+}
+
+/** A name for a payment, such as an invoice number, that is unique among the payments of its sender. It is public. */
+export type IdempotencyKey = string;
 
 /** An account's nonces, as returned by `pending_nonce`. */
 export interface PendingNonceView {
@@ -2396,6 +2467,8 @@ export interface DataManyViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -2424,6 +2497,8 @@ export interface ContractStorageViewAnswer {
   timestamp_ms: TimestampMs;
   /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
   age_ms: number;
+  /** The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted. The field is omitted otherwise, and if the request named a height. */
+  stale?: HealthStatus | null;
   /** The proof of the data. It is present only if the request set `prove`. */
   proof?: Proof | null;
 }
@@ -2496,8 +2571,6 @@ export interface EncodedTxView {
   signers: Array<PublicKey>;
   /** An explanation for the people who must sign. */
   description: Description;
-  /** A warning for each ambiguous amount in a request to `prepare_tx`. The field is omitted if there is none. */
-  amount_warnings?: Array<string>;
 }
 
 /** An explanation of a transaction. */
@@ -2947,8 +3020,8 @@ export interface PrepareTxRequest {
   sponsor?: string | null;
   /** A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one succeeds. */
   idempotency_key?: string | null;
-  /** Whether to reject an ambiguous amount, such as `2500` of an asset with decimals. By default, that amount counts smallest units, and the response has a warning in `amount_warnings`. */
-  strict_amounts?: boolean;
+  /** Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum. */
+  allow_unchecked_payees?: boolean;
 }
 
 /** Returns a disclosure file, which proves chosen fields of a committed record to an outsider. */
@@ -3083,6 +3156,16 @@ export interface SignedTxStatusRequest {
   wait_ms?: number;
   /** Whether to include a proof if the status is `committed` or `never`. */
   prove?: boolean;
+}
+
+/** Finds an account's payments that a new one would probably repeat: those with the same reference in another letter case or Unicode form, and a pending one with equal steps. */
+export interface SimilarPaymentsRequest {
+  /** The address of the paying account. */
+  address: string;
+  /** The references (idempotency keys) of new payments, at most 1,000. */
+  references?: Array<string>;
+  /** The BLAKE3 hash of the Borsh list of a new payment's transfers, mints, burns and contract calls, with gas limits and the deadlines of new holds set to 0. */
+  fingerprint?: string | null;
 }
 
 /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
@@ -4648,7 +4731,7 @@ export interface Methods {
   /** Returns the next committed transactions or blocks that match a query, oldest first. If there are none yet, it waits for them (long polling). */
   poll_events: { params: { query?: string; since?: string; wait_ms?: number }; result: EventsView };
   /** Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted. */
-  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null; strict_amounts?: boolean }; result: EncodedTxView };
+  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null; allow_unchecked_payees?: boolean }; result: EncodedTxView };
   /** Returns the governance proposals that have a valid approval on the chain's board, with their effect and approvers. */
   proposals: { params: Record<string, never>; result: ProposalsView };
   /** Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist. */
@@ -4667,6 +4750,8 @@ export interface Methods {
   service_query: { params: { query: string; height?: number | "latest"; min_height?: number | null; challenge?: string | null }; result: ServiceQueryView };
   /** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */
   signed_tx_status: { params: { tx: string; wait_ms?: number }; result: TxStatusView };
+  /** Finds an account's payments that a new one would probably repeat: those with the same reference in another letter case or Unicode form, and a pending one with equal steps. */
+  similar_payments: { params: { address: AddressLike; references?: Array<string>; fingerprint?: string | null }; result: SimilarPaymentsView };
   /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
   simulate_tx: { params: { tx: string }; result: SimulatedView };
   /** Returns an account's opening balance, movements and closing balance for one asset and period. The node must have `history` turned on. */

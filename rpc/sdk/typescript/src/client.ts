@@ -36,9 +36,9 @@ export interface ClientOptions {
   /** The time limit of one request, in milliseconds. The default is 10,000. */
   requestTimeoutMs?: number;
   /**
-   * Before a transaction gives an account's consent to its organisation, the console gets a warning. With `refuse`, the call
-   * throws `InvalidInput` with the reason `consent_refused` instead. An organisation's id consents to that organisation, and
-   * refuses every other. The default is the environment variable `QUORATE_CONSENT`.
+   * If an account's first signature would give its consent to an organisation, the call throws `InvalidInput` with the reason
+   * `consent_refused`, unless this is that organisation's id. An id or `refuse` also refuses a step that consents to any other.
+   * The default is the environment variable `QUORATE_CONSENT`.
    */
   consent?: string;
   /**
@@ -51,6 +51,12 @@ export interface ClientOptions {
    * `InvalidInput` with the reason `seized_hold`.
    */
   allowSeizedHolds?: boolean;
+  /** Allows a payment to an address at which nobody may be able to spend. */
+  allowUncheckedPayees?: boolean;
+  /** Allows a change of an account's keys after which fewer of its present keys suffice. */
+  allowWeakerKeys?: boolean;
+  /** Allows the latest state of a node that is catching up or reaches no quorum. */
+  allowStale?: boolean;
 }
 
 /** The options of a stream of events or blocks. */
@@ -90,7 +96,7 @@ export class Client {
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
     checkNames(options, [
       "genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent",
-      "allowShortDeadlines", "allowSeizedHolds",
+      "allowShortDeadlines", "allowSeizedHolds", "allowUncheckedPayees", "allowWeakerKeys", "allowStale",
     ]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
@@ -106,6 +112,9 @@ export class Client {
       consent: options.consent || globalThis.process?.env?.QUORATE_CONSENT,
       allow_short_deadlines: options.allowShortDeadlines,
       allow_seized_holds: options.allowSeizedHolds,
+      allow_unchecked_payees: options.allowUncheckedPayees,
+      allow_weaker_keys: options.allowWeakerKeys,
+      allow_stale: options.allowStale,
     });
     this.native = new Asset(core.run("native") as AssetJson);
     this.#driver = new Driver(core, [...known, ...ethereum]);

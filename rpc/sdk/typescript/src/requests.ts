@@ -5,7 +5,7 @@ import { InvalidInput } from "./errors.js";
 import { checkNames } from "./options.js";
 import { MIB, files } from "./platform.js";
 import { TransactionFile } from "./transaction-file.js";
-import { Address, type AddressLike, type Amount, amountFields } from "./values.js";
+import { Address, type AddressLike, type Amount, amountFields, written } from "./values.js";
 
 /** A transfer that is made at most once. */
 export interface RequestedPayment {
@@ -158,7 +158,7 @@ export function paymentJson(payment: RequestedPayment): object {
   checkNames(payment, ["reference", "to", "amount", "memo"]);
   const { reference, to, amount, memo = "" } = payment;
   if (typeof memo !== "string" && !(memo instanceof Uint8Array)) throw new InvalidInput("memo must be text or a Uint8Array");
-  return { reference, to: new Address(to).hex, memo: toHex(toBytes(memo)), ...amountFields("amount", amount) };
+  return { reference, to: written(new Address(to)), memo: toHex(toBytes(memo)), ...amountFields("amount", amount) };
 }
 
 /** Converts a request as the core returns it. */

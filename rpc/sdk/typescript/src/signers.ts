@@ -43,7 +43,7 @@ export class Signer {
     /** Signs one message. */
     readonly sign: Sign,
   ) {
-    this.address = new Address(publicKey);
+    this.address = new Address(new Address(publicKey).bech32m);
     this.publicKey = this.address.hex;
     this.kind = this.address.kind;
   }

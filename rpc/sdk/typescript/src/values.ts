@@ -9,6 +9,14 @@ import type { KeyKind } from "./signatures.js";
 /** An address in any form, or an account or a signer that has one. */
 export type AddressLike = string | { readonly address: Address };
 
+interface AddressForms {
+  hex: string;
+  bech32m: string;
+  evm: string;
+  kind: KeyKind;
+  has_checksum: boolean;
+}
+
 /** An account's address. It is parsed from hex, `quorate1…` or a wallet's `0x…`, and displayed as `quorate1…`. */
 export class Address {
   /** The form in which the API returns addresses. */
@@ -19,14 +27,17 @@ export class Address {
   readonly evm: string;
   /** The kind of the key with which the account was created. */
   readonly kind: KeyKind;
+  /** Whether the address came from a key, or was written in a form that reveals typing errors. */
+  readonly hasChecksum: boolean;
 
   /** Parses an address, or throws `InvalidInput`. */
   constructor(address: AddressLike) {
-    const forms = shared().run("address", { address: addressText(address) }) as { hex: string; bech32m: string; evm: string; kind: KeyKind };
+    const forms = shared().run("address", { address: written(address) }) as AddressForms;
     this.hex = forms.hex;
     this.bech32m = forms.bech32m;
     this.evm = forms.evm;
     this.kind = forms.kind;
+    this.hasChecksum = forms.has_checksum;
   }
 
   /** The address itself, so that it is an {@link AddressLike}. */
@@ -54,6 +65,12 @@ export class Address {
 function addressText(value: unknown): unknown {
   const address = (value as { address?: unknown } | null | undefined)?.address;
   return address instanceof Address ? address.hex : value;
+}
+
+/** Works like `addressText`, but keeps the checksum of an address that had one. */
+export function written(value: unknown): unknown {
+  const address = (value as { address?: unknown } | null | undefined)?.address;
+  return address instanceof Address && address.hasChecksum ? address.bech32m : addressText(value);
 }
 
 /** An asset as the API returns it. */
@@ -90,16 +107,11 @@ export class Asset {
   /**
    * Reads an amount such as `"5.25"`, `"5.25 EUR"` or `"525 units"`. It is never rounded, and a JavaScript number is rejected.
    *
-   * An ambiguous amount causes a warning on the console. With two decimals, `"5"` is then 5.00 and `"1.250"` is 1.25. Prefer
-   * {@link Asset.strictAmount}, which rejects both.
+   * Ambiguous text throws `InvalidInput`, as `"5"` and `"1.250"` do with two decimals.
    */
-  amount(decimal: string): Amount {
-    return readAmount(this, decimal, false);
-  }
-
-  /** Reads an amount, and rejects an ambiguous one. Any other text has the same value in every Quorate tool. */
-  strictAmount(text: string): Amount {
-    return readAmount(this, text, true);
+  amount(text: string): Amount {
+    if (typeof text !== "string") throw new InvalidInput(`an amount must be a string such as "5.25", not a ${typeof text}`);
+    return new Amount(this, BigInt(shared().run("read_amount", { asset: this, text }) as string));
   }
 
   /** Returns an amount that is given in the asset's smallest unit. */
@@ -107,13 +119,6 @@ export class Asset {
     if (typeof units !== "bigint") throw new InvalidInput(`units must be a bigint such as 525n, not a ${typeof units}`);
     return new Amount(this, units);
   }
-}
-
-function readAmount(asset: Asset, text: string, strict: boolean): Amount {
-  if (typeof text !== "string") throw new InvalidInput(`an amount must be a string such as "5.25", not a ${typeof text}`);
-  const { units, warning } = shared().run("read_amount", { asset, text, strict }) as { units: string; warning: string | null };
-  if (warning !== null) console.warn(`warning: ${warning}`);
-  return new Amount(asset, BigInt(units));
 }
 
 /** An exact amount of one asset. */
@@ -165,5 +170,5 @@ export function assetId(asset: Asset | string): string {
 export function makeStep(given: object, known: string[], fields: Record<string, unknown>): StepInput {
   checkNames(given, known);
   const present = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(present.map(([name, value]) => [name, addressText(value)])) as unknown as StepInput;
+  return Object.fromEntries(present.map(([name, value]) => [name, name === "to" ? written(value) : addressText(value)])) as unknown as StepInput;
 }

@@ -56,12 +56,12 @@ const operations = {
       timeoutMs: more.timeout_ms,
       requestTimeoutMs: more.request_timeout_ms,
       allowShortDeadlines: more.allow_short_deadlines,
+      allowUncheckedPayees: more.allow_unchecked_payees,
+      allowWeakerKeys: more.allow_weaker_keys,
+      allowStale: more.allow_stale,
     });
   },
-  amount({ symbol, decimals, text, strict }) {
-    const asset = new Asset({ id: "ab".repeat(32), symbol, issuer: null, decimals });
-    return (strict ? asset.strictAmount(text) : asset.amount(text)).units;
-  },
+  amount: ({ symbol, decimals, text }) => new Asset({ id: "ab".repeat(32), symbol, issuer: null, decimals }).amount(text).units,
   balance: async ({ address, asset, height }) => (await client.balance(address, await assetOf(asset), { height })).units,
   account: (params) => client.call("account", params),
   transactions: ({ sender }) => collect(client.list("list_transactions", { sender, order: "asc", limit: 1 }), ({ id }) => id),

@@ -10,9 +10,10 @@ const home = process.env.QUORATE_DEVNET;
 const genesis = readFileSync(`${home}/genesis.json`, "utf8");
 const url = process.env.QUORATE_RPC;
 const client = new Client(url, { genesis });
-const payee = Signer.generate().address.hex;
+const { address } = Signer.generate();
+const payee = address.hex;
 const payer = client.account(await Signer.fromFile(`${home}/accounts/demo-2.json`));
-const receipt = await payer.transfer(payee, client.native.amount("7"));
+const receipt = await payer.transfer(address, client.native.amount("7"));
 
 /** Starts a node that changes each request and the text of its response. */
 async function liar(context, changeParams, changeResponse) {

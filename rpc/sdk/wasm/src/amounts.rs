@@ -7,10 +7,10 @@ use quorate_sdk::api::movements::Action;
 use quorate_sdk::types::receipt::Event;
 use serde_json::{Value, json};
 
-/// Returns the `units` of a written amount, and a `warning` if it is ambiguous.
+/// Returns a written amount in smallest units.
 pub(crate) fn read(arguments: &Value) -> Outcome {
     let (asset, text): (Asset, String) = (argument(arguments, "asset")?, argument(arguments, "text")?);
-    Ok(json!(asset.read_amount(&text, argument(arguments, "strict")?)?))
+    Ok(json!(asset.amount(&text)?.units))
 }
 
 /// Returns the movements of a committed `transaction` with this `receipt`.

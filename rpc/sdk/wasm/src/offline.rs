@@ -6,6 +6,7 @@ use crate::{contract_proofs, contracts, requests};
 use quorate_sdk::api::address::visible;
 use quorate_sdk::api::building::{AssembledView, EncodedTxView, KeySignature};
 use quorate_sdk::api::description::describe;
+use quorate_sdk::api::payees::Payee;
 use quorate_sdk::api::steps::StepInput;
 use quorate_sdk::types::codec::{List, Text, decode, encode};
 use quorate_sdk::types::contracts::account_address;
@@ -26,10 +27,11 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
     let operation: fn(&Value) -> Outcome = match operation {
         "address" => |arguments| {
             let id: AccountId = argument(arguments, "address")?;
-            let (evm, kind) = (account_address(id).checksummed(), KeyKind::of(PublicKey(id.0)));
-            Ok(
-                json!({ "hex": id, "bech32m": id.bech32m(), "evm": evm, "kind": kind, "visible": visible(id) }),
-            )
+            let has_checksum = Payee::written(id, &argument::<String>(arguments, "address")?).has_checksum;
+            Ok(json!({
+                "hex": id, "bech32m": id.bech32m(), "evm": account_address(id).checksummed(),
+                "kind": KeyKind::of(PublicKey(id.0)), "visible": visible(id), "has_checksum": has_checksum,
+            }))
         },
         "native" => |_| Ok(json!(Asset::native())),
         "asset_id" => |arguments| {

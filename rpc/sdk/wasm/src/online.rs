@@ -37,6 +37,7 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     }
     let client =
         &CLIENT.with_borrow(Clone::clone).ok_or_else(|| Error::invalid("this instance has no client"))?;
+    note_payees(client, arguments);
     if let Some(operation) = operation.strip_prefix("private_") {
         return private::run(client, operation, arguments).await;
     }
@@ -54,6 +55,7 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         }
         "statement" => json!(client.statement(argument(arguments, "params")?).await?),
         "asset" => json!(client.asset(&text("symbol")?, argument(arguments, "issuer")?).await?),
+        "payee" => json!(client.payee(&text("address")?)?),
         "asset_by_id" => json!(client.asset_by_id(argument(arguments, "id")?).await?),
         "balance" => {
             let (address, asset) = (argument(arguments, "address")?, argument::<Asset>(arguments, "asset")?);
@@ -88,6 +90,16 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     })
 }
 
+/// Tells the client which payees of the operation's steps and payments are written with a checksum.
+fn note_payees(client: &Client, arguments: &Value) {
+    let items = |name| arguments[name].as_array().into_iter().flatten();
+    for address in items("steps").chain(items("payments")).filter_map(|payment| payment["to"].as_str()) {
+        // The operation itself reports an invalid address.
+        let _ = client.payee(address);
+    }
+    items("transactions").for_each(|transaction| note_payees(client, transaction));
+}
+
 async fn replace(client: &Client, arguments: &Value) -> Outcome {
     let (account, nonce) = (account(client, arguments)?, argument(arguments, "nonce")?);
     Ok(json!(account.replace(nonce, steps(arguments)?, options(arguments)?).await?))
@@ -116,10 +128,15 @@ fn connect(arguments: &Value) -> Outcome {
     settings.trusted_checkpoint = checkpoint(arguments)?;
     settings.consent = argument::<Option<String>>(arguments, "consent")?.unwrap_or_default().parse()?;
     settings.on_warning = Some(warn);
-    settings.allow_short_deadlines =
-        argument::<Option<bool>>(arguments, "allow_short_deadlines")?.unwrap_or_default();
-    settings.allow_seized_holds =
-        argument::<Option<bool>>(arguments, "allow_seized_holds")?.unwrap_or_default();
+    for (name, setting) in [
+        ("allow_short_deadlines", &mut settings.allow_short_deadlines),
+        ("allow_seized_holds", &mut settings.allow_seized_holds),
+        ("allow_unchecked_payees", &mut settings.allow_unchecked_payees),
+        ("allow_weaker_keys", &mut settings.allow_weaker_keys),
+        ("allow_stale", &mut settings.allow_stale),
+    ] {
+        *setting = argument::<Option<bool>>(arguments, name)?.unwrap_or_default();
+    }
     for (name, setting) in
         [("timeout_ms", &mut settings.timeout), ("request_timeout_ms", &mut settings.request_timeout)]
     {

@@ -61,6 +61,11 @@ pub(crate) async fn run(client: &Client, operation: &str, arguments: &Value) -> 
     let signer = || argument(arguments, "signer").map(EffectSigner);
     Ok(match operation {
         "review" => json!(client.review_request(&request).await?),
+        "check_spellings" => {
+            let references: Vec<_> =
+                request.payments().iter().map(|payment| payment.reference.clone()).collect();
+            json!(client.check_spellings(request.payer(), &references).await?)
+        }
         "submit" => json!(client.submit_request(&request).await?),
         "withdraw" => json!(account(client, arguments)?.withdraw_request(&request).await?),
         "cancellation" => request_json(&account(client, arguments)?.request_cancellation(&request).await?),

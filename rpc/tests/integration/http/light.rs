@@ -44,7 +44,7 @@ fn having_seen(node: &Node) -> TempDir {
 }
 
 fn balance(mut client: VerifyingClient) -> Result<u128, ProofError> {
-    match client.state(Account::new(alice())) {
+    match client.possibly_stale(Account::new(alice())) {
         Ok(found) => Ok(found.value.unwrap().balances[0].amount.0),
         Err(ClientError::Proof(error)) => Err(error),
         Err(error) => panic!("{error}"),

@@ -3,10 +3,24 @@
 //! Each recorded transfer is a movement. The call's net changes still decide the balances, and a remainder covers any
 //! difference, so no log can unbalance the books.
 
-use super::{CallTransfer, Movement, Owners};
+use super::{Movement, Owners};
+use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::contracts::ESCROW;
-use quorate_types::{AccountId, Amount, AssetId};
+use quorate_types::{AccountId, Address, Amount, AssetId};
 use std::collections::BTreeMap;
+
+/// An amount of a native asset that moved during a contract call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct CallTransfer {
+    /// The asset's Ethereum address, which is zero for the native asset.
+    pub token: Address,
+    /// The payer's Ethereum address, or `None` if the amount was minted.
+    pub from: Option<Address>,
+    /// The payee's Ethereum address, or `None` if the amount was burned.
+    pub to: Option<Address>,
+    /// The amount in the asset's smallest unit. It is never zero.
+    pub amount: Amount,
+}
 
 /// A balance during a call. Both amounts are lower than the real ones by the same unknown amount.
 #[derive(Clone, Copy, Default)]

@@ -1,6 +1,6 @@
 //! The facts about moved amounts that a transaction and its receipt record.
 
-use super::{Action, ActionKind, Movement, Owners, call_movements, net_changes};
+use super::{Action, ActionKind, CallTransfer, Movement, Owners, call_movements, net_changes};
 use crate::idempotency::keyed_payments;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::contracts::{
@@ -32,19 +32,6 @@ pub struct StepEffects {
     /// The recorded transfers of a contract call in order, or `None` for another step. A native amount that a contract pays
     /// is not recorded, so they need not add up to the net changes.
     pub transfers: Option<Vec<CallTransfer>>,
-}
-
-/// An amount of a native asset that moved during a contract call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct CallTransfer {
-    /// The asset's Ethereum address, which is zero for the native asset.
-    pub token: Address,
-    /// The payer's Ethereum address, or `None` if the amount was minted.
-    pub from: Option<Address>,
-    /// The payee's Ethereum address, or `None` if the amount was burned.
-    pub to: Option<Address>,
-    /// The amount in the asset's smallest unit. It is never zero.
-    pub amount: Amount,
 }
 
 impl Effects {

@@ -1,12 +1,17 @@
 //! The trait, options and response type that all state queries share.
 
 use crate::call::{At, Call, Provable};
+use crate::error::RpcError;
+use crate::health_status::HealthStatus;
 use quorate_types::block::Header;
 use quorate_types::proof::{Proof, ProofError, ProvenState};
 use quorate_types::state::{Holdings, StateError};
 use quorate_types::{Height, TimestampMs};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+
+/// The code of the error `stale`.
+const STALE_CODE: i32 = 1013;
 
 /// The options that every state query accepts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -20,6 +25,22 @@ pub struct ReadOptions {
     pub min_height: Option<Height>,
     /// The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`.
     pub max_age_ms: Option<u64>,
+}
+
+impl ReadOptions {
+    /// Checks the mark `stale` of a response. A query with `max_age_ms` has its own limit, and ignores the mark.
+    ///
+    /// # Errors
+    /// Fails with the reason `stale` if the node has marked its latest state.
+    pub fn check_current(&self, stale: Option<HealthStatus>) -> Result<(), RpcError> {
+        let Some(health) = stale.filter(|_| self.max_age_ms.is_none()) else { return Ok(()) };
+        let message = format!(
+            "the node's latest state may be out of date, because its health is {}. Use another node, or allow a stale state",
+            health.name()
+        );
+        let data = serde_json::json!({ "reason": "stale", "stale": health, "retry_after": 1 });
+        Err(RpcError { code: STALE_CODE, message, data })
+    }
 }
 
 /// The block whose resulting state a query reads.
@@ -101,6 +122,10 @@ pub struct StateAnswer<T> {
     /// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     /// `timestamp_ms` with your own clock if you do not trust the node.
     pub age_ms: u64,
+    /// The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+    /// The field is omitted otherwise, and if the request named a height.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stale: Option<HealthStatus>,
     /// The proof of the data. It is present only if the request set `prove`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<Box<Proof>>,

@@ -1,8 +1,9 @@
 //! Steps whose amounts are written with a unit, as `prepare_tx` and the files of `quorate tx steps` accept them.
 
 use super::{StepInput, byte_fields};
-use crate::amount::{self, Mode, Unit, WrittenAmount};
+use crate::amount::{self, Unit, WrittenAmount};
 use crate::description::AssetLabel;
+use crate::payees::Payee;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Amount, AssetId, Instruction, Step};
 use serde::{Deserialize, Serialize};
@@ -47,32 +48,17 @@ impl TryFrom<Map<String, Value>> for WrittenStep {
     fn try_from(fields: Map<String, Value>) -> Result<Self, String> {
         let mut without_amounts = fields.clone();
         for (name, text) in amounts(&fields) {
-            WrittenAmount::parse(text, Mode::Step).map_err(|error| format!("invalid `{name}`: {error}"))?;
+            text.parse::<WrittenAmount>().map_err(|error| format!("invalid `{name}`: {error}"))?;
             without_amounts.insert(name.to_owned(), json!(Amount(0)));
         }
         Ok(Self { step: StepInput::try_from(without_amounts)?.0, fields })
     }
 }
 
-/// Returns the fields that were understood, with amounts and text as they were written.
+/// Returns the fields as they were written.
 impl From<WrittenStep> for Value {
     fn from(written: WrittenStep) -> Self {
-        let mut step = json!(written.step);
-        if step["type"] != kind(&written.fields) {
-            // The call that an operation becomes has no fields for its amounts.
-            return Self::Object(written.fields);
-        }
-        for (name, text) in amounts(&written.fields) {
-            step[name] = text.into();
-        }
-        for name in byte_fields(kind(&written.fields)) {
-            let text_name = format!("{name}_text");
-            if let Some(text) = written.fields.get(&text_name).filter(|text| text.is_string()) {
-                step[name] = Self::Null;
-                step[text_name] = text.clone();
-            }
-        }
-        step
+        Self::Object(written.fields)
     }
 }
 
@@ -84,27 +70,34 @@ impl WrittenStep {
         AssetId::deserialize(asset).ok().filter(|id| *id != AssetId::NATIVE)
     }
 
-    /// Returns the name and the length in bytes of each field that was given in hexadecimal and is not empty.
+    /// Returns the account in the field `to`, if its address has a checksum.
+    #[must_use]
+    pub fn checksummed_payee(&self) -> Option<AccountId> {
+        self.fields.get("to")?.as_str()?.parse::<Payee>().ok()?.checksummed()
+    }
+
+    /// Returns the name and the length in bytes of each field that is read as hexadecimal, although it lacks the prefix `0x` and
+    /// may be meant as text.
     pub fn hex_fields(&self) -> impl Iterator<Item = (&'static str, usize)> {
-        let length = |name| Some((name, self.fields.get(name)?.as_str()?.trim_start_matches("0x").len() / 2));
-        byte_fields(kind(&self.fields)).filter_map(length).filter(|(_, bytes)| *bytes > 0)
+        let digits =
+            |name| self.fields.get(name)?.as_str().filter(|text| !text.is_empty() && !text.starts_with("0x"));
+        byte_fields(kind(&self.fields)).filter_map(move |name| Some((name, digits(name)?.len() / 2)))
     }
 }
 
-/// Converts the amounts in the steps of a transaction from `sender`. Returns the steps, and a warning for each ambiguous
-/// amount. `labels` should have a label for each [`WrittenStep::asset`], unless an earlier step creates the asset.
+/// Converts the amounts in the steps of a transaction from `sender`. `labels` should have a label for each
+/// [`WrittenStep::asset`], unless an earlier step creates the asset.
 ///
 /// # Errors
-/// Fails if an amount cannot be read, or if it is ambiguous and `strict` is set.
+/// Fails if an amount cannot be read.
 pub fn read_steps(
     written: &[WrittenStep],
     sender: AccountId,
     labels: &[AssetLabel],
-    strict: bool,
-) -> Result<(Vec<Step>, Vec<String>), String> {
+) -> Result<Vec<Step>, String> {
     let mut units: Vec<_> =
         labels.iter().map(|label| (label.id(), Unit::new(&label.symbol, label.decimals))).collect();
-    let (mut steps, mut warnings) = (Vec::new(), Vec::new());
+    let mut steps = Vec::new();
     for (one, number) in written.iter().zip(1..) {
         let unit = match (&one.step.instruction, one.asset()) {
             (Instruction::CreateAsset { symbol, decimals, .. }, _) => {
@@ -118,13 +111,11 @@ pub fn read_steps(
         let mut fields = one.fields.clone();
         for (name, text) in amounts(&one.fields) {
             let locate = |message| format!("`{name}` of step {number}: {message}");
-            let reading = amount::read(text, unit.as_ref(), Mode::Step.strict_if(strict)).map_err(locate)?;
-            fields.insert(name.to_owned(), json!(reading.units));
-            warnings.extend(reading.warning.map(locate));
+            fields.insert(name.to_owned(), json!(amount::read(text, unit.as_ref()).map_err(locate)?));
         }
         steps.push(StepInput::try_from(fields)?.0);
     }
-    Ok((steps, warnings))
+    Ok(steps)
 }
 
 #[cfg(test)]
@@ -134,12 +125,12 @@ mod tests {
 
     const SENDER: AccountId = AccountId([1; 32]);
 
-    fn read(steps: &Value, strict: bool) -> Result<(Value, Vec<String>), String> {
+    fn read(steps: &Value) -> Result<Value, String> {
         let written = Vec::<WrittenStep>::deserialize(steps).map_err(|error| error.to_string())?;
-        let read = read_steps(&written, SENDER, &[], strict);
+        let read = read_steps(&written, SENDER, &[]);
         let sent_again = Vec::<WrittenStep>::deserialize(json!(written)).unwrap();
-        assert_eq!(read_steps(&sent_again, SENDER, &[], strict), read);
-        read.map(|(steps, warnings)| (json!(steps), warnings))
+        assert_eq!(read_steps(&sent_again, SENDER, &[]), read);
+        read.map(|steps| json!(steps))
     }
 
     #[test]
@@ -152,31 +143,29 @@ mod tests {
             { "type": "burn", "asset": asset, "amount": "0.05 EUR" },
             { "type": "require_balance", "account": SENDER, "asset": asset, "at_least": "6 EUR" },
         ]);
-        let (read, warnings) = read(&steps, true).unwrap();
+        let read = read(&steps).unwrap();
         let fields =
             [(0, "supply"), (0, "supply_max"), (1, "amount"), (2, "amount"), (3, "amount"), (4, "at_least")];
         assert_eq!(
             fields.map(|(step, name)| read[step][name].clone()),
             ["100", "250", "300", "4", "5", "600"]
         );
-        assert_eq!((&read[2]["memo"], warnings), (&json!("37"), vec![]));
+        assert_eq!(read[2]["memo"], "37");
     }
 
     #[test]
     fn the_value_of_a_contract_call_is_of_the_native_asset() {
         let call = |value| json!([{ "type": "call_contract", "address": format!("0x{}", "11".repeat(20)), "value": value }]);
-        assert_eq!(read(&call("5 UNIT"), true).unwrap().0[0]["value"], "5");
-        assert!(read(&call("5 EUR"), true).unwrap_err().starts_with("`value` of step 1"));
+        assert_eq!(read(&call("5 UNIT")).unwrap()[0]["value"], "5");
+        assert!(read(&call("5 EUR")).unwrap_err().starts_with("`value` of step 1"));
     }
 
     #[test]
     fn an_unknown_asset_can_be_counted_only_in_smallest_units() {
         let burn = |amount| json!([{ "type": "burn", "asset": "ab".repeat(32), "amount": amount }]);
-        let (steps, warnings) = read(&burn("5"), false).unwrap();
-        assert_eq!((&steps[0]["amount"], warnings.len()), (&json!("5"), 1));
-        assert_eq!(read(&burn("5 units"), true), Ok((steps, vec![])));
-        for (amount, strict) in [("5", true), ("5 EUR", false), ("5.0", true)] {
-            assert!(read(&burn(amount), strict).unwrap_err().contains("asset is unknown"), "{amount}");
+        assert_eq!(read(&burn("5 units")).unwrap()[0]["amount"], "5");
+        for amount in ["5", "5 EUR", "5.0"] {
+            assert!(read(&burn(amount)).unwrap_err().contains("asset is unknown"), "{amount}");
         }
     }
 }

@@ -200,7 +200,9 @@ impl<C: StateCall + Clone> Question for OfState<C> {
         let value = self.0.replay(&proof).ok()?;
         let proof = Some(Box::new(proof));
         Some(match value {
-            Some(value) => json!({ "result": StateAnswer { value, height, timestamp_ms, age_ms: 1, proof } }),
+            Some(value) => {
+                json!({ "result": StateAnswer { value, height, timestamp_ms, age_ms: 1, stale: None, proof } })
+            }
             None => {
                 json!({ "error": { "code": 1, "message": "", "data": { "reason": "not_found", "proof": proof } } })
             }

@@ -123,9 +123,14 @@ impl Chain {
             self.reader.latest().unwrap().prove_read(|state| call.read(state, after)).unwrap();
         let proof = Box::new(Proof { block: tip, content });
         let answer = match value {
-            Some(value) => {
-                Ok(json!(StateAnswer { value, height, timestamp_ms, age_ms: 7, proof: Some(proof) }))
-            }
+            Some(value) => Ok(json!(StateAnswer {
+                value,
+                height,
+                timestamp_ms,
+                age_ms: 7,
+                stale: None,
+                proof: Some(proof)
+            })),
             None => {
                 let data = json!({ "reason": "not_found", "proof": proof });
                 Err(RpcError { code: 2001, message: "there is no such thing".to_owned(), data })

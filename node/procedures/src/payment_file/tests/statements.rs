@@ -92,6 +92,11 @@ fn a_row_that_is_marked_as_paid_is_a_problem_unless_the_chain_has_paid_it() {
     file.rows[0].outcome = file::Outcome::Paid { height, transaction: None, is_earlier: true };
     file.check_paid_marks();
     assert!(problems(&file).starts_with("row 3: the column D marks the row as paid"));
+    for (column, cell) in [("Paid", "2026-12-30"), ("Paid", "yes on 30 Dec"), ("Paid on", "30.12.2026")] {
+        let mut file = with_column(column, ["", cell], &[]);
+        file.check_paid_marks();
+        assert!(problems(&file).contains("row 3: the column D marks the row as paid"), "{cell}");
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //! LibreOffice has saved the files in `samples` from `payroll.fods`, with `soffice --convert-to FORMAT payroll.fods`.
 
 use super::*;
-use crate::payment_file::workbook::UNPACKED_BYTES_MAX;
+use crate::payment_file::workbook::archive::UNPACKED_BYTES_MAX;
 use std::io::{Cursor, Write};
 use zip::write::{SimpleFileOptions, ZipWriter};
 

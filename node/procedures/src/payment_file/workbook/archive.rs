@@ -1,15 +1,27 @@
 //! Opens the ZIP archive of a workbook within a bound on its unpacked size, and reads its XML parts.
 
-use super::{UNPACKED_BYTES_MAX, damaged, too_large};
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::{Reader, XmlVersion};
 use std::io::{self, BufReader, Cursor, Read};
 use zip::ZipArchive;
 
+/// The maximum size of all unpacked parts together, and of all cells in memory.
+pub(in crate::payment_file) const UNPACKED_BYTES_MAX: usize = 256 * 1024 * 1024;
 /// The factor by which the part with the styles counts more, because a style in memory is that much larger than its XML.
 const STYLES_WEIGHT: u64 = 32;
 
 pub(super) struct Archive<'a>(ZipArchive<Cursor<&'a [u8]>>);
+
+pub(super) fn damaged(cause: impl std::fmt::Display) -> String {
+    format!("the workbook is damaged or encrypted ({cause}). Save it again, without a password")
+}
+
+pub(super) fn too_large() -> String {
+    format!(
+        "the workbook's content is larger than {} MiB. Copy the payments into a new workbook, or save them as CSV",
+        UNPACKED_BYTES_MAX >> 20
+    )
+}
 
 impl<'a> Archive<'a> {
     /// Unpacks every part once, because the sizes that an archive declares can be false. This also verifies the checksums.

@@ -3,9 +3,9 @@
 //! `calamine` reports neither the shown text nor the hidden rows of this format, and expands its repeated cells without a useful
 //! bound. So this module reads the XML events itself.
 
-use super::archive::{Archive, attribute};
+use super::archive::{Archive, attribute, damaged};
 use super::cell::{Appearance, Cell, STRUCK};
-use super::{NO_RESULT, Position, Sheets, damaged};
+use super::sheets::{NO_RESULT, Position, Sheets};
 use crate::payment_file::records::COLUMNS_MAX;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};

@@ -1,9 +1,9 @@
 //! Reads the cells of an `.xlsx` workbook with `calamine`, and the rows' visibility, which that library does not report.
 
-use super::archive::{Archive, attribute};
+use super::archive::{Archive, attribute, damaged};
 use super::cell::{Cell, DISGUISED, STRUCK};
 use super::number_format::NumberFormat;
-use super::{NO_RESULT, Position, Sheets, damaged};
+use super::sheets::{NO_RESULT, Position, Sheets};
 use crate::payment_file::text::excerpt;
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Style, Xlsx};
 use quick_xml::events::Event;

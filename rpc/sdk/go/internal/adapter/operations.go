@@ -30,10 +30,7 @@ var operations = map[string]func(r request) any{
 	},
 	"amount": func(r request) any {
 		asset := quorate.Asset{ID: quorate.Native().ID, Symbol: r.Symbol, Decimals: r.Decimals}
-		if r.Strict {
-			return must(asset.Amount(r.Text)).Units.String()
-		}
-		return must(asset.LenientAmount(r.Text)).Units.String()
+		return must(asset.Amount(r.Text)).Units.String()
 	},
 	"balance": func(r request) any {
 		if r.Height != nil {
@@ -50,7 +47,7 @@ var operations = map[string]func(r request) any{
 		return each(collect(rows, 0), func(row api.TransactionRow) string { return row.ID })
 	},
 	"transfer": func(r request) any {
-		return receiptOf(r.account().Transfer(ctx, address(r.To), must(r.asset().LenientAmount(r.Amount)), r.Memo, r.options()...))
+		return receiptOf(r.account().Transfer(ctx, must(client.Payee(ctx, r.To)), must(r.asset().Amount(r.Amount)), r.Memo, r.options()...))
 	},
 	"send": func(r request) any {
 		return receiptOf(r.account().Send(ctx, r.Payment.steps(), r.Payment.options()...))
@@ -85,7 +82,7 @@ var operations = map[string]func(r request) any{
 	"submit": func(r request) any { return receiptOf(client.Submit(ctx, must(quorate.LoadTransactionFile(r.File)))) },
 	"request": func(r request) any {
 		payments := each(r.Payments, func(p payment) quorate.RequestedPayment {
-			return quorate.RequestedPayment{Reference: p.Reference, To: address(p.To), Amount: must(r.asset().Amount(p.Amount)), Memo: p.Memo}
+			return quorate.RequestedPayment{Reference: p.Reference, To: must(client.Payee(ctx, p.To)), Amount: must(r.asset().Amount(p.Amount)), Memo: p.Memo}
 		})
 		return check(must(r.account().RequestPayments(ctx, address(r.Payer), payments, time.Hour)).Save(r.File))
 	},
@@ -169,7 +166,7 @@ func collect[T any](sequence iter.Seq2[T, error], count int) (items []T) {
 }
 
 func pay(r request) any {
-	me, to := r.account(), address(r.To)
+	me, to := r.account(), must(client.Payee(ctx, r.To))
 	failures := make([]error, payers)
 	var group sync.WaitGroup
 	for payer := range payers {

@@ -20,7 +20,6 @@ type request struct {
 	Checkpoint, Artifact, Contract, Function, Name, Commitment         string
 
 	Decimals        uint8
-	Strict          bool
 	Asset           *struct{ Symbol, Issuer string }
 	Height          *uint64
 	MinHeight       uint64 `json:"min_height"`
@@ -37,14 +36,17 @@ type request struct {
 }
 
 type connection struct {
-	URLs                []string
-	Genesis, Consent    string
-	Token               quorate.Secret
-	TrustedCheckpoint   string `json:"trusted_checkpoint"`
-	CAFile              string `json:"ca_file"`
-	TimeoutMs           int64  `json:"timeout_ms"`
-	RequestTimeoutMs    int64  `json:"request_timeout_ms"`
-	AllowShortDeadlines bool   `json:"allow_short_deadlines"`
+	URLs                 []string
+	Genesis, Consent     string
+	Token                quorate.Secret
+	TrustedCheckpoint    string `json:"trusted_checkpoint"`
+	CAFile               string `json:"ca_file"`
+	TimeoutMs            int64  `json:"timeout_ms"`
+	RequestTimeoutMs     int64  `json:"request_timeout_ms"`
+	AllowShortDeadlines  bool   `json:"allow_short_deadlines"`
+	AllowUncheckedPayees bool   `json:"allow_unchecked_payees"`
+	AllowWeakerKeys      bool   `json:"allow_weaker_keys"`
+	AllowStale           bool   `json:"allow_stale"`
 }
 
 type payment struct {
@@ -67,9 +69,12 @@ func (c connection) trust() quorate.Trust {
 func (c connection) config() quorate.Config {
 	config := quorate.Config{
 		URLs: c.URLs, Token: c.Token, Trust: c.trust(), TrustNodes: c.Genesis == "", Consent: c.Consent,
-		Timeout:             time.Duration(c.TimeoutMs) * time.Millisecond,
-		RequestTimeout:      time.Duration(c.RequestTimeoutMs) * time.Millisecond,
-		AllowShortDeadlines: c.AllowShortDeadlines,
+		Timeout:              time.Duration(c.TimeoutMs) * time.Millisecond,
+		RequestTimeout:       time.Duration(c.RequestTimeoutMs) * time.Millisecond,
+		AllowShortDeadlines:  c.AllowShortDeadlines,
+		AllowUncheckedPayees: c.AllowUncheckedPayees,
+		AllowWeakerKeys:      c.AllowWeakerKeys,
+		AllowStale:           c.AllowStale,
 	}
 	if c.CAFile != "" {
 		config.TLS = &tls.Config{RootCAs: x509.NewCertPool()}

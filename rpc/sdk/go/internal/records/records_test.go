@@ -108,7 +108,8 @@ func TestPublicEthereumRequests(t *testing.T) {
 
 func TestPublicPaymentRequests(t *testing.T) {
 	ctx, client, key := t.Context(), connect(t), must(quorate.LoadKey(*keyFile, nil))
-	me, other := client.Account(key), must(quorate.GenerateKey(quorate.Ed25519)).Address()
+	me := client.Account(key)
+	other := must(client.Payee(ctx, must(quorate.GenerateKey(quorate.Ed25519)).Address().String()))
 	payments := []quorate.RequestedPayment{{Reference: "a", To: other, Amount: quorate.Native().Units(1), Memo: "rent"}}
 	request := must(me.RequestPayments(ctx, me.Address(), payments, time.Hour))
 	expectEqual(t, request.References, []string{"a"})

@@ -50,6 +50,9 @@ class Client:
         consent: str | None = None,
         allow_short_deadlines: bool = False,
         allow_seized_holds: bool = False,
+        allow_unchecked_payees: bool = False,
+        allow_weaker_keys: bool = False,
+        allow_stale: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -63,9 +66,14 @@ class Client:
         `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction. `request_timeout` is
         the time limit of one request, in seconds.
 
-        Before a transaction gives an account's consent to its organisation, the logger `quorate` gets a warning. With
-        `consent="refuse"`, the call raises `InvalidInput` with the reason `consent_refused` instead. An organisation's id
-        consents to that organisation, and refuses every other. The default is the environment variable `QUORATE_CONSENT`.
+        If an account's first signature would give its consent to an organisation, the call raises `InvalidInput` with the reason
+        `consent_refused`, unless `consent` is that organisation's id. An id or `"refuse"` also refuses a step that consents to
+        any other. The default is the environment variable `QUORATE_CONSENT`.
+
+        A payment to an address at which nobody may be able to spend raises `InvalidInput` with the reason `unchecked_payee`,
+        unless you set `allow_unchecked_payees`. A change of keys after which fewer of the present keys suffice raises it with
+        the reason `weaker_keys`, unless you set `allow_weaker_keys`. A read of the latest state skips a node that is catching
+        up or reaches no quorum, unless you set `allow_stale`.
 
         A new hold with a digest needs three hours until its deadline, and a claim needs ten minutes. Otherwise the call raises
         `InvalidInput` with the reason `short_deadline`, unless you set `allow_short_deadlines`. A claim of a hold from which forced
@@ -88,6 +96,9 @@ class Client:
             consent=consent or os.environ.get("QUORATE_CONSENT"),
             allow_short_deadlines=allow_short_deadlines,
             allow_seized_holds=allow_seized_holds,
+            allow_unchecked_payees=allow_unchecked_payees,
+            allow_weaker_keys=allow_weaker_keys,
+            allow_stale=allow_stale,
         )
         self._core, self._driver = core, Driver(core, known)
         self._vault_drivers: dict[Node, Driver] = {}

@@ -312,9 +312,9 @@ class Methods:
         waits for them (long polling)."""
         return cast("api.EventsView", self._call("poll_events", {"query": query, "since": since, "wait_ms": wait_ms}))
 
-    def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None, strict_amounts: bool | None = None) -> api.EncodedTxView:
+    def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None, allow_unchecked_payees: bool | None = None) -> api.EncodedTxView:
         """Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted."""
-        return cast("api.EncodedTxView", self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key, "strict_amounts": strict_amounts}))
+        return cast("api.EncodedTxView", self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key, "allow_unchecked_payees": allow_unchecked_payees}))
 
     def proposals(self) -> api.ProposalsView:
         """Returns the governance proposals that have a valid approval on the chain's board, with their effect and
@@ -356,6 +356,11 @@ class Methods:
         """Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell
         that a transaction that the node has never seen can never be committed."""
         return cast("api.TxStatusView", self._call("signed_tx_status", {"tx": tx, "wait_ms": wait_ms}))
+
+    def similar_payments(self, address: AddressLike, references: list[str] | None = None, fingerprint: str | None = None) -> api.SimilarPaymentsView:
+        """Finds an account's payments that a new one would probably repeat: those with the same reference in another
+        letter case or Unicode form, and a pending one with equal steps."""
+        return cast("api.SimilarPaymentsView", self._call("similar_payments", {"address": address, "references": references, "fingerprint": fingerprint}))
 
     def simulate_tx(self, tx: str) -> api.SimulatedView:
         """Simulates a transaction on the current state and returns its receipt, without checking its signatures or

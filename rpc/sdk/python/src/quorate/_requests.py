@@ -8,7 +8,7 @@ from typing import Any, Literal
 from . import _files
 from ._core import shared
 from ._transaction_file import TransactionFile
-from ._values import Address, AddressLike, Amount, amount_fields
+from ._values import Address, AddressLike, Amount, amount_fields, written
 from .errors import InvalidInput
 
 REQUEST_BYTES = 32 * _files.MIB
@@ -33,7 +33,7 @@ def payment_json(payment: RequestedPayment) -> dict[str, Any]:
     if not isinstance(payment, RequestedPayment) or not isinstance(payment.memo, (str, bytes)):
         raise InvalidInput(f"expected a RequestedPayment whose memo is text or bytes, not {payment!r}")
     memo = payment.memo.encode() if isinstance(payment.memo, str) else payment.memo
-    return {"reference": payment.reference, "to": payment.to, "memo": memo.hex(), **amount_fields("amount", payment.amount)}
+    return {"reference": payment.reference, "to": written(payment.to), "memo": memo.hex(), **amount_fields("amount", payment.amount)}
 
 
 @dataclass(frozen=True)

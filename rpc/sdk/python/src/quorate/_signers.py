@@ -28,7 +28,7 @@ class Signer(ABC):
     def __init__(self, public_key: str) -> None:
         """Initialises a subclass with the key's name, which `encoding.key_name` returns."""
         #: The address of the account that was created with this key.
-        self.address: Address = Address(public_key)
+        self.address: Address = Address(str(Address(public_key)))
         #: The key's name, as 64 hexadecimal digits. For Ed25519, it is the public key.
         self.public_key: str = self.address.hex
         #: The kind of the key.

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any, Protocol, cast
@@ -28,17 +27,19 @@ AddressLike = HasAddress | str
 class Address:
     """An account's address. It is parsed from hex, `quorate1…` or a wallet's `0x…`, and displayed as `quorate1…`."""
 
-    __slots__ = ("_bech32m", "evm", "hex", "kind")
+    __slots__ = ("_bech32m", "evm", "has_checksum", "hex", "kind")
 
     def __init__(self, address: AddressLike) -> None:
         """Parses an address, or raises `InvalidInput`."""
-        forms = shared().run("address", address=address)
+        forms = shared().run("address", address=written(address))
         #: The form in which the API returns addresses.
         self.hex: str = forms["hex"]
         #: The Ethereum address under which contracts see the account.
         self.evm: str = forms["evm"]
         #: The kind of the key with which the account was created.
         self.kind: KeyKind = forms["kind"]
+        #: Whether the address came from a key, or was written in a form that reveals typing errors.
+        self.has_checksum: bool = forms["has_checksum"]
         self._bech32m: str = forms["bech32m"]
 
     @property
@@ -57,6 +58,14 @@ class Address:
 
     def __hash__(self) -> int:
         return hash(self.hex)
+
+
+def written(value: AddressLike) -> AddressLike:
+    """Returns an address as text that has a checksum only if the original had one."""
+    address = getattr(value, "address", None)
+    if not isinstance(address, Address):
+        return value
+    return str(address) if address.has_checksum else address.hex
 
 
 @dataclass(frozen=True)
@@ -80,26 +89,17 @@ class Asset:
     def __call__(self, value: str | Decimal | int) -> Amount:
         """Returns an exact amount, such as `eur("5.25")`, `eur("5.25 EUR")` or `eur("525 units")`. A float is rejected.
 
-        A number counts whole coins, so `eur(5)` is five euros. Ambiguous text causes a warning from the logger `quorate`.
-        With two decimals, `"5"` is then 5.00 and `"1.250"` is 1.25. Prefer `strict_amount`, which rejects both.
+        A number counts whole coins, so `eur(5)` is five euros. Ambiguous text raises `InvalidInput`, as `"5"` and `"1.250"` do
+        with two decimals.
         """
-        return self._read(value, strict=False)
-
-    def strict_amount(self, value: str | Decimal | int) -> Amount:
-        """Returns an exact amount, and rejects ambiguous text. Any other text has the same value in every Quorate tool."""
-        return self._read(value, strict=True)
-
-    def _read(self, value: str | Decimal | int, *, strict: bool) -> Amount:
-        # Only text can be ambiguous.
-        is_text = isinstance(value, str)
-        if isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 100:
-            value = format(value, "f")
-        if isinstance(value, bool) or not isinstance(value, (str, int)):
+        number = Decimal(value) if isinstance(value, int) and not isinstance(value, bool) else value
+        if isinstance(number, Decimal) and number.is_finite() and abs(number.adjusted()) < 100:
+            # With a point and without further zeros, the text is not ambiguous.
+            whole, _, fraction = format(number, "f").partition(".")
+            number = f"{whole}.{fraction.rstrip('0') or '0'}"
+        if not isinstance(number, str):
             raise InvalidInput(f'{value!r} is not an exact amount. Pass a string such as "5.25", a Decimal or an int')
-        reading = shared().run("read_amount", asset=vars(self), text=str(value), strict=strict and is_text)
-        if is_text and reading["warning"]:
-            logging.getLogger("quorate").warning(reading["warning"])
-        return Amount(self, int(reading["units"]))
+        return Amount(self, int(shared().run("read_amount", asset=vars(self), text=number)))
 
     def units(self, units: int) -> Amount:
         """Returns an amount that is given in the asset's smallest unit."""
@@ -155,5 +155,5 @@ def units_text(units: int | None) -> str | None:
 
 def make_step(fields: dict[str, Any]) -> api.StepInput:
     """Returns a step without its absent fields, and with addresses as text."""
-    given = {name: value for name, value in fields.items() if value is not None}
+    given = {name: written(value) if name == "to" else value for name, value in fields.items() if value is not None}
     return cast("api.StepInput", {name: value.address.hex if hasattr(value, "address") else value for name, value in given.items()})

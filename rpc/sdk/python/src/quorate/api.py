@@ -544,6 +544,9 @@ class ParametersAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -598,6 +601,9 @@ class RulesViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -621,6 +627,9 @@ class ContractSettingsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -664,6 +673,9 @@ class EthereumAddressViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -686,6 +698,9 @@ class ContractCodeViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -727,6 +742,9 @@ class VaultsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -799,6 +817,9 @@ class CollectionViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -848,6 +869,9 @@ class RecordsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -884,6 +908,9 @@ class RecordViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -911,6 +938,9 @@ class RegistrySettingsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -935,6 +965,9 @@ class MembershipViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1004,6 +1037,9 @@ class HoldsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1051,6 +1087,9 @@ class AssetControlsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1092,6 +1131,9 @@ class HoldViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1144,6 +1186,9 @@ class ValidatorsViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1181,6 +1226,9 @@ class SeatViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1314,6 +1362,9 @@ class AccountViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1341,6 +1392,9 @@ class AccountNameViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1380,6 +1434,9 @@ class AssetViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1402,6 +1459,9 @@ class OrganisationViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1426,6 +1486,9 @@ class DataViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1458,6 +1521,9 @@ class FileViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1484,6 +1550,9 @@ class DocumentViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -1502,6 +1571,9 @@ class EntryViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -2745,6 +2817,31 @@ class TraceView(TypedDict):
     """The instructions that ran in the EVM, in order."""
 
 
+IdempotencyKey: TypeAlias = str
+
+
+class Spelling(TypedDict):
+    """A reference that an account has used in another letter case or Unicode form."""
+
+    reference: IdempotencyKey
+    """The reference in the request."""
+    used: IdempotencyKey
+    """The spelling in which the account has used it."""
+
+
+class SimilarPaymentsView(TypedDict):
+    """The payments that new ones would probably repeat, as returned by `similar_payments`."""
+
+    spellings: list[Spelling]
+    """The references that are unused in their own spelling, but used or pending in another."""
+    pending: TransactionId | None
+    """The id of a transaction with the given fingerprint in this node's mempool, or `null`."""
+    height: Height
+    """The height of the latest committed block."""
+    trust: Trust
+    """Always `node`, because the response has no proof."""
+
+
 class PendingNonceView(TypedDict):
     """An account's nonces, as returned by `pending_nonce`."""
 
@@ -3427,6 +3524,9 @@ class DataManyViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -3458,6 +3558,9 @@ class ContractStorageViewAnswer(TypedDict):
     age_ms: int
     """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
     `timestamp_ms` with your own clock if you do not trust the node."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has
+    halted. The field is omitted otherwise, and if the request named a height."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
 
@@ -3535,8 +3638,6 @@ class EncodedTxView(TypedDict):
     """The key names of the attached signatures. The signatures are not verified."""
     description: Description
     """An explanation for the people who must sign."""
-    amount_warnings: NotRequired[list[str]]
-    """A warning for each ambiguous amount in a request to `prepare_tx`. The field is omitted if there is none."""
 
 
 class AssembledView(TypedDict):
@@ -4892,9 +4993,8 @@ class PrepareTxRequest(TypedDict):
     idempotency_key: NotRequired[str | None]
     """A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one
     succeeds."""
-    strict_amounts: NotRequired[bool]
-    """Whether to reject an ambiguous amount, such as `2500` of an asset with decimals. By default, that amount counts
-    smallest units, and the response has a warning in `amount_warnings`."""
+    allow_unchecked_payees: NotRequired[bool]
+    """Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum."""
 
 
 class PrivateDiscloseRequest(TypedDict):
@@ -5051,6 +5151,19 @@ class SignedTxStatusRequest(TypedDict):
     """The maximum time to wait for the status `committed` or `never`, in milliseconds and at most 10,000."""
     prove: NotRequired[bool]
     """Whether to include a proof if the status is `committed` or `never`."""
+
+
+class SimilarPaymentsRequest(TypedDict):
+    """Finds an account's payments that a new one would probably repeat: those with the same reference in another letter
+    case or Unicode form, and a pending one with equal steps."""
+
+    address: str
+    """The address of the paying account."""
+    references: NotRequired[list[str]]
+    """The references (idempotency keys) of new payments, at most 1,000."""
+    fingerprint: NotRequired[str | None]
+    """The BLAKE3 hash of the Borsh list of a new payment's transfers, mints, burns and contract calls, with gas limits
+    and the deadlines of new holds set to 0."""
 
 
 class SimulateTxRequest(TypedDict):

@@ -30,6 +30,9 @@ fn connect(request: &Request) -> Result<Client, Error> {
             "request_timeout_ms" => builder.request_timeout(Duration::from_millis(request.get(name)?)),
             "consent" => builder.consent(request.text(name)?.parse()?),
             "allow_short_deadlines" => builder.allow_short_deadlines(),
+            "allow_unchecked_payees" => builder.allow_unchecked_payees(),
+            "allow_weaker_keys" => builder.allow_weaker_keys(),
+            "allow_stale" => builder.allow_stale(),
             _ => builder,
         };
     }
@@ -46,11 +49,7 @@ async fn answer(client: &mut Option<Client>, request: &Request) -> Result<Value,
             let mut asset = Asset::native();
             asset.symbol = request.get("symbol")?;
             asset.decimals = request.get("decimals")?;
-            let reading = asset.read_amount(&request.text("text")?, request.get("strict")?)?;
-            if let Some(warning) = &reading.warning {
-                warn(warning);
-            }
-            Ok(json!(reading.units))
+            Ok(json!(asset.amount(&request.text("text")?)?.units))
         }
         "verify" => {
             let verified = request.verified_proof()?;

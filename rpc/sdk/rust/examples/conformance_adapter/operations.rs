@@ -98,8 +98,11 @@ async fn payments(client: &Client, op: &str, request: &Request) -> Result<Value,
     Ok(match op {
         "transfer" => {
             let amount = request.asset(client).await?.amount(&request.text("amount")?)?;
-            let step =
-                steps::transfer(request.get("to")?, &amount, &request.text("memo").unwrap_or_default())?;
+            let step = steps::transfer(
+                client.payee(&request.text("to")?)?,
+                &amount,
+                &request.text("memo").unwrap_or_default(),
+            )?;
             receipt(me.send(vec![step], request.options()?).await?)
         }
         "send" => receipt(me.send(payment()?.steps()?, payment()?.options()?).await?),
@@ -159,7 +162,7 @@ async fn files(client: &Client, op: &str, request: &Request) -> Result<Value, Er
                 let amount = client.native().amount(&one.text("amount")?)?;
                 payments.push(Payment::of(
                     &one.text("reference")?,
-                    one.get("to")?,
+                    client.payee(&one.text("to")?)?,
                     &amount,
                     &one.text("memo")?,
                 )?);
@@ -268,7 +271,8 @@ async fn pay(client: &Client, request: &Request) -> Result<Value, Error> {
         {
             ended.map_err(Error::invalid)??;
         }
-        let step = steps::transfer(request.get("to")?, &client.native().amount("1")?, &reference)?;
+        let step =
+            steps::transfer(client.payee(&request.text("to")?)?, &client.native().amount("1")?, &reference)?;
         let me = me.clone();
         running.spawn(async move {
             loop {

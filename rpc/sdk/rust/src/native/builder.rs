@@ -68,8 +68,8 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets the response to a transaction that would give an account's consent to its organisation. The default is
-    /// the environment variable `QUORATE_CONSENT`, or else [`Consent::Warn`].
+    /// Sets the organisations to which the client may give an account's consent. The default is
+    /// the environment variable `QUORATE_CONSENT`, or else [`Consent::Explicit`].
     pub const fn consent(mut self, consent: Consent) -> Self {
         self.consent = Some(consent);
         self
@@ -84,6 +84,24 @@ impl ClientBuilder {
     /// Lets [`Client::check_claims`] accept a hold from which forced transfers have taken a part.
     pub const fn allow_seized_holds(mut self) -> Self {
         self.settings.allow_seized_holds = true;
+        self
+    }
+
+    /// Turns off [`Client::check_payees`], so that the client pays an address at which nobody may be able to spend.
+    pub const fn allow_unchecked_payees(mut self) -> Self {
+        self.settings.allow_unchecked_payees = true;
+        self
+    }
+
+    /// Turns off [`Client::check_key_changes`], so that fewer of an account's present keys may suffice after a change.
+    pub const fn allow_weaker_keys(mut self) -> Self {
+        self.settings.allow_weaker_keys = true;
+        self
+    }
+
+    /// Accepts the latest state of a node that is catching up or reaches no quorum.
+    pub const fn allow_stale(mut self) -> Self {
+        self.settings.allow_stale = true;
         self
     }
 

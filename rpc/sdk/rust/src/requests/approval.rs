@@ -28,7 +28,7 @@ impl Client {
         signer: &dyn Signer,
     ) -> Result<(), Error> {
         let standing = self.standing_for_signer(request, signer.public_key()).await?;
-        self.check_consent(&request.parts[0].body).await?;
+        self.check_first_signature(request.payer(), &[signer.public_key()]).await?;
         request.sign_parts(standing.progress.used_parts, signer).await?;
         request.retain_signers(&standing.keys());
         Ok(())
@@ -102,7 +102,7 @@ impl Client {
             );
             return Err(Error::refused("not_approved", message));
         };
-        self.check_consent(&request.parts[0].body).await?;
+        self.check_first_signature(request.payer(), &standing.keys()).await?;
         let remaining = standing.progress.used_parts..request.parts.len();
         let transactions: Vec<_> =
             remaining.map(|part| request.transaction(part, &keys)).collect::<Result<_, _>>()?;

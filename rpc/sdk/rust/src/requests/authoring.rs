@@ -36,7 +36,7 @@ impl Account {
     /// # Errors
     /// Fails with [`ErrorKind::IdempotencyConflict`] if a reference is already paid or cancelled. Also fails if there are no
     /// payments, more than 21,000 or more than 64 assets, if the lifetime exceeds 366 days, if the author's signatures are not deterministic,
-    /// or if the chain's protocol version is below 3.
+    /// or if the chain's protocol version is below 3. It checks the payees with [`Client::check_payees`](crate::Client::check_payees).
     pub async fn request_payments(
         &self,
         payer: AccountId,
@@ -48,6 +48,8 @@ impl Account {
         for asset in totals(&terms.payments)?.into_keys() {
             self.client.asset_by_id(asset).await?;
         }
+        let steps: Vec<_> = terms.payments.iter().map(Payment::step).collect();
+        self.client.check_payees(&Vec::from_iter(&steps)).await?;
         let states = self.client.reference_states(payer, &terms.payments).await?;
         for (payment, state) in terms.payments.iter().zip(states) {
             let cause = match state {

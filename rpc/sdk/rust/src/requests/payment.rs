@@ -4,10 +4,11 @@ use crate::amount::AssetAmount;
 use crate::client::Client;
 use crate::error::Error;
 use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, fingerprint};
+use quorate_rpc_types::similar_payments::{REFERENCES_MAX, SimilarPayments, Spelling};
 use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany, Written};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::instruction::MEMO_BYTES_MAX;
-use quorate_types::{AccountId, Amount, AssetId, Height, Instruction, Step};
+use quorate_types::{AccountId, Amount, AssetId, Digest, Height, Instruction, Step};
 use serde::{Deserialize, Serialize};
 
 /// A transfer that is made at most once.
@@ -83,7 +84,9 @@ impl ReferenceState {
         let Some(entry) = entry else { return Self::Unused };
         if entry.value[..] == *CANCELLED {
             Self::Cancelled
-        } else if payment.is_none_or(|payment| entry.value[..] == fingerprint(payer, &[payment.step()]).0) {
+        } else if entry.value.len() == size_of::<Digest>()
+            && payment.is_none_or(|payment| entry.value[..] == fingerprint(payer, &[payment.step()]).0)
+        {
             Self::Paid { height: entry.written }
         } else {
             Self::Conflict
@@ -94,7 +97,7 @@ impl ReferenceState {
 impl Client {
     /// Returns the state of each payment's reference, in the same order. It is verified if the client has a genesis document.
     ///
-    /// A node can show a new client an older state, so a reference that is reported as `Unused` may have been paid since.
+    /// A dishonest node can show a new client an older state, so a reference that is reported as `Unused` may have been paid since.
     ///
     /// # Errors
     /// Fails as [`Self::state`] does, which includes `not_provable` before the chain's first block.
@@ -109,25 +112,40 @@ impl Client {
         Ok(states.map(|(payment, entry)| ReferenceState::of(entry.as_ref(), payer, Some(payment))).collect())
     }
 
-    /// Returns the position of each payment whose reference is used in all capitals or in all small letters, with that
-    /// spelling. The chain would pay `inv-1` after `INV-1`, although people mean the same payment.
+    /// Returns the references that `payer` has used only in another letter case or Unicode form. The chain would pay `inv-1` after
+    /// `INV-1`, although people mean the same payment. The result has no proof.
     ///
     /// # Errors
-    /// Fails as [`Self::reference_states`] does.
+    /// Fails if no node responds.
     pub async fn used_spellings(
         &self,
         payer: AccountId,
-        payments: &[Payment],
-    ) -> Result<Vec<(usize, IdempotencyKey)>, Error> {
+        references: &[IdempotencyKey],
+    ) -> Result<Vec<Spelling>, Error> {
         let mut spellings = Vec::new();
-        for (position, payment) in payments.iter().enumerate() {
-            let own = payment.reference.to_string();
-            let others = [own.to_uppercase(), own.to_lowercase()].into_iter().filter(|other| *other != own);
-            spellings.extend(others.filter_map(|other| Some((position, other.parse().ok()?))));
+        for chunk in references.chunks(REFERENCES_MAX) {
+            let call = SimilarPayments { address: payer, references: chunk.to_vec(), fingerprint: None };
+            spellings.extend(self.ask(&call).await?.spellings);
         }
-        let references: Vec<_> = spellings.iter().map(|(_, reference)| reference).collect();
-        let entries = self.reference_entries(payer, &references).await?;
-        Ok(spellings.into_iter().zip(entries).filter_map(|(used, entry)| entry.and(Some(used))).collect())
+        Ok(spellings)
+    }
+
+    /// Checks that `payer` has used none of the references only in another spelling.
+    ///
+    /// # Errors
+    /// Fails with the reason `other_spelling`, or as [`Self::used_spellings`] does.
+    pub async fn check_spellings(
+        &self,
+        payer: AccountId,
+        references: &[IdempotencyKey],
+    ) -> Result<(), Error> {
+        self.used_spellings(payer, references).await?.first().map_or(Ok(()), |Spelling { reference, used }| {
+            let message = format!(
+                "the reference \"{reference}\" was already used as \"{used}\", so the payment could be made twice. A further \
+                 payment needs a new reference"
+            );
+            Err(Error::refused("other_spelling", message))
+        })
     }
 
     /// Returns the data entry of each reference.

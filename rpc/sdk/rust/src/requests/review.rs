@@ -9,8 +9,8 @@ use crate::client::Client;
 use crate::consent_policy::Consent;
 use crate::error::{Error, cause_of};
 use quorate_rpc_types::At;
-use quorate_rpc_types::address::visible;
 use quorate_rpc_types::block::{Outcome, ReceiptView, Tx};
+use quorate_rpc_types::similar_payments::Spelling;
 use quorate_rpc_types::status::TxState;
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, AssetId, Digest, Height, PublicKey, TimestampMs};
@@ -217,13 +217,15 @@ impl Client {
             }
         }
         let remaining = request.terms.payments_from(standing.progress.used_parts);
-        if let Some((_, used)) = self.used_spellings(payer.address, remaining).await?.first() {
-            warnings.push(format!(
-                "A reference of this request was already used as \"{used}\". Check that the payment is not made twice."
-            ));
+        let references: Vec<_> = remaining.iter().map(|payment| payment.reference.clone()).collect();
+        match self.used_spellings(payer.address, &references).await {
+            Ok(spellings) => warnings.extend(spellings.first().map(|Spelling { used, .. }| {
+                format!("A reference of this request was already used as \"{used}\". Check that the payment is not made twice.")
+            })),
+            Err(error) => warnings.push(format!("Other spellings of the references cannot be checked: {error}.")),
         }
         if let Some(organisation) = self.awaiting_consent(payer, At::Latest).await? {
-            warnings.push(Consent::warning(visible(payer.address), organisation));
+            warnings.push(Consent::describe(payer.address, organisation));
         }
         Ok(warnings)
     }

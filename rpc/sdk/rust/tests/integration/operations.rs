@@ -78,7 +78,7 @@ fn operation(kind: &str) -> Step {
     let fields: Value = names.map(|name| (name, value(name))).collect();
     let written = WrittenStep::deserialize(&fields).unwrap();
     assert_eq!(json!(written), fields);
-    read_steps(&[written], SENDER, &[euro()], true).unwrap().0.remove(0)
+    read_steps(&[written], SENDER, &[euro()]).unwrap().remove(0)
 }
 
 fn body(step: Step) -> TransactionBody {
@@ -182,7 +182,7 @@ fn unsafe_uses_of_a_hash_lock_are_mistakes() {
 #[test]
 fn the_consent_setting_covers_the_steps_that_consent() {
     let settings =
-        [Consent::Warn, Consent::Only(BANK), Consent::Only(OrganisationId([9; 32])), Consent::Refuse];
+        [Consent::Explicit, Consent::Only(BANK), Consent::Only(OrganisationId([9; 32])), Consent::Refuse];
     for kind in ["consent", "move_account"] {
         let allows = |setting: Consent| setting.check_steps(&body(operation(kind))).is_ok();
         assert_eq!(settings.map(allows), [true, true, false, false]);

@@ -282,9 +282,14 @@ impl Chain {
         let (value, proof) = self.read(&call, height);
         let (height, timestamp_ms) = (proof.block.header.height, proof.block.header.timestamp_ms);
         let answer = match value {
-            Some(value) => {
-                Ok(json!(StateAnswer { value, height, timestamp_ms, age_ms: 7, proof: Some(proof.into()) }))
-            }
+            Some(value) => Ok(json!(StateAnswer {
+                value,
+                height,
+                timestamp_ms,
+                age_ms: 7,
+                stale: None,
+                proof: Some(proof.into())
+            })),
             None => {
                 let data = json!({ "reason": "not_found", "proof": proof });
                 Err(RpcError { code: 2001, message: "there is no such item".to_owned(), data })

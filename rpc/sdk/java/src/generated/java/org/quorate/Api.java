@@ -128,6 +128,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -357,6 +366,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -678,6 +696,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -830,6 +857,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -1856,6 +1892,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -2068,6 +2113,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -2239,6 +2293,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -2287,6 +2350,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -2394,6 +2466,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -2557,6 +2638,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -2701,6 +2791,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -2781,11 +2880,6 @@ public final class Api {
         /** An explanation for the people who must sign. */
         public Api.Description description() {
             return get("description", Api.Description.class);
-        }
-
-        /** A warning for each ambiguous amount in a request to <code>prepare_tx</code>. The field is omitted if there is none. */
-        public List<String> amountWarnings() {
-            return list("amount_warnings", String.class);
         }
     }
 
@@ -2870,6 +2964,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -3084,6 +3187,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -3296,6 +3408,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -3818,6 +3939,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -3945,6 +4075,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -4364,6 +4503,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -4696,6 +4844,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -4990,6 +5147,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -5832,6 +5998,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -5883,6 +6058,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -6100,6 +6284,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -6401,6 +6594,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -6600,6 +6802,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
@@ -6957,6 +7168,33 @@ public final class Api {
         }
     }
 
+    /** The payments that new ones would probably repeat, as returned by <code>similar_payments</code>. */
+    public static class SimilarPaymentsView extends JsonObject {
+        SimilarPaymentsView(Map<String, Object> members) {
+            super(members);
+        }
+
+        /** The references that are unused in their own spelling, but used or pending in another. */
+        public List<Api.Spelling> spellings() {
+            return list("spellings", Api.Spelling.class);
+        }
+
+        /** The id of a transaction with the given fingerprint in this node's mempool, or <code>null</code>. */
+        public Optional<String> pending() {
+            return find("pending", String.class);
+        }
+
+        /** The height of the latest committed block. */
+        public long height() {
+            return get("height", Long.class);
+        }
+
+        /** Always <code>node</code>, because the response has no proof. Known values: <code>node</code>. */
+        public String trust() {
+            return get("trust", String.class);
+        }
+    }
+
     /** The outcome of a simulated transaction, as returned by <code>simulate_tx</code>. */
     public static class SimulatedView extends JsonObject {
         SimulatedView(Map<String, Object> members) {
@@ -6998,6 +7236,23 @@ public final class Api {
         /** The slot's value, which is zero if the slot is empty. */
         public String value() {
             return get("value", String.class);
+        }
+    }
+
+    /** A reference that an account has used in another letter case or Unicode form. */
+    public static class Spelling extends JsonObject {
+        Spelling(Map<String, Object> members) {
+            super(members);
+        }
+
+        /** The reference in the request. */
+        public String reference() {
+            return get("reference", String.class);
+        }
+
+        /** The spelling in which the account has used it. */
+        public String used() {
+            return get("used", String.class);
         }
     }
 
@@ -8074,6 +8329,15 @@ public final class Api {
             return get("age_ms", Long.class);
         }
 
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The proof of the data. It is present only if the request set <code>prove</code>. */
         public Optional<Api.Proof> proof() {
             return find("proof", Api.Proof.class);
@@ -8243,6 +8507,15 @@ public final class Api {
          */
         public long ageMs() {
             return get("age_ms", Long.class);
+        }
+
+        /**
+         * The node's health, if its latest state may be out of date because it is catching up, reaches no quorum or has halted.
+         * The field is omitted otherwise, and if the request named a height. Known values: <code>ok</code>, <code>degraded</code>,
+         * <code>no_quorum</code>, <code>catching_up</code>, <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** The proof of the data. It is present only if the request set <code>prove</code>. */

@@ -1974,12 +1974,11 @@ public final class Methods {
         }
 
         /**
-         * Returns a copy with <code>strict_amounts</code>. Whether to reject an ambiguous amount, such as <code>2500</code> of an
-         * asset with decimals. By default, that amount counts smallest units, and the response has a warning in
-         * <code>amount_warnings</code>.
+         * Returns a copy with <code>allow_unchecked_payees</code>. Whether to pay an address at which nobody may be able to spend,
+         * such as an unknown one without a checksum.
          */
-        public PrepareTxRequest withStrictAmounts(boolean strictAmounts) {
-            return new PrepareTxRequest(client, params.with("strict_amounts", strictAmounts));
+        public PrepareTxRequest withAllowUncheckedPayees(boolean allowUncheckedPayees) {
+            return new PrepareTxRequest(client, params.with("allow_unchecked_payees", allowUncheckedPayees));
         }
     }
 
@@ -2249,6 +2248,34 @@ public final class Methods {
          */
         public SignedTxStatusRequest withWaitMs(long waitMs) {
             return new SignedTxStatusRequest(client, params.with("wait_ms", waitMs));
+        }
+    }
+
+    /**
+     * Finds an account's payments that a new one would probably repeat: those with the same reference in another letter case
+     * or Unicode form, and a pending one with equal steps. <code>address</code>: The address of the paying account.
+     */
+    public SimilarPaymentsRequest similarPayments(Address address) {
+        return new SimilarPaymentsRequest(client, Json.of("address", Objects.requireNonNull(address)));
+    }
+
+    /** A call of <code>similar_payments</code>. */
+    public static final class SimilarPaymentsRequest extends Request<Api.SimilarPaymentsView> {
+        SimilarPaymentsRequest(Client client, JsonObject params) {
+            super(client, "similar_payments", params, Api.SimilarPaymentsView.class);
+        }
+
+        /** Returns a copy with <code>references</code>. The references (idempotency keys) of new payments, at most 1,000. */
+        public SimilarPaymentsRequest withReferences(List<String> references) {
+            return new SimilarPaymentsRequest(client, params.with("references", Objects.requireNonNull(references)));
+        }
+
+        /**
+         * Returns a copy with <code>fingerprint</code>. The BLAKE3 hash of the Borsh list of a new payment's transfers, mints,
+         * burns and contract calls, with gas limits and the deadlines of new holds set to 0.
+         */
+        public SimilarPaymentsRequest withFingerprint(String fingerprint) {
+            return new SimilarPaymentsRequest(client, params.with("fingerprint", Objects.requireNonNull(fingerprint)));
         }
     }
 

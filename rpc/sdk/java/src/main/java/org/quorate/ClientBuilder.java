@@ -44,8 +44,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the policy for a transaction that gives an account's consent to its organisation: {@code refuse}, or the id of the only
-     * organisation to consent to. The default is {@code QUORATE_CONSENT}, or else to log a warning.
+     * Sets the id of the only organisation to which an account's first signature or a step may give its consent, or {@code refuse}.
+     * The default is {@code QUORATE_CONSENT}, or else to consent only by a step that names the organisation.
      */
     public ClientBuilder consent(String policy) {
         return set("consent", policy);
@@ -59,6 +59,21 @@ public final class ClientBuilder {
     /** Allows the claim of a hold from which forced transfers have taken a part. */
     public ClientBuilder allowSeizedHolds(boolean allow) {
         return set("allow_seized_holds", allow);
+    }
+
+    /** Allows a payment to an address at which nobody may be able to spend. */
+    public ClientBuilder allowUncheckedPayees(boolean allow) {
+        return set("allow_unchecked_payees", allow);
+    }
+
+    /** Allows a change of an account's keys after which fewer of its present keys suffice. */
+    public ClientBuilder allowWeakerKeys(boolean allow) {
+        return set("allow_weaker_keys", allow);
+    }
+
+    /** Allows the latest state of a node that is catching up or reaches no quorum. */
+    public ClientBuilder allowStale(boolean allow) {
+        return set("allow_stale", allow);
     }
 
     /** Creates the client, which connects on its first request. */

@@ -11,7 +11,7 @@ public abstract class Signer {
 
     /** Creates a signer for the key with this {@link Encoding#keyName}. */
     public Signer(Address address) {
-        this.address = address;
+        this.address = new Address(address.toString());
     }
 
     /**

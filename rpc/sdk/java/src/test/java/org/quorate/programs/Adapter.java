@@ -99,6 +99,9 @@ final class Adapter {
         request.find("timeout_ms", Long.class).map(Duration::ofMillis).ifPresent(builder::timeout);
         request.find("request_timeout_ms", Long.class).map(Duration::ofMillis).ifPresent(builder::requestTimeout);
         request.find("allow_short_deadlines", Boolean.class).ifPresent(builder::allowShortDeadlines);
+        request.find("allow_unchecked_payees", Boolean.class).ifPresent(builder::allowUncheckedPayees);
+        request.find("allow_weaker_keys", Boolean.class).ifPresent(builder::allowWeakerKeys);
+        request.find("allow_stale", Boolean.class).ifPresent(builder::allowStale);
         Optional<Client> previous = Optional.ofNullable(client);
         client = builder.build();
         previous.ifPresent(Client::close);
@@ -120,7 +123,7 @@ final class Adapter {
 
     private Amount amount() {
         Asset asset = new Asset("11".repeat(32), text("symbol"), null, (int) number("decimals"));
-        return request.get("strict", Boolean.class) ? asset.amount(text("text")) : asset.lenientAmount(text("text"));
+        return asset.amount(text("text"));
     }
 
     private Object accountView() {
@@ -130,7 +133,7 @@ final class Adapter {
     }
 
     private Api.Step transfer() {
-        Steps.Transfer step = Steps.transfer(address("to"), asset().amount(new BigDecimal(text("amount"))));
+        Steps.Transfer step = Steps.transfer(address("to"), asset().amount(text("amount")));
         return option("memo").map(step::withMemo).orElse(step);
     }
 

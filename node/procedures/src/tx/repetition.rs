@@ -1,0 +1,34 @@
+//! Refuses a payment that a person has probably made already, although the chain would make it again.
+
+use crate::error::{Error, reject};
+use crate::query::ask;
+use crate::references::check_spellings;
+use crate::session::Session;
+use quorate_rpc_client::types::idempotency::keyed_payments;
+use quorate_rpc_client::types::similar_payments::{SimilarPayments, payment_fingerprint};
+use quorate_rpc_client::types::status::PendingNonce;
+use quorate_types::TransactionBody;
+
+/// Fails if a reference of the transaction was used in another spelling.
+pub(super) fn check_references(session: &Session, body: &TransactionBody) -> Result<(), Error> {
+    keyed_payments(body)
+        .iter()
+        .try_for_each(|payment| check_spellings(session, payment.payer, [&payment.key]))
+}
+
+/// Fails if the transaction is a payment without a reference, and an equal one is pending.
+pub(super) fn check_pending(session: &Session, body: &TransactionBody) -> Result<(), Error> {
+    let fingerprint = payment_fingerprint(body).filter(|_| keyed_payments(body).is_empty());
+    let is_idle =
+        || session.node.ask(&PendingNonce { address: body.account }).is_ok_and(|view| view.pending == 0);
+    if fingerprint.is_none() || is_idle() {
+        return Ok(());
+    }
+    let call = SimilarPayments { address: body.account, references: Vec::new(), fingerprint };
+    ask(&session.node, &call)?.pending.map_or(Ok(()), |id| {
+        reject(format!(
+            "nothing was sent, because an equal payment is pending and can still be committed. Check it with `quorate tx status \
+             {id}`. To make a second payment, give it an --idempotency-key"
+        ))
+    })
+}

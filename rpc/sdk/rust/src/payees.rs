@@ -1,0 +1,63 @@
+//! Refuses a payment that nobody may be able to spend.
+//!
+//! An [`AccountId`] does not show whether its address had a checksum. The client therefore remembers the addresses that had one,
+//! and looks up all others. It takes the node's word, because a proof for each payee would cost more than the payment.
+
+use crate::client::Client;
+use crate::error::Error;
+use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
+use quorate_rpc_types::payees::{Payee, cannot_look_up, check_exists, check_spendable, payees};
+use quorate_types::{AccountId, Step};
+
+impl Client {
+    /// Parses the address of a payee. If it has a checksum, the client can then pay it although its account does not exist yet.
+    ///
+    /// # Errors
+    /// Fails if the text is not an address.
+    pub fn payee(&self, address: &str) -> Result<AccountId, Error> {
+        let payee: Payee = address.parse().map_err(Error::invalid)?;
+        payee.checksummed().into_iter().for_each(|account| self.trust_payee(account));
+        Ok(payee.account)
+    }
+
+    /// Tells the client that an address is not mistyped, for example because it was derived from a key. The client can then pay it
+    /// although its account does not exist yet.
+    pub fn trust_payee(&self, account: AccountId) {
+        self.0.sound_payees.insert(account);
+    }
+
+    /// Checks that the payees of the steps can spend, unless the client has [`allow_unchecked_payees`](crate::Settings).
+    ///
+    /// # Errors
+    /// Fails with the reason `unchecked_payee` if a step pays an asset's id, the CREATE2 factory or a system address, or an account
+    /// that does not exist and was not passed to [`Self::payee`] or [`Self::trust_payee`]. Also fails if no node responds.
+    pub async fn check_payees(&self, steps: &[&Step]) -> Result<(), Error> {
+        if self.0.allow_unchecked_payees {
+            return Ok(());
+        }
+        let refusal = |cause| {
+            Error::refused("unchecked_payee", format!("{cause}. To pay it anyway, allow unchecked payees"))
+        };
+        steps.iter().try_for_each(|step| check_spendable(&step.instruction)).map_err(refusal)?;
+        let unconfirmed = |cause| {
+            refusal(cause).with_note("In Go and Rust, parse the address with the client's method `payee`")
+        };
+        let mut unknown = Vec::from_iter(payees(steps.iter().copied()));
+        unknown.retain(|payee| !self.0.sound_payees.contains(*payee));
+        let lookup = |payee: &AccountId| {
+            let mut call = EthereumAddress::new(AnyAddress::Account(*payee));
+            call.min_height = Some(self.seen_height());
+            call
+        };
+        let mut answers = self.ask_many(unknown.iter().map(lookup).collect());
+        for payee in unknown {
+            match answers.next().await {
+                Some(Ok(found)) => check_exists(payee, &found.value).map_err(unconfirmed)?,
+                Some(Err(error)) if error.reason() != Some("forbidden") => return Err(error),
+                _ => return Err(unconfirmed(cannot_look_up(payee))),
+            }
+            self.trust_payee(payee);
+        }
+        Ok(())
+    }
+}
