@@ -35,6 +35,9 @@ pub struct Plan {
     pub has_previous: bool,
     /// The [victim](Self::victim), which stays the same if the seed is changed.
     victim: String,
+    /// The protocol version with which the chain starts, if it is not the latest.
+    #[serde(default)]
+    pub protocol_version: Option<u32>,
     /// The chain parameters in the genesis document.
     pub parameters: Settings,
     /// The settings that all nodes share.
@@ -85,6 +88,7 @@ impl Plan {
             seed,
             has_previous,
             victim: victim.to_owned(),
+            protocol_version: None,
             parameters: parameters(random),
             settings: settings([("base_distance_bytes", json!(random.pick(&[8_192, 16_384, 32_768])))]),
             nodes: names.into_iter().map(|name| NodePlan::generate(random, name)).collect(),
@@ -157,6 +161,7 @@ impl Plan {
         }
         let about = self.about.as_ref().map(|about| format!("\"about\": {}", json!(about)));
         let expects = (!self.expects.is_empty()).then(|| format!("\"expects\": {}", json!(self.expects)));
+        let version = self.protocol_version.map(|version| format!("\"protocol_version\": {version}"));
         let required = [
             format!("\"seed\": {}", self.seed),
             format!("\"has_previous\": {}", self.has_previous),
@@ -166,7 +171,7 @@ impl Plan {
             format!("\"nodes\": {}", lines(&self.nodes)),
             format!("\"steps\": {}", lines(&self.steps)),
         ];
-        let fields: Vec<_> = about.into_iter().chain(expects).chain(required).collect();
+        let fields: Vec<_> = about.into_iter().chain(expects).chain(version).chain(required).collect();
         format!("{{\n  {}\n}}\n", fields.join(",\n  "))
     }
 }

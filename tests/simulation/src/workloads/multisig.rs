@@ -159,14 +159,14 @@ impl Round<'_> {
                 let change = change_of_keys(random);
                 let files =
                     [self.approve(random, &change, nonce)?, self.approve(random, &payment, nonce + 1)?];
-                files.iter().try_for_each(|file| self.submit(file).map(drop))?;
+                files.iter().try_for_each(|file| self.submit(&format!("{file} --no-wait")).map(drop))?;
                 count("multisig: payment behind a change of keys");
                 return Ok(());
             }
             _ => payment,
         };
         let file = self.approve(random, &request, nonce)?;
-        let submitted = self.submit(&format!("{file} --wait"));
+        let submitted = self.submit(&file);
         if submitted.as_ref().is_err_and(|error| error.to_string().contains("unauthorised"))
             && self.is_unchanged()
         {
@@ -191,7 +191,7 @@ impl Round<'_> {
             }
             // If a node accepts too few approvals, the chain shows whether they had an effect.
             if !signed.is_empty() && random.chance(0.5) {
-                count(if self.submit(&file).is_ok() {
+                count(if self.submit(&format!("{file} --no-wait")).is_ok() {
                     "multisig: too few accepted"
                 } else {
                     "multisig: too few rejected"
@@ -221,5 +221,5 @@ fn change_of_keys(random: &mut Random) -> String {
     let largest = weights.iter().map(|(_, weight)| *weight).max().unwrap_or_default();
     let threshold = random.between(largest + 1, weights.iter().map(|(_, weight)| weight).sum());
     let keys: Vec<_> = weights.iter().map(|(key, weight)| format!("--with {key}={weight}")).collect();
-    format!("set-keys --threshold {threshold} {}", keys.join(" "))
+    format!("set-keys --allow-weaker-keys --threshold {threshold} {}", keys.join(" "))
 }

@@ -119,7 +119,11 @@ fn wallet() -> Result<Secp256k1Key> {
 fn create_wallet_account(world: &World, random: &mut Random) -> Result {
     block_on(async {
         let client = world.sdk(random).build()?;
-        let step = steps::transfer(wallet()?.address().account(), &client.native().units(Amount(1)), "")?;
+        let step = steps::transfer(
+            client.payee(&wallet()?.address().checksummed())?,
+            &client.native().units(Amount(1)),
+            "",
+        )?;
         client.account(Arc::new(key(FUNDER))).send(vec![step], SendOptions::default()).await?;
         Ok(())
     })

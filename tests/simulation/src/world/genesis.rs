@@ -54,7 +54,9 @@ impl Genesis {
     pub(crate) fn new(world: &World) -> Self {
         let parameters = world.plan.parameters.clone();
         let accounts = world.plan.validators().iter().map(|name| (operator(name), "member")).collect();
-        let mut genesis = Self { parameters, options: BTreeMap::new(), accounts, modelled: Vec::new() };
+        let version = world.plan.protocol_version.map(|version| ("--protocol-version", version.to_string()));
+        let mut genesis =
+            Self { parameters, options: version.into_iter().collect(), accounts, modelled: Vec::new() };
         PAYERS.into_iter().chain([PROBE]).for_each(|name| genesis.add_modelled_account(name));
         genesis
     }

@@ -75,7 +75,11 @@ impl Activity for Contracts {
             let account = client.account(Arc::new(key(ACCOUNT)));
             let deployment = vec![
                 steps::deploy_contract(INIT_CODE, Word::ZERO, Amount(0), Some(GAS))?,
-                steps::transfer(wallet()?.address().account(), &client.native().units(Amount(1)), "")?,
+                steps::transfer(
+                    client.payee(&wallet()?.address().checksummed())?,
+                    &client.native().units(Amount(1)),
+                    "",
+                )?,
             ];
             let Some(deployed) = send(&account, deployment).await else { return Ok(record) };
             let mut latest = deployed;

@@ -231,10 +231,10 @@ impl<'a> Party<'a> {
     /// Reads the hold of one side with a proof. If its id is not known yet, this looks for an open one with the agreed terms.
     fn find(&mut self, side: usize) -> Result<Option<HoldView>> {
         if let Some(id) = self.recall(HOLD_FILES[side]) {
-            return Ok(Some(HoldView::deserialize(&self.query(side, &format!("hold {id}"))?["value"])?));
+            return Ok(Some(HoldView::deserialize(&self.query(side, &format!("hold {id}"))?)?));
         }
         let list = self.query(side, &format!("holds {}", self.terms.payer(self.side)))?;
-        let holds = HoldsView::deserialize(&list["value"])?.holds;
+        let holds = HoldsView::deserialize(&list)?.holds;
         let agreed =
             holds.into_iter().find(|hold| hold.state == HoldState::Open && self.terms.are_met_by(side, hold));
         agreed.iter().try_for_each(|hold| self.remember(HOLD_FILES[side], hold.id))?;
@@ -254,7 +254,7 @@ impl<'a> Party<'a> {
     }
 
     fn send(&mut self, side: usize, arguments: &str) -> Result<Value> {
-        self.run(side, &format!("tx {arguments} --key {} --wait", key_file(&self.name)), self.conduct.kill)
+        self.run(side, &format!("tx {arguments} --key {} --yes", key_file(&self.name)), self.conduct.kill)
     }
 
     /// Runs a command against a random node. With the probability `kill`, the party's host crashes during the command, or
