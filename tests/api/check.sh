@@ -31,7 +31,7 @@ url=http://127.0.0.1:$port
 address=$(python3 -c 'import json, sys; print(json.load(open(sys.argv[1]))["accounts"][0]["address"])' "$folder/net/devnet.json")
 cat >"$folder/steps.json" <<JSON
 [
-  { "type": "create_asset", "symbol": "EUR", "decimals": 2, "rules": {}, "supply_max": null, "supply": "100" },
+  { "type": "create_asset", "symbol": "EUR", "decimals": 2, "rules": {}, "supply_max": null, "supply": "100 units" },
   { "type": "put_data", "namespace": "$address", "key": "6e6f7465", "value": "00" },
   { "type": "anchor_document", "digest": "$(printf 'cd%.0s' $(seq 32))", "size": 1, "metadata": "" }
 ]

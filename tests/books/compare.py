@@ -197,10 +197,14 @@ class Periods:
         if height == 0:
             founders = json.loads(self.net.genesis.read_text())["accounts"]
             return Counter({NATIVE: sum(int(one["balance"]) for one in founders if one["address"] == account)})
-        answer = json.loads(self.net.cli("query", "account", account, "--height", height, "--genesis", self.net.genesis, "--json").stdout)
-        same("the proven height and time", picked(answer, "height", "timestamp_ms"), (height, self.times[height]))
+        done = self.net.cli("query", "account", account, "--height", height, "--genesis", self.net.genesis, "--json", check=False)
         self.counts["proven account states"] += 1
-        return Counter({one["asset"]: int(one["amount"]) for one in (answer["value"] or {}).get("balances", [])})
+        if done.returncode:
+            assert "there is no account" in done.stderr and f"proven for height {height}," in done.stderr, done.stderr
+            return Counter()
+        answer = json.loads(done.stdout)
+        same("the proven height and time", picked(answer, "height", "timestamp_ms"), (height, self.times[height]))
+        return Counter({one["asset"]: int(one["amount"]) for one in answer["balances"]})
 
     def download(self, extension: str, address: str, **params: str) -> str:
         url = f"{self.net.url}/v1/accounts/{address}/statement.{extension}?{urlencode(params)}"

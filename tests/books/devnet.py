@@ -139,6 +139,16 @@ class Devnet:
         """Calls a JSON-RPC method of the first validator."""
         return call(self.url, method, **params)
 
+    def prepare(self, instructions: list[dict[str, Any]], **params: Any) -> Any:
+        """Calls `prepare_tx` with steps in the form of the API's responses, which may pay any address."""
+
+        def written(step: dict[str, Any], name: str) -> Any:
+            is_amount = name in ("amount", "at_least", "supply", "supply_max", "mint_limit") and str(step[name]).isdigit()
+            return f"{step[name]} units" if is_amount else step[name]
+
+        steps = [{name: written(step, name) for name in step} for step in instructions]
+        return self.call("prepare_tx", instructions=steps, allow_unchecked_payees=True, **params)
+
     def height(self) -> int:
         """Returns the first validator's height."""
         return int(self.call("status")["height"])

@@ -247,7 +247,7 @@ def check_pending(net: Devnet, workload: Workload) -> None:
     payer = workload.admin
     steps = [step("transfer", to=workload.members[0], asset=NATIVE, amount=1234, memo=MARKUP)]
     nonce = net.call("account", address=payer.address)["nonce"] + 1
-    prepared = net.call("prepare_tx", account=payer.address, instructions=steps, nonce=nonce)
+    prepared = net.prepare(account=payer.address, instructions=steps, nonce=nonce)
     signature = {"key": payer.address, "signature": payer.keys[0].sign(bytes.fromhex(prepared["signing_bytes"])).hex()}
     sent = net.call("broadcast_tx_sync", tx=net.call("assemble_tx", body=prepared["body"], signatures=[signature])["tx"])
     Page(net, f"transactions/{sent['id']}").says("Pending", "Amounts requested", "1234 UNIT", MARKUP.decode())

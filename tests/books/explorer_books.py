@@ -40,7 +40,7 @@ def send(workload: Workload, sender: Account, steps: list[Step], sponsor: Accoun
     net = workload.net
     # With a given nonce, the node adds no uniqueness marker.
     nonce = net.call("account", address=sender.address)["nonce"]
-    prepared = net.call("prepare_tx", account=sender.address, instructions=steps, nonce=nonce, sponsor=sponsor and sponsor.address)
+    prepared = net.prepare(account=sender.address, instructions=steps, nonce=nonce, sponsor=sponsor and sponsor.address)
     keys = sender.keys + (sponsor.keys if sponsor else [])
     signatures = [{"key": key.public, "signature": key.sign(bytes.fromhex(prepared["signing_bytes"])).hex()} for key in keys]
     committed = workload.commit(net.call("assemble_tx", body=prepared["body"], signatures=signatures)["tx"])
@@ -118,7 +118,7 @@ def check_internal_steps(net: Devnet, workload: Workload) -> None:
     # A burn has its reference too, even after a deadline.
     workload.must(payer, step("create_asset", symbol="OLD", decimals=0, rules={"burn": True}, supply=5))
     asset, _ = workload.issuers.popitem()
-    burn = ("tx", "burn", "--key", workload.admin_file, "--asset", asset, "--amount", 1, "--idempotency-key", "burn", "--wait", "--json")
+    burn = ("tx", "burn", "--key", workload.admin_file, "--asset", asset, "--amount", "1 units", "--idempotency-key", "burn", "--wait", "--json")
     require, record, own = net.call("tx", id=json.loads(net.cli(*burn).stdout)["id"])["transaction"]["instructions"]
     page = send(workload, payer, [deadline, *guard("C"), own])
     assert page.column("Memo")[0].text.strip() == "Reference C"

@@ -23,12 +23,12 @@ def send_unchecked(office: Office, file: Path) -> str:
     request = json.loads(file.read_text())
     terms, plain = request["terms"], file.with_suffix(".plain")
     (payment,) = terms["payments"]
-    options = ["--to", payment["to"], "--asset", payment["asset"], "--amount", f"{payment['amount']} units"]
+    options = ["--allow-unchecked-payees", "--to", payment["to"], "--asset", payment["asset"], "--amount", f"{payment['amount']} units"]
     options += ["--account", terms["payer"], "--idempotency-key", payment["reference"], "--out", plain, "--json"]
     transfer = json.loads(office.net.cli("tx", "transfer", *options).stdout)["says"]
     steps = [{"type": "require_time_before", "time_ms": terms["expires_ms"]}, *transfer["instructions"]]
     steps = [{**step, "actor": terms["payer"]} for step in steps]
-    body = office.net.call("prepare_tx", account=terms["carrier"], nonce=terms["nonce"], sponsor=terms["payer"], instructions=steps)
+    body = office.net.prepare(account=terms["carrier"], nonce=terms["nonce"], sponsor=terms["payer"], instructions=steps)
     signatures = [{"key": one["key"], "signature": one["signature"]} for one in request["signatures"][0]]
     signed = office.net.call("assemble_tx", body=body["body"], signatures=signatures)["tx"]
     try:

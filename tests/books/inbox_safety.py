@@ -97,14 +97,16 @@ def another_spelling_is_not_paid_again(office: Office) -> None:
     assert 'already used as "SPELLING-1"' in office.refusal(0, *office.payment("spelling-1", "1 EUR"))
 
 
-def the_second_spelling_is_paid_only_after_a_warning(office: Office) -> None:
+def a_spelling_that_was_used_after_the_request_is_refused(office: Office) -> None:
     requests = [office.request(reference, "1 EUR")["id"] for reference in ("CASE-1", "case-1")]
     keys = repeated("--key", office.approvers[:2])
-    assert 'already used as "CASE-1"' in office.command(0, "inbox", "approve", *requests, *keys, "--yes").stderr
+    both = office.command(0, "inbox", "approve", *requests, *keys, "--yes", check=False)
+    assert both.returncode == 1 and 'already used as "CASE-1"' in both.stderr, both
+    assert [office.inbox(0, "show", request)["state"] for request in requests] == ["paid", "waiting"]
     first, second = (office.request(reference, "1 EUR")["id"] for reference in ("CASE-2", "case-2"))
     office.inbox(0, "approve", second, *keys, "--yes", "--no-submit")
     office.inbox(0, "approve", first, *keys, "--yes")
-    assert 'already used as "CASE-2"' in office.command(0, "inbox", "submit", second).stderr
+    assert 'already used as "CASE-2"' in office.refusal(0, "submit", second)
 
 
 CHECKS = [
@@ -113,5 +115,5 @@ CHECKS = [
     strangers_signatures_block_no_approval,
     only_own_terms_are_reused,
     another_spelling_is_not_paid_again,
-    the_second_spelling_is_paid_only_after_a_warning,
+    a_spelling_that_was_used_after_the_request_is_refused,
 ]

@@ -139,7 +139,7 @@ def check_references(books: Books) -> None:
     payee, carrier = books.workload.new_account(), books.workload.new_account()
     books.send(payer, step("mint", to=payer, asset=euro, amount=100), step("register_account", account=carrier, roles=["member"]))
     options = ("--key", key, "--wait", "--idempotency-key")
-    net.cli("tx", "transfer", "--to", payee.address, "--amount", "0.07 EUR", *options, REFERENCE)
+    net.cli("tx", "transfer", "--to", payee.address, "--amount", "0.07 EUR", "--allow-unchecked-payees", *options, REFERENCE)
     [line] = books.verified(payee.address, euro)["movements"]
     # Only a linked account can take part in a call.
     assert not any("the same total" in limit for limit in books.verified(payee.address, euro)["unproven"])
@@ -152,7 +152,7 @@ def check_references(books: Books) -> None:
         steps += [step("require_data", **entry), step("put_data", **entry, value=fingerprint)]
         steps += [step("transfer", to=payee, asset=euro, amount=7, actor=payer)]
     # With a nonce, the node appends no step of its own to the last payment.
-    prepared = net.call("prepare_tx", account=carrier.address, nonce=0, sponsor=payer.address, instructions=steps)
+    prepared = net.prepare(account=carrier.address, nonce=0, sponsor=payer.address, instructions=steps)
     message = bytes.fromhex(prepared["signing_bytes"])
     signatures = [{"key": one.address, "signature": one.keys[0].sign(message).hex()} for one in (carrier, payer)]
     books.workload.commit(net.call("assemble_tx", body=prepared["body"], signatures=signatures)["tx"])

@@ -141,7 +141,7 @@ class Workload:
     def submit(self, draft: Draft) -> Any:
         sponsor = draft.sponsor and draft.sponsor.address
         terms = {"sponsor": sponsor, "nonce": draft.nonce, "idempotency_key": draft.reference}
-        prepared = self.net.call("prepare_tx", account=draft.sender.address, instructions=draft.steps, **terms)
+        prepared = self.net.prepare(account=draft.sender.address, instructions=draft.steps, **terms)
         message = bytes.fromhex(prepared["signing_bytes"])
         keys = [key for account in (draft.sender, *draft.co_signers) for key in account.keys]
         signatures = [{"key": key.public, "signature": key.sign(message).hex()} for key in keys]

@@ -158,7 +158,7 @@ class Node:
         """Creates an asset that is not linked, and pays `amount` to `holder`. Returns the asset's id and ERC-20 address."""
         created = self.native("create-asset", "--symbol", os.urandom(4).hex(), "--supply", str(2 * amount), "--freezable")
         asset = created["receipt"]["events"][0]["asset"]
-        self.native("transfer", "--asset", asset, "--to", holder, "--amount", str(amount))
+        self.native("transfer", "--asset", asset, "--to", holder, "--amount", f"{amount} units")
         return asset, "0xffffffff" + asset[:32]
 
 

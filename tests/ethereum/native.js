@@ -50,10 +50,12 @@ export class Native {
     return this.cli("query", "call", method, JSON.stringify(params));
   }
 
-  /** Commits a transaction that must succeed. It waits for the quota of a new account. */
+  /** Commits a transaction that must succeed. A whole amount counts smallest units. It waits for the quota of a new account. */
   tx(key, ...args) {
+    const isUnits = (word, at) => ["--amount", "--supply"].includes(args[at - 1]) && /^\d+$/.test(word);
+    const words = args.map((word, at) => (isUnits(word, at) ? `${word} units` : word));
     const attempt = () =>
-      this.cli("tx", ...args, "--key", key, "--wait").catch((error) => {
+      this.cli("tx", ...words, "--key", key, "--yes", "--allow-unchecked-payees").catch((error) => {
         if (!/quota|busy/.test(error.message)) throw error;
       });
     return until("the node accepts the transaction", attempt);

@@ -127,16 +127,16 @@ class Network:
         process.wait()
 
     def ask(self, node: str, *arguments: str) -> dict[str, Any]:
-        """Runs a command on a node's host. The result is empty if the command fails."""
+        """Runs a command on a node's host. The result is empty if the command fails, unless it is the report of `why`."""
         command = [*inside(node), self.program, *arguments, "--rpc", "http://127.0.0.1:26600", "--json"]
         try:
             done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=30, check=False)
         except subprocess.TimeoutExpired:
             return {}
-        return json.loads(done.stdout) if done.returncode == 0 else {}
+        return json.loads(done.stdout) if done.returncode == 0 or (arguments[0] == "why" and done.stdout) else {}
 
     def commits(self, node: str) -> bool:
-        payment = ["--key", self.path("payer.json"), "--to", self.payee, "--amount", "1", "--wait"]
+        payment = ["--key", self.path("payer.json"), "--to", self.payee, "--amount", "1", "--idempotency-key", str(time.time_ns())]
         return bool(self.ask(node, "tx", "transfer", *payment))
 
     def reports(self, node: str, status: str, tolerated_failures: int | None) -> bool:

@@ -10,24 +10,23 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quorate import Account, Asset, Client, errors, steps
+from quorate import Account, Asset, Client, Signer, errors, steps
 
 from adapters import SDKS, Adapter, SdkError
 from network import ROOT, SdkDevnet
 
 TABLE = json.loads((ROOT / "tests/amounts/table.json").read_text(encoding="utf-8"))
 ROWS = TABLE["amounts"]
-#: Either `units` and a list of `warnings`, or an `error`.
+#: Either `units` or an `error`.
 Outcome = dict[str, Any]
 
 
-def check(row: dict[str, str], mode: str, outcome: Outcome) -> None:
-    expected = row[mode]
+def check(row: dict[str, str], outcome: Outcome) -> None:
+    expected = row["outcome"]
     if expected in TABLE["errors"]:
-        assert TABLE["errors"][expected] in outcome.get("error", ""), (mode, row, outcome)
+        assert TABLE["errors"][expected] in outcome.get("error", ""), (row, outcome)
     else:
-        assert outcome.get("units", "") + " warning" * len(outcome.get("warnings", [])) == expected, (mode, row, outcome)
-        assert all("is ambiguous" in warning for warning in outcome["warnings"])
+        assert outcome == {"units": expected}, row
 
 
 @pytest.fixture(scope="module")
@@ -49,52 +48,57 @@ def transfer_step(devnet: SdkDevnet, assets: dict[str, Asset], row: dict[str, st
 def test_the_api_reads_the_table(devnet: SdkDevnet, assets: dict[str, Asset]) -> None:
     assert len(ROWS) == 200
     for row in ROWS:
-        for mode, options in [("step", {}), ("strict", {"strict_amounts": True})]:
-            request = {"account": devnet.admin.address.hex, "nonce": 0, "instructions": [transfer_step(devnet, assets, row)], **options}
-            answer = devnet.rest("/v1/transactions/prepare", request)
-            if "error" in answer:
-                assert answer["error"]["data"]["reason"] == "bad_parameters"
-                check(row, mode, {"error": answer["error"]["message"]})
-            else:
-                check(row, mode, {"units": answer["instructions"][0]["amount"], "warnings": answer.get("amount_warnings", [])})
+        request = {"account": devnet.admin.address.hex, "nonce": 0, "instructions": [transfer_step(devnet, assets, row)]}
+        answer = devnet.rest("/v1/transactions/prepare", request)
+        if "error" in answer:
+            assert answer["error"]["data"]["reason"] == "bad_parameters"
+            check(row, {"error": answer["error"]["message"]})
+        else:
+            check(row, {"units": answer["instructions"][0]["amount"]})
 
 
-def test_the_program_looks_up_decimals_and_reports_warnings_in_json(devnet: SdkDevnet, assets: dict[str, Asset], tmp_path: Path) -> None:
-    def sign(*command: object, **variables: str) -> Outcome:
+def test_the_program_looks_up_decimals(devnet: SdkDevnet, assets: dict[str, Asset], tmp_path: Path) -> None:
+    def sign(*command: object) -> Outcome:
         (out := tmp_path / "out.tx").unlink(missing_ok=True)
-        done = devnet.cli("tx", *command, "--account", devnet.admin.address, "--out", out, "--json", check=False, **variables)
+        done = devnet.cli("tx", *command, "--account", devnet.admin.address, "--out", out, "--json", check=False)
         report = json.loads(done.stderr or "{}")
         if done.returncode:
             return {"error": report["error"]["message"]}
         signed = json.loads(out.read_text(encoding="utf-8"))["says"]["instructions"]
-        return {"units": next(step["amount"] for step in signed if step["type"] == "transfer"), "warnings": report.get("warnings", [])}
+        return {"units": next(step["amount"] for step in signed if step["type"] == "transfer")}
 
     for row in (row for row in ROWS if row["asset"] == "EUR" and row["text"] in ("2500", "2500.5", "1.250 EUR")):
         step = transfer_step(devnet, assets, row)
         (file := tmp_path / "steps.json").write_text(json.dumps([step]))
         transfer = ["transfer", "--to", step["to"], "--asset", step["asset"], "--amount", step["amount"]]
-        check(row, "command_line", sign(*transfer))
-        check(row, "strict", sign(*transfer, QUORATE_STRICT_AMOUNTS="1"))
-        check(row, "step", sign("steps", file))
-        check(row, "strict", sign("steps", file, "--strict-amounts"))
+        check(row, sign(*transfer))
+        check(row, sign("steps", file))
 
 
 def test_every_sdk_reads_the_table(adapter: Adapter) -> None:
     for row in ROWS:
-        for mode in ("sdk", "strict"):
-            try:
-                units = adapter.amount(symbol=row["asset"], decimals=TABLE["decimals"][row["asset"]], text=row["text"], strict=mode == "strict")
-                check(row, mode, {"units": units, "warnings": adapter.warnings})
-            except SdkError as error:
-                assert error.details["kind"] == "invalid_input"
-                check(row, mode, {"error": error.details["message"]})
+        try:
+            check(row, {"units": adapter.amount(symbol=row["asset"], decimals=TABLE["decimals"][row["asset"]], text=row["text"])})
+        except SdkError as error:
+            assert error.details["kind"] == "invalid_input"
+            check(row, {"error": error.details["message"]})
 
 
-def test_python_numbers_are_never_ambiguous(caplog: pytest.LogCaptureFixture) -> None:
+def test_python_numbers_are_never_ambiguous() -> None:
     euro = Asset("ab" * 32, "EUR", None, 2)
-    for read in (euro, euro.strict_amount):
-        assert (read(2500).units, read(Decimal("1.250")).units) == (250000, 125)
-    assert caplog.messages == []
+    assert [euro(number).units for number in (2500, Decimal("1.250"), Decimal("1E+3"))] == [250000, 125, 100000]
+
+
+def test_the_api_refuses_a_payee_that_may_be_unable_to_spend(devnet: SdkDevnet) -> None:
+    def prepare(to: str, **options: bool) -> dict[str, Any]:
+        step = {"type": "transfer", "to": to, "asset": "00" * 32, "amount": "1"}
+        return devnet.rest("/v1/transactions/prepare", {"account": devnet.admin.address.hex, "instructions": [step], **options})
+
+    unknown = Signer.generate().address
+    for to in (unknown.hex, "0x4e59b44847b379578588920cA78FbF26c0B4956C"):
+        assert "allow_unchecked_payees" in prepare(to)["error"]["message"]
+        assert "body" in prepare(to, allow_unchecked_payees=True)
+    assert "body" in prepare(str(unknown))
 
 
 def test_movements_agree_with_the_statement(devnet: SdkDevnet, client: Client, me: Account, adapter_of: Callable[[str], Adapter]) -> None:

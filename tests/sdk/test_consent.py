@@ -1,4 +1,4 @@
-"""The Python SDK warns before a first signature gives a stranger's organisation control of an account."""
+"""The Python SDK refuses a first signature that gives a stranger's organisation control of an account."""
 
 import asyncio
 
@@ -8,6 +8,11 @@ from quorate import AsyncClient, Client, Payment, Signer, errors, steps
 from network import Proxy, SdkDevnet
 
 WARNING = "this transaction gives its consent"
+
+
+@pytest.fixture(scope="module")
+def devnet(version_3: tuple[SdkDevnet, Client]) -> SdkDevnet:
+    return version_3[0]
 
 
 @pytest.fixture(scope="module")
@@ -32,25 +37,20 @@ def pay(devnet: SdkDevnet, client: Client, key: Signer) -> None:
     client.account(key).send([steps.transfer(devnet.other, client.native(1))], sponsor=devnet.admin, co_signers=[devnet.admin])
 
 
-def test_a_first_signature_is_warned_of_and_later_ones_cost_no_request(
-    devnet: SdkDevnet, organisation: str, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_only_a_first_signature_costs_requests(devnet: SdkDevnet, organisation: str) -> None:
     key, methods = register(devnet, organisation), []
     proxy = Proxy(devnet.urls[0], lambda request, forward: methods.append(request["method"]) or forward())
-    with proxy, devnet.client([proxy.url]) as client:
+    with proxy, devnet.client([proxy.url], consent=organisation) as client:
         for _ in range(3):
             pay(devnet, client, key)
-    (warning,) = caplog.messages
-    assert WARNING in warning and organisation in warning
     assert (methods.count("account"), methods.count("query_state")) == (1, 1)
 
 
-def test_every_way_to_sign_can_be_refused(devnet: SdkDevnet, client: Client, organisation: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_every_way_to_sign_is_refused(devnet: SdkDevnet, client: Client, organisation: str) -> None:
     key = register(devnet, organisation)
     payment = [steps.transfer(devnet.other, client.native(1))]
     as_party = [steps.transfer(devnet.other, client.native(1), actor=key)]
     file = client.account(devnet.admin).prepare(as_party).sign(key)
-    monkeypatch.setenv("QUORATE_CONSENT", "refuse")
 
     async def send_async() -> None:
         async with AsyncClient(devnet.urls) as other:
@@ -62,13 +62,16 @@ def test_every_way_to_sign_can_be_refused(devnet: SdkDevnet, client: Client, org
             lambda: pay(devnet, choosy, key),
             lambda: strict.account(key).prepare(payment),
             lambda: strict.account(key).skip_nonce(0),
-            lambda: strict.account(devnet.admin).send_many([Payment(as_party)], co_signers=[key]),
+            lambda: strict.approve(file, key),
             lambda: strict.submit(file),
             lambda: asyncio.run(send_async()),
         ]:
             with pytest.raises(errors.InvalidInput, match=WARNING) as refused:
                 attempt()
             assert refused.value.reason == "consent_refused"
+        (alone,) = strict.account(key).send_many([Payment(payment)])
+        (jointly,) = strict.account(devnet.admin).send_many([Payment(as_party)], co_signers=[key])
+        assert (alone.reason, jointly.reason) == ("consent_refused", "consent_refused")
         assert client.balance(key, client.native).units == 100
         pay(devnet, strict, register(devnet, organisation, agreed=True))
     with devnet.client(consent=organisation) as willing:
@@ -77,24 +80,10 @@ def test_every_way_to_sign_can_be_refused(devnet: SdkDevnet, client: Client, org
         devnet.client(consent="no")
 
 
-def test_a_node_that_lacks_the_account_does_not_pass_the_check(devnet: SdkDevnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
+@pytest.mark.parametrize(("reason", "error"), [("not_found", errors.NotFound), ("forbidden", errors.Rejected)])
+def test_an_account_that_cannot_be_read_does_not_pass_the_check(devnet: SdkDevnet, organisation: str, reason: str, error: type) -> None:
     key = register(devnet, organisation)
-    missing = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": "not_found"}}}
-    with Proxy(devnet.urls[0], lambda request, forward: missing if request["method"] == "account" else forward()) as proxy:
-        with Client([proxy.url], consent="refuse") as strict, pytest.raises(errors.NotFound):
-            pay(devnet, strict, key)
-        with Client([proxy.url]) as client:
-            for _ in range(2):
-                client.account(key).prepare([steps.transfer(devnet.other, client.native(1))])
-    assert caplog.text.count("cannot check") == 2
-
-
-def test_a_failed_check_stops_only_a_client_that_refuses(devnet: SdkDevnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
-    key = register(devnet, organisation)
-    forbidden = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": "forbidden"}}}
-    with Proxy(devnet.urls[0], lambda request, forward: forbidden if request["method"] == "account" else forward()) as proxy:
-        with devnet.client([proxy.url], consent="refuse") as strict, pytest.raises(errors.Rejected):
-            pay(devnet, strict, key)
-        with devnet.client([proxy.url]) as client:
-            pay(devnet, client, key)
-    assert "cannot check" in caplog.text
+    refusal = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": reason}}}
+    proxy = Proxy(devnet.urls[0], lambda request, forward: refusal if request["method"] == "account" else forward())
+    with proxy, Client([proxy.url]) as client, pytest.raises(error):
+        pay(devnet, client, key)

@@ -118,7 +118,7 @@ def test_a_review_shows_the_symbol_and_decimals_that_a_contract_reports(client, 
     runtime = "5f3560e01c6395d89b4114601657" + "60065f5260205ff3" + "5b60205f52630355534460235260605ff3"
     code = f"60{len(runtime) // 2:02x}8060095f395ff3{runtime}"
     owner.send([steps.deploy_contract(code)])
-    transfer = "a9059cbb" + f"{0x34:064x}{1_500_000:064x}"
+    transfer = "a9059cbb" + f"{0x34 << 152:064x}{1_500_000:064x}"
     for address, is_token in [(encoding.contract_address(code), True), (vault.address, False)]:
         review = str(client.review(owner.prepare([steps.call_contract(address, input=transfer, gas=100_000)])))
         assert "pays 1500000 units of the token" in review and ("so 1500000 units are 1.500000 USD" in review) == is_token
@@ -131,7 +131,7 @@ def test_a_linked_asset_needs_no_abi_or_layout(devnet):
             await issuer.send([steps.create_asset("SDKPY", 2, 1000)])
             asset = await client.asset("SDKPY", issuer=issuer)
             await issuer.send([steps.link_address("asset", asset.id)])
-            token, paid = client.contract(asset), await issuer.transfer(holder, asset("5"))
+            token, paid = client.contract(asset), await issuer.transfer(holder, asset("5.00"))
             called = await holder.call(token, "transfer", "0x" + "34" * 20, asset("1.25"))
             with pytest.raises(errors.Rejected) as raised:
                 await holder.call(token, "transfer", "0x" + "34" * 20, 376)

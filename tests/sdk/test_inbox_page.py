@@ -338,7 +338,7 @@ def test_the_node_gets_no_secret_and_no_pending_payment(site, office, page, ethe
     for pending in (payee("i1"), Address(payee("i1")).hex, "Confidential", b"Confidential".hex()):
         assert pending not in before_submission
     methods = {json.loads(body)["method"] for _, _, body in site.node.seen}
-    assert methods <= {"account", "asset", "consensus_params", "data_many", "light", "membership", "rules", "status"}
+    assert methods <= {"account", "asset", "consensus_params", "data_many", "light", "membership", "rules", "similar_payments", "status"}
 
     use_wallet(page, ethers)
     assert page.approve(request) == "Paid: 8.00 EUR."

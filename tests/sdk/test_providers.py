@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from guides import blocks
-from network import ROOT, TYPESCRIPT, VAULT, WORK, free_ports, run
+from network import ROOT, TYPESCRIPT, VAULT, WORK, SdkDevnet, free_ports, run
 
 
 def environment(devnet, **more):
@@ -32,7 +32,9 @@ def run_node_test(devnet, project, name):
 
 
 def test_the_typescript_sdk_and_the_guide_use_contracts(devnet, node_project, tmp_path):
-    run_node_test(devnet, node_project, "contracts.test.js")
+    # The provider must refuse value for the escrow, which is active from version 4.
+    with SdkDevnet(tmp_path, 1, "--protocol-version", "3", ethereum=True) as earlier:
+        run_node_test(earlier, node_project, "contracts.test.js")
     assert run_guide(devnet, node_project / "vault.js", with_libraries=False) == ["70n", "70n", "TooLarge", "70n"]
     assert run_guide(devnet, tmp_path / "vault.py", with_libraries=False) == ["70", "70", "TooLarge", "70"]
 

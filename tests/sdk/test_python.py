@@ -29,7 +29,7 @@ def test_clients_that_share_an_account_make_each_intended_payment_once(devnet, c
 
 def test_a_gap_that_a_failed_signer_leaves_is_filled(devnet, client):
     async def scenario():
-        key, second_is_signed = devnet.fund(), asyncio.Event()
+        key, first_is_signing, second_is_signed = devnet.fund(), asyncio.Event(), asyncio.Event()
 
         class FailsFirst(Signer):
             calls = itertools.count()
@@ -39,6 +39,7 @@ def test_a_gap_that_a_failed_signer_leaves_is_filled(devnet, client):
 
             async def sign_many_async(self, messages):
                 if next(self.calls) == 0:
+                    first_is_signing.set()
                     await second_is_signed.wait()
                     raise OSError("the HSM is away")
                 second_is_signed.set()
@@ -46,9 +47,11 @@ def test_a_gap_that_a_failed_signer_leaves_is_filled(devnet, client):
 
         async with AsyncClient(devnet.urls, genesis=devnet.genesis) as q:
             me = q.account(FailsFirst(key.public_key))
-            return await asyncio.gather(*(me.transfer(devnet.other, q.native(1)) for _ in range(2)), return_exceptions=True)
+            first = asyncio.ensure_future(me.transfer(devnet.other, q.native(1)))
+            await first_is_signing.wait()
+            return await asyncio.gather(first, me.transfer(devnet.other, q.native(1)), return_exceptions=True)
 
-    failed, paid = sorted(asyncio.run(scenario()), key=lambda result: not isinstance(result, Exception))
+    failed, paid = asyncio.run(scenario())
     assert isinstance(failed, errors.SignerFailed) and "the HSM is away" in str(failed)
     assert paid.transaction["nonce"] == 1
 

@@ -403,9 +403,9 @@ def test_the_payers_consent_is_checked(version_3):
     office.admin.send([*joining, steps.transfer(payer, client.native(1))])
     request = office.clerk.request_payments(payer, office.payments(1), HOUR)
     assert "gives its consent" in str(client.review_request(request))
-    with devnet.client(consent="refuse") as careful:
-        assert refusal(careful.approve_request, request, payer).reason == "consent_refused"
-        assert refusal(careful.submit_request, office.approve(request, [payer])).reason == "consent_refused"
+    assert refusal(client.approve_request, request, payer).reason == "consent_refused"
+    with devnet.client(consent=organisation) as willing:
+        assert refusal(client.submit_request, willing.approve_request(request, payer)).reason == "consent_refused"
 
 
 def test_the_async_client_and_typescript_share_the_file(devnet, office, node_project, tmp_path):
@@ -443,5 +443,6 @@ def test_from_version_2_to_a_permissioned_chain_of_version_4(tmp_path):
         organisation, manager = Signer.generate().public_key, Signer.generate()
         admin.send([steps.register_organisation(organisation, "bank")])
         admin.send([steps.register_account(manager, ["admin"], organisation=organisation)])
-        request = client.account(manager).request_payments(office.payer, office.payments(1), HOUR)
+        with devnet.client(consent=organisation) as member:
+            request = member.account(manager).request_payments(office.payer, office.payments(1), HOUR)
         assert client.submit_request(office.approve(request)).state == "paid" and office.paid() == 2

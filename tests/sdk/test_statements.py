@@ -20,7 +20,7 @@ def books(devnet):
         admin.send([steps.create_asset("CHF", 2, 100_000)])
         chf = client.asset("CHF", issuer=admin)
         receipts = [admin.transfer(me, chf("12.50"), memo="Zürich", idempotency_key="CHF-1"), admin.transfer(me, chf("0.05"))]
-        receipts.append(me.transfer(admin, chf("2"), memo=b"\xff"))
+        receipts.append(me.transfer(admin, chf("2.00"), memo=b"\xff"))
         times = [client.api.header(height=receipt.height)["header"]["timestamp_ms"] for receipt in receipts]
         return SimpleNamespace(me=me.address, chf=chf, receipts=receipts, times=times, url=devnet.urls[0])
 

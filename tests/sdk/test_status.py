@@ -13,7 +13,7 @@ NATIVE = "00" * 32
 
 
 def pay(to, amount=5):
-    return [{"type": "transfer", "to": to.public_key, "asset": NATIVE, "amount": str(amount)}]
+    return [{"type": "transfer", "to": str(to.address), "asset": NATIVE, "amount": str(amount)}]
 
 
 def submit(devnet, signed, route=""):
@@ -44,7 +44,7 @@ def test_a_transaction_behind_a_gap_is_pending_everywhere_until_the_gap_is_fille
     assert (nonces["pending_nonce"], nonces["pending"], nonces["missing"]) == (0, 1, [0, 1])
     assert "pending" in devnet.rest(f"/v1/transactions/{waiting['id']}")["error"]["message"]
     assert "nonce 0 is missing" in devnet.rest(f"/explorer/search?q={waiting['id']}")
-    assert "nonce 0 is missing" in devnet.cli("tx", "status", waiting["id"]).stdout
+    assert "nonce 0 is missing" in devnet.cli("tx", "status", waiting["id"], check=False).stdout
     assert "nonce 0 is missing" in devnet.cli("query", "tx", waiting["id"], check=False).stderr
     assert "0, 1" in devnet.cli("query", "nonce", payer.address).stdout
 
@@ -92,9 +92,9 @@ def test_payments_behind_a_gap_are_cancelled_and_replaced_only_on_request(devnet
     payments = [devnet.signed(payer, nonce, pay(payee, 100)) for nonce in (1, 2, 3)]
     assert [reason(submit(devnet, one)) for one in payments] == [None] * 3
 
-    cancelled = devnet.cli("tx", "cancel", "--key", key, "--nonce", 1)
+    cancelled = devnet.cli("tx", "cancel", "--key", key, "--nonce", 1, "--no-wait")
     assert "nothing is cancelled until" in cancelled.stderr
-    transfer = ["tx", "transfer", "--key", key, "--to", payee.address, "--amount", 20, "--nonce", 2]
+    transfer = ["tx", "transfer", "--key", key, "--to", payee.address, "--amount", 20, "--nonce", 2, "--no-wait"]
     assert "does not replace" in devnet.cli(*transfer, check=False).stderr
     replaced = devnet.cli(*transfer, "--replace")
     corrected = [steps.transfer(payee, client.native(3))]
@@ -122,8 +122,8 @@ def test_payments_behind_a_gap_are_cancelled_and_replaced_only_on_request(devnet
 def test_a_payment_whose_key_is_cancelled_with_it_is_not_made_with_another_nonce(devnet):
     key = key_file(devnet, devnet.fund())
     transfer = ["tx", "transfer", "--key", key, "--to", devnet.other.address, "--amount", 5, "--idempotency-key", "INV-7"]
-    devnet.cli(*transfer, "--nonce", 1, "--replace")
-    cancellation = devnet.cli("tx", "cancel", "--key", key, "--nonce", 1, "--idempotency-key", "INV-7").stdout.split()[0]
+    devnet.cli(*transfer, "--nonce", 1, "--replace", "--no-wait")
+    cancellation = devnet.cli("tx", "cancel", "--key", key, "--nonce", 1, "--idempotency-key", "INV-7", "--no-wait").stdout.split()[0]
     for url in devnet.urls:
         wait_until_pending(devnet, url, [cancellation])
     devnet.cli("tx", "skip-nonce", "--key", key)
@@ -185,7 +185,7 @@ def test_a_command_with_an_idempotency_key_pays_once_after_a_time_out(tmp_path):
         with devnet.paused(2, 3):
             timed_out = devnet.cli(*command, 7, check=False)
             advice = re.search(r"quorate (tx status \w+)", timed_out.stderr)[1].split()
-            assert json.loads(devnet.cli(*advice, "--json").stdout)["status"] == "pending"
+            assert json.loads(devnet.cli(*advice, "--json", check=False).stdout)["status"] == "pending"
         assert "made before" in devnet.cli(*command, 7).stderr
         assert "other steps" in devnet.cli(*command, 8, check=False).stderr
         assert "committed" in devnet.cli("tx", "status", "--idempotency-key", "INV-7", "--account", devnet.other.address).stdout
@@ -235,5 +235,6 @@ def test_assets_with_one_symbol_show_their_issuers(devnet, client):
         assert f"50.00 EUR issued by {issuer.address}" in devnet.cli("query", "tx", receipt.id).stdout
         client.account(payer).prepare([steps.transfer(issuer, eur("5.25"))]).save(path := devnet.cwd / f"eur-{number}.tx")
         offline, online = devnet.cli("tx", "sign", path), devnet.cli("tx", "sign", path, "--online")
-        assert f"5.25 EUR issued by {issuer.address} (525 units)" in offline.stdout
-        assert "never expires" in offline.stderr and "decimals" in offline.stderr and "decimals" not in online.stderr
+        assert f"5.25 EUR issued by {issuer.address} (525 units)" in online.stdout
+        assert "525 units" in offline.stdout and "5.25" not in offline.stdout
+        assert "never expires" in offline.stderr

@@ -125,7 +125,7 @@ def test_only_a_step_gives_consent(devnet: SdkDevnet, client: Client, caplog: py
         assert "gives its consent" not in str(client.review(file))
     with devnet.client(consent="refuse") as strict:
         strict.account(devnet.admin).send([harmless], co_signers=[key])
-        with pytest.raises(errors.InvalidInput, match="the consent setting forbids it"):
+        with pytest.raises(errors.InvalidInput, match="a step gives the consent"):
             strict.account(devnet.admin).send([consent], co_signers=[key])
     assert not client.api.membership(key)["consented"]
     admin.send([consent], co_signers=[key])

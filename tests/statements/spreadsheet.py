@@ -67,14 +67,14 @@ def make_statements(program: Path, directory: Path, port: int) -> dict[str, Any]
             (directory / "steps.json").write_text(json.dumps(steps))
             net.cli("tx", "steps", directory / "steps.json", "--key", key, "--wait")
 
-        supply = {"supply": str(2**128 - 1), "rules": {}}
+        supply = {"supply": f"{2**128 - 1} units", "rules": {}}
         for symbol, (decimals, amounts) in ASSETS.items():
             send(keys[0], [{"type": "create_asset", "symbol": symbol, "decimals": decimals, **supply}])
             asset = net.call("list_assets", symbol=symbol)["items"][0]["id"]
             transfer = {"type": "transfer", "asset": asset}
             payments = [(amount, "") for amount in amounts] + [(7, memo) for memo in MEMOS]
-            send(keys[0], [{**transfer, "to": payee, "amount": str(n), "memo": memo.encode().hex()} for n, memo in payments])
-            send(keys[1], [{**transfer, "to": payer, "amount": str(amount), "memo": ""} for amount in amounts])
+            send(keys[0], [{**transfer, "to": payee, "amount": f"{n} units", "memo_text": memo} for n, memo in payments])
+            send(keys[1], [{**transfer, "to": payer, "amount": f"{amount} units"} for amount in amounts])
             command = ["statement", payee, "--asset", symbol, "--from", "2020"]
             net.cli(*command, "--out", directory / f"{symbol}-point.csv")
             net.cli(*command, "--out", directory / f"{symbol}-comma.csv", "--decimal-comma")

@@ -328,7 +328,7 @@ class Checks:
         def send(**step: object) -> Any:
             file = self.directory / "steps.json"
             file.write_text(json.dumps([step]))
-            return node.cli("tx", "steps", file, "--key", node.key, "--wait")["receipt"]["events"][-1]
+            return node.cli("tx", "steps", file, "--key", node.key, "--yes")["receipt"]["events"][-1]
 
         accounts = json.loads((node.home.parent / "devnet.json").read_text())["accounts"]
         parties = {"beneficiary": accounts[1]["address"], "arbiter": b"quorate/evm/".hex() + "11" * 20}

@@ -2,7 +2,7 @@
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
-use crate::program::{succeed, wait_until};
+use crate::program::{run, succeed, text, wait_until};
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::node::HealthStatus;
 use quorate_rpc_client::types::state::Validators;
@@ -182,7 +182,7 @@ fn of_version_4(address: AccountId, asset: AssetId, hold: Word) -> BTreeMap<&'st
 }
 
 /// Returns the test cases of the API methods that build transactions and report their status.
-fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
+fn of_applications(sent: &Transaction) -> [(&'static str, Case); 9] {
     let (address, invalid) = (sent.body().account, || json!({ "tx": "00" }));
     let payment = |key: &str| json!({ "address": address, "idempotency_key": key });
     let prepare = |steps: Value| json!({ "account": address, "instructions": steps });
@@ -194,9 +194,20 @@ fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
         ("tx_status", case(json!({ "id": sent.id() }), json!({ "id": "ee" }), "bad_parameters")),
         ("signed_tx_status", case(hex_of(sent), invalid(), "undecodable")),
         ("payment_status", case(payment("INV-7"), payment(" INV-7"), "bad_parameters")),
+        (
+            "similar_payments",
+            case(
+                json!({ "address": address, "references": ["inv-7"] }),
+                json!({ "address": address, "references": [""] }),
+                "bad_parameters",
+            ),
+        ),
         ("pending_nonce", case(json!({ "address": address }), json!({ "address": "ee" }), "bad_parameters")),
         ("poll_events", case(json!({ "since": "0" }), json!({ "query": "a = b" }), "bad_parameters")),
-        ("prepare_tx", case(prepare(json!(sent.body().instructions)), prepare(json!([])), "bad_parameters")),
+        (
+            "prepare_tx",
+            case(prepare(json!(sent.body().instructions[1..])), prepare(json!([])), "bad_parameters"),
+        ),
         ("assemble_tx", case(assemble(&encode(sent.body())), assemble(&[0]), "undecodable")),
         ("decode_tx", case(hex_of(sent), invalid(), "undecodable")),
     ]
@@ -463,7 +474,9 @@ fn two_of_four_stop_and_health_names_them() {
         assert!(reason.contains(part), "{part}: {reason}");
     }
     let url = &devnet.manifest().validators[0].rpc;
-    assert!(succeed(&["why", "--rpc", url]).contains("No block can be committed"));
+    let why = run(&["why", "--rpc", url]);
+    assert_eq!(why.status.code(), Some(1));
+    assert!(text(&why).contains("No block can be committed"));
     signal(Signal::CONT);
     wait_until("all validators are heard again", healthy);
     devnet.stop();

@@ -25,7 +25,10 @@ impl Treasury {
         let sponsor = devnet.wallets()[0].address();
         let (treasury, sponsored) =
             (Self { devnet, eve }, format!("--key @ann --sponsor {sponsor} --key {admin}"));
-        treasury.online(true, &format!("transfer --to {ann} --amount 500 --key {admin} --wait"));
+        treasury.online(
+            true,
+            &format!("transfer --to {ann} --allow-unchecked-payees --amount 500 --key {admin} --wait"),
+        );
         treasury
             .online(true, &format!("set-keys --with {ann} --with {ben} --threshold 2 {sponsored} --wait"));
         for (name, amount) in [("one", 1), ("two", 2)] {
@@ -125,7 +128,7 @@ fn separate_signers_cancel_a_file_and_see_a_passed_deadline() {
     assert_says(&treasury.online(false, &format!("{skip}-again")), &["too late to cancel"]);
     let shown = treasury.online(true, "sign @late --online");
     assert!(shown.contains("The file is void") && !shown.contains("has passed"), "{shown}");
-    assert_says(&treasury.online(true, "status --file @one"), &["never", "Unless that transaction"]);
+    assert_says(&treasury.online(false, "status --file @one"), &["never", "Unless that transaction"]);
 }
 
 #[test]
@@ -137,10 +140,10 @@ fn a_step_that_must_fail_is_named_before_it_is_signed() {
     assert_says(&treasury.online(true, &format!("{zero} --out @zero")), &["an amount of zero"]);
     assert_says(&treasury.offline(true, "sign @zero"), &["an amount of zero"]);
 
-    // Without a terminal, the command still sends the transaction, and reports its failure.
     let admin = treasury.devnet.manifest().accounts[0].key_file.display().to_string();
-    let twice = format!("set-keys --with {0} --with {0} --key {admin} --wait", treasury.eve);
-    assert_says(&treasury.online(false, &twice), &["is listed twice", "failed: bad_keys"]);
+    let twice = format!("set-keys --with {0} --with {0} --threshold 1 --key {admin}", treasury.eve);
+    assert_says(&treasury.online(false, &twice), &["is listed twice", "nothing was signed"]);
+    assert_says(&treasury.online(false, &format!("{twice} --yes")), &["is listed twice", "failed: bad_keys"]);
 }
 
 #[test]
@@ -151,7 +154,7 @@ fn a_payment_that_lacks_a_key_its_account_or_its_digits_names_the_cause() {
     let pay = |options: &str| treasury.online(false, &format!("transfer --to {} {options}", body.account));
     let sponsored = format!("--key @ann --sponsor {} --key {admin}", body.sponsor.unwrap());
     assert_says(&pay(&format!("--amount 1 {sponsored}")), &["1 of 2", "--out FILE"]);
-    assert_says(&pay("--amount 1EUR --key @ben --key @ann"), &["does not exist", "--account"]);
+    assert_says(&pay("--amount 1 --key @ben --key @ann"), &["no account", "--account"]);
     assert_says(&pay(&format!("--amount 1.25E+03 {sponsored}")), &["no sign, exponent"]);
 }
 
@@ -170,12 +173,11 @@ fn a_review_names_the_look_alike_of_the_same_issuer() {
 }
 
 #[test]
-fn strict_mode_selects_no_asset_by_the_rest_of_a_number() {
+fn no_asset_is_selected_by_the_rest_of_a_number() {
     let treasury = Treasury::start();
     let admin = treasury.devnet.manifest().accounts[0].key_file.display().to_string();
     treasury.online(true, &format!("create-asset --symbol E+03 --supply 9 --key {admin} --wait"));
     let pay =
         format!("transfer --to {} --amount 1E+03 --key {admin} --wait", treasury.file("one").body.account);
-    assert_says(&treasury.online(false, &format!("{pay} --strict-amounts")), &["exponent", "--asset ID"]);
-    assert_says(&treasury.online(true, &pay), &["1 E+03", "success"]);
+    assert_says(&treasury.online(false, &pay), &["exponent", "--asset ID"]);
 }

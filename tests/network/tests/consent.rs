@@ -1,4 +1,4 @@
-//! The command line, the explorer and the Rust SDK warn before an account's first signature gives a stranger's organisation control of it.
+//! The command line, the explorer and the Rust SDK guard against a first signature that gives a stranger's organisation control of it.
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
@@ -9,7 +9,6 @@ use quorate_types::{AccountId, Amount, AssetId, Nonce, OrganisationId};
 use serde_json::{Value, json};
 use std::fs;
 use std::process::Output;
-use std::sync::Mutex;
 
 const WARNING: &str = "this transaction gives its consent";
 
@@ -85,32 +84,28 @@ impl Registry {
 }
 
 #[test]
-fn a_first_signature_is_warned_of_or_refused() {
+fn a_first_signature_is_refused_unless_its_organisation_is_named() {
     let registry = Registry::start();
     let organisation = registry.organisation.to_string();
     let (account, payment) = (registry.register("a", ""), registry.payment("a"));
-    assert_says(&text(&registry.tx("", &format!("{payment} --out @payment.json"))), &[WARNING]);
-    for line in [payment.as_str(), "submit @payment.json", "sign @payment.json --online --key @a"] {
-        for consent in ["refuse", &"ab".repeat(32)] {
+    assert!(registry.tx(&organisation, &format!("{payment} --out @payment.json")).status.success());
+    for line in [&format!("{payment} --yes"), "submit @payment.json", "sign @payment.json --online --key @a"]
+    {
+        for consent in ["", "refuse", &"ab".repeat(32)] {
             let output = registry.tx(consent, line);
             assert!(!output.status.success(), "{line}");
-            assert_says(&text(&output), &[WARNING, &organisation, "validator-0"]);
+            assert_says(&text(&output), &[WARNING, &organisation]);
         }
     }
     assert_says(&text(&registry.tx("no", &payment)), &["invalid value for consent or QUORATE_CONSENT"]);
     assert_says(&text(&registry.tx("refuse", "sign @payment.json --key @a")), &["forbids it", "--online"]);
     let offline = registry.tx("", "sign @payment.json --key @a");
-    assert!(
-        offline.status.success() && text(&offline).contains("has not signed before"),
-        "{}",
-        text(&offline)
-    );
+    assert!(offline.status.success() && text(&offline).contains("has signed before"), "{}", text(&offline));
     assert!(registry.explorer_warns(account) && registry.query_warns(account, ""));
     assert!(registry.query_warns(account, "--genesis @net/genesis.json"));
     assert_eq!(registry.devnet.node(0).account(account).unwrap().nonce, Nonce::ZERO);
 
-    let warned: Value = serde_json::from_str(&registry.commit("", &format!("{payment} --json"))).unwrap();
-    assert_says(warned["warnings"][0].as_str().unwrap(), &[WARNING]);
+    registry.commit(&organisation, &payment);
     registry.commit("refuse", &payment);
     assert!(!registry.explorer_warns(account) && !registry.query_warns(account, ""));
 
@@ -136,7 +131,7 @@ fn the_owner_of_a_registered_address_can_empty_and_close_it() {
     assert_says(&text(&registry.tx("refuse", &(escape("499") + " --wait"))), &["but failed"]);
     assert!(registry.query_warns(account, ""));
     // A sender consents even if its transaction fails.
-    assert_says(&text(&registry.tx("refuse", "steps @escape.json --key @a")), &["forbids it", WARNING]);
+    assert_says(&text(&registry.tx("refuse", "steps @escape.json --key @a")), &[WARNING]);
 
     let steps = json!([
         { "type": "transfer", "actor": account, "to": safe, "asset": AssetId::NATIVE, "amount": "500", "memo": "" },
@@ -145,8 +140,7 @@ fn the_owner_of_a_registered_address_can_empty_and_close_it() {
     fs::write(registry.devnet.beside("other.json"), steps.to_string()).unwrap();
     let closes_another = format!("steps @other.json --key {} --key @a --wait --json", registry.admin);
     let failure: Value = serde_json::from_slice(&registry.tx("", &closes_another).stderr).unwrap();
-    assert_says(failure["error"]["message"].as_str().unwrap(), &["but failed"]);
-    assert_says(failure["warnings"][0].as_str().unwrap(), &[WARNING]);
+    assert_says(failure["error"]["message"].as_str().unwrap(), &[WARNING]);
 
     assert!(!registry.commit("refuse", &escape("500")).contains(WARNING));
     assert_eq!(registry.devnet.node(0).account(account).unwrap().status, AccountStatus::Closed);
@@ -163,14 +157,13 @@ fn a_shared_folder_is_not_changed_without_the_writers_consent() {
     let folder = format!("--folder {}", created["folder"].as_str().unwrap());
     for line in ["init", &format!("fsck --repair {folder}"), &format!("serve --listen 127.0.0.1:0 {folder}")]
     {
-        assert_says(&text(&files(&format!("{line} --key @a"))), &["forbids it", WARNING]);
+        assert_says(&text(&files(&format!("{line} --key @a"))), &[WARNING]);
     }
     assert!(files(&format!("fsck {folder} --key @a")).status.success(), "reading signs nothing");
 }
 
 #[test]
-fn the_rust_sdk_warns_once_or_refuses() {
-    static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+fn the_rust_sdk_consents_only_to_a_named_organisation() {
     let registry = Registry::start();
     let (address, _) = (registry.register("a", ""), registry.register("agreed", "--key @agreed"));
     let [key, agreed] = ["a", "agreed"].map(|name| signer_from_file(registry.devnet.beside(name)).unwrap());
@@ -178,13 +171,10 @@ fn the_rust_sdk_warns_once_or_refuses() {
     let client = |consent| {
         let builder =
             Client::builder([registry.url()]).genesis_file(registry.devnet.beside("net/genesis.json"));
-        builder
-            .consent(consent)
-            .on_warning(|text| WARNINGS.lock().unwrap().push(text.to_owned()))
-            .build()
-            .unwrap()
+        builder.consent(consent).build().unwrap()
     };
-    let (strict, lenient) = (client(Consent::Refuse), client(Consent::Warn));
+    let strict = client(Consent::default());
+    let named = client(Consent::Only(registry.organisation));
     let payment = steps::transfer(admin.public_key().into(), &strict.native().units(Amount(1)), "").unwrap();
     let prepare = async |client: &Client, key| {
         client.account(key).prepare(vec![payment.clone()], SendOptions::default()).await
@@ -193,8 +183,7 @@ fn the_rust_sdk_warns_once_or_refuses() {
         prepare(&strict, agreed).await.unwrap();
         prepare(&client(Consent::Only(registry.organisation)), key.clone()).await.unwrap();
         let as_party = vec![payment.instruction.clone().by(address)];
-        let mut file =
-            lenient.account(admin.clone()).prepare(as_party, SendOptions::default()).await.unwrap();
+        let mut file = strict.account(admin.clone()).prepare(as_party, SendOptions::default()).await.unwrap();
         assert_says(&strict.review(&file).await.unwrap().warnings.concat(), &[WARNING]);
         sign_file(&mut file, &*key).await.unwrap();
         let other = client(Consent::Only(OrganisationId([1; 32])));
@@ -205,8 +194,6 @@ fn the_rust_sdk_warns_once_or_refuses() {
         ] {
             assert_eq!(error.reason(), Some("consent_refused"), "{error}");
         }
-        lenient.submit(&file).await.unwrap();
+        named.submit(&file).await.unwrap();
     });
-    let warnings = WARNINGS.lock().unwrap();
-    assert!(matches!(&warnings[..], [only] if only.contains(WARNING)), "{warnings:?}");
 }

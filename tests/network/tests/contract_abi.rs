@@ -234,7 +234,7 @@ fn logs_and_code_are_proven(session: &Session, transaction: &str) {
 }
 
 fn a_linked_asset_needs_no_abi_or_layout(session: &Session) {
-    let created = session.json("tx create-asset --symbol BOND --decimals 2 --supply 1000 SIGNED");
+    let created = session.json("tx create-asset --symbol BOND --decimals 2 --supply 1000units SIGNED");
     let mut events = created["receipt"]["events"].as_array().unwrap().iter();
     let asset = events.find_map(|event| event["asset"].as_str()).unwrap();
     let (token, me, holder) = (asset_address(asset.parse().unwrap()), session.account, Address([9; 20]));

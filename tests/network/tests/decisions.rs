@@ -130,7 +130,7 @@ fn an_upgrade_that_would_wait_is_refused_and_a_waiting_one_is_reported() {
         let body = TransactionBody::new(wallet.chain, wallet.address(), wallet.nonce, vec![upgrade.clone()]);
         node.broadcast_tx_sync(&wallet.sign(body.unwrap())).unwrap();
     }
-    let reports = || succeed(&line("why")).matches("to upgrade to protocol version 3 is pending").count();
+    let reports = || text(&run(&line("why"))).matches("to upgrade to protocol version 3 is pending").count();
     assert_eq!(wait_for("`why` shows the proposal", || Some(reports()).filter(|count| *count > 0)), 1);
     nodes.push(Node::start(&devnet.home(2)));
     wait_until("the upgrade takes effect", || call(&node, "rules")["version"] == 3);

@@ -23,11 +23,11 @@ fn held(shell: &Shell, account: AccountId) -> Vec<String> {
 fn an_asset_is_exchanged_by_two_who_both_sign() {
     let shell = Shell::start("");
     let [first, second] = accounts(&shell);
-    shell.tx("root", "create-asset --symbol EUR --decimals 2 --supply 1000");
+    shell.tx("root", "create-asset --symbol EUR --decimals 2 --supply 1000units");
     let asset = shell.json("query asset EUR")["id"].take();
     let write_steps = |price: &str| {
         let steps = json!([
-            { "type": "transfer", "to": second, "asset": asset, "amount": "400", "memo": "" },
+            { "type": "transfer", "to": second, "asset": asset, "amount": "400 units", "memo": "" },
             { "type": "transfer", "actor": second, "to": first, "asset": AssetId::NATIVE, "amount": price, "memo": "" },
         ]);
         fs::write(shell.0.beside("steps.json"), steps.to_string()).unwrap();

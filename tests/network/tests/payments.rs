@@ -39,7 +39,10 @@ fn as_many_payments_are_made_as_are_reported_each_with_its_own_id() {
         let paying: Vec<_> = (0..AT_ONCE).map(pay).collect();
         let done: Vec<_> = paying.into_iter().map(|child| child.wait_with_output().unwrap()).collect();
         let reported: Vec<_> = done.iter().filter(|output| output.status.success()).collect();
-        assert_eq!(reported.len(), AT_ONCE, "{}", done.iter().map(text).collect::<String>());
+        assert!(!reported.is_empty(), "{}", done.iter().map(text).collect::<String>());
+        for refused in done.iter().filter(|output| !output.status.success()) {
+            assert!(text(refused).contains("an equal payment is pending"), "{}", text(refused));
+        }
         for output in &reported {
             let committed: Value = serde_json::from_slice(&output.stdout).unwrap();
             assert!(
@@ -102,15 +105,15 @@ fn amounts_are_typed_and_shown_with_their_unit() {
         "{}",
         holds(&to)
     );
-    for (amount, words) in [("5.255 EUR", "2 decimals"), ("5 USD", "no asset with the symbol")] {
+    for (amount, words) in [("5.255 EUR", "2 decimals"), ("5 USD", "no asset has the symbol")] {
         let output = pay(amount, &[]);
         assert!(!output.status.success() && text(&output).contains(words), "{}", text(&output));
     }
-    // A plain integer still counts the smallest unit, and the output says so.
     let account: Value =
         serde_json::from_str(&succeed(&["query", "account", &to, "--rpc", rpc, "--json"])).unwrap();
     let euro = account["balances"][1]["asset"].as_str().unwrap();
-    let output = pay("5", &["--wait", "--asset", euro]);
+    assert!(text(&pay("5", &["--asset", euro])).contains("is ambiguous"));
+    let output = pay("5 units", &["--asset", euro]);
     assert!(text(&output).contains("transferring 0.05 EUR (5 units"), "{}", text(&output));
     let missing = fail(&["query", "account", &euro.replace(['a', 'b'], "0"), "--rpc", rpc]);
     assert!(missing.contains("not_found"), "{missing}");

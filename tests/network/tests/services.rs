@@ -67,7 +67,7 @@ fn the_counter_works_with_the_commands_the_api_and_the_explorer() {
         &[r#"sends the operation "-2" to the chain's service"#],
     );
     shell.shows("tx submit @file --wait", &["reply     40"]);
-    shell.fails("root", &format!("transfer --to {SERVICE} --amount 1"), "a service holds no money");
+    shell.fails("root", &format!("transfer --to {SERVICE} --amount 1"), "the address of the chain's service");
     let namespace = SERVICE;
     shell.proves("data", &format!("namespace={namespace} key={}", hex::encode("sum")), &[&hex::encode("40")]);
 

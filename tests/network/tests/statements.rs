@@ -30,7 +30,7 @@ impl Books {
         books.send(1, "create-asset --symbol EUR --decimals 2 --supply 1000.00");
         for (units, memo) in [(1250, "=1+1"), (5, "invoice-1042"), (10_000, "Zürich")] {
             let asset = books.json("query assets --symbol eur")["items"][0]["id"].take();
-            let transfer = format!("transfer --to {} --amount {units} --memo {memo}", books.payee);
+            let transfer = format!("transfer --to {} --amount {units}units --memo {memo}", books.payee);
             books.send(1, &format!("{transfer} --asset {}", asset.as_str().unwrap()));
         }
         books
@@ -124,7 +124,7 @@ fn lists_have_pages_and_filters_and_earlier_states_are_verified() {
 #[test]
 fn an_issued_asset_with_the_native_symbol_is_marked() {
     let books = Books::start();
-    books.send(1, "create-asset --symbol UNIT --decimals 2 --supply 1.00");
+    books.send(1, "create-asset --symbol UNIT --decimals 2 --supply 1.00 --yes");
     let assets = books.json("query assets --symbol UNIT")["items"].take();
     assert_eq!(assets.as_array().unwrap().len(), 2);
     for asset in assets.as_array().unwrap() {

@@ -45,7 +45,7 @@ fn accounts_consent_move_and_leave() {
         .succeed(&format!("tx move-account --organisation {old} --admin {old_admin} --key @bob --out @move"));
     shell.succeed("tx sign @move --online --key @old");
     shell.shows("tx submit @move --wait", &["Moved("]);
-    assert_says(&shell.tx("old", "move-account --leave"), &["takes the role admin"]);
+    assert_says(&shell.tx("old", "move-account --leave --yes"), &["takes the role admin"]);
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn powers_are_delegated_handed_over_and_renounced() {
     shell.fails("root", "pause --asset BOND", "has no controls");
     shell.fails("root", &format!("pause --asset {}", "7".repeat(64)), "there is no");
     shell.shows(
-        "tx control-asset --asset BOND --powers pause --key @root --out @few",
+        "tx control-asset --asset BOND --powers pause --key @root --out @few --yes",
         &["omits them: mint, freeze"],
     );
     shell.tx("root", "control-asset --asset BOND --powers pause,force,mint,freeze");
@@ -151,7 +151,7 @@ fn holds_are_created_decided_and_paid() {
     let shell = Shell::start("");
     let [bob, carol] = ["bob", "carol"].map(|name| shell.register(name, ""));
     shell.tx("root", "create-asset --symbol EUR --decimals 2 --supply 100.00");
-    let terms = format!("--to {bob} --amount 2.50EUR --arbiter {carol} --deadline 2999-01-01");
+    let terms = format!("--to {bob} --amount 2.50EUR --arbiter {carol} --deadline 2999-01-01 --yes");
     shell.shows(&format!("tx create-hold {terms} --key @root --out @far"), &["over a year away"]);
     let prepared = shell.json(&format!("tx create-hold {terms} --key @root --out @hold"));
     let hold = shell.hold(&terms);
@@ -225,7 +225,7 @@ fn an_earlier_version_refuses_the_commands_and_shows_no_new_rows() {
     let root = shell.0.wallets()[0].address();
     shell.tx("root", "create-asset --symbol BOND --freezable");
     for line in [
-        "move-account --leave",
+        "move-account --leave --yes",
         "control-asset --asset BOND --powers freeze",
         "pause --asset BOND",
         &format!("pay-hold {}", Word::ZERO),

@@ -89,9 +89,8 @@ class Operations:
         self.settings = {"nodes": urls, "tls": tls, "timeout": timeout_ms / 1000, "request_timeout": request_timeout_ms / 1000, **options}
         self.client = Client(**self.settings)
 
-    def amount(self, symbol, decimals, text, strict):
-        asset = Asset("ab" * 32, symbol, None, decimals)
-        return str((asset.strict_amount(text) if strict else asset(text)).units)
+    def amount(self, symbol, decimals, text):
+        return str(Asset("ab" * 32, symbol, None, decimals)(text).units)
 
     def balance(self, address, asset=None, height=None):
         return str(self.client.balance(address, self._asset(asset), height=height).units)

@@ -150,27 +150,3 @@ def test_a_payment_request_is_paid_once_after_its_approval(sdk, devnet, payer, k
     assert sdk.approve_request(key=key, file=file) == "approved"
     assert [sdk.submit_request(file=file) for _ in range(2)] == ["paid", "paid"]
     assert sdk.balance(address=payer) == "990"
-
-
-def test_a_first_signature_for_an_organisation_is_refused_or_warned_of_once(sdk, version_3, tmp_path):
-    devnet, client = version_3
-    member, organisation = Signer.generate(), Signer.generate().public_key
-    member.save(key := tmp_path / "member.json")
-    register = steps.register_account(member, ["member"], organisation=organisation)
-    client.account(devnet.admin).send([steps.register_organisation(organisation, "stranger"), register, steps.transfer(member, client.native(9))])
-    devnet.settle()
-    sponsored = paying(devnet.other, 1, sponsor=devnet.admin, co_signers=[devnet.keys[0]])
-    sdk.use(devnet, consent="refuse")
-    with fails("invalid_input", reason="consent_refused"):
-        sdk.send(key=key, payment=sponsored)
-    sdk.use(devnet)
-    for expected in ([True], []):
-        sdk.send(key=key, payment=sponsored)
-        assert [organisation in warning for warning in sdk.warnings] == expected
-
-
-def test_a_batch_checks_the_consent_of_a_missing_account_once(sdk, devnet, payer, tmp_path):
-    Signer.generate().save(key := tmp_path / "missing.json")
-    results = sdk.send_many(key=key, payments=[paying(payer, 1)] * 5)
-    assert ["error" in result for result in results] == [True] * 5
-    assert ["cannot check" in warning for warning in sdk.warnings] == [True]

@@ -38,7 +38,7 @@ fn a_customer_uses_the_commands_and_the_sdk_with_a_narrow_token() {
         world.secrets.assert_absent(line, text(&output).as_bytes());
         (output.status.success(), text(&output))
     };
-    let pay = format!("tx transfer --to {other} --amount 70EUR --idempotency-key rent --wait");
+    let pay = format!("tx transfer --to {} --amount 70EUR --idempotency-key rent", other.bech32m());
     for (line, words) in [
         (format!("query account {own}"), "5270 EUR"),
         (format!("statement {own} --asset EUR"), "+5000"),
@@ -65,7 +65,8 @@ fn a_customer_uses_the_commands_and_the_sdk_with_a_narrow_token() {
     let client = Client::builder([&world.url]).token(token).build().unwrap();
     let customer = client.account(signer_from_file(world.shell.0.beside("customer")).unwrap());
     let euro = block_on(client.asset("EUR", world.bank)).unwrap();
-    let step = steps::transfer(world.bank, &euro.units(Amount(200)), "").unwrap();
+    let step =
+        steps::transfer(client.payee(&world.bank.bech32m()).unwrap(), &euro.units(Amount(200)), "").unwrap();
     let pay =
         || block_on(customer.send(vec![step.clone()], SendOptions::idempotent("fee").unwrap())).unwrap();
     assert_eq!([pay().repeated, pay().repeated], [false, true]);

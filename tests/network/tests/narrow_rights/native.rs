@@ -14,8 +14,8 @@ const CLASSES: [(Class, &str); 4] = [
         Class::Own,
         "account account_name balance_history broadcast_tx_async broadcast_tx_commit broadcast_tx_sync check_tx data
          data_many document ethereum_address hold holds list_data list_transactions membership payment_status
-         pending_nonce poll_events prepare_tx query_state sent_tx signed_tx_status simulate_tx statement tx tx_search
-         tx_status",
+         pending_nonce poll_events prepare_tx query_state sent_tx signed_tx_status similar_payments simulate_tx statement tx
+         tx_search tx_status",
     ),
     (
         Class::Open,

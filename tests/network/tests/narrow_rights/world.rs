@@ -104,11 +104,11 @@ fn act(shell: &Shell, key: &str, mut wallet: EthereumWallet, asset: AssetId, hel
 /// Pays several accounts in one transaction. Only the customer's payments have no memo.
 fn pay(shell: &Shell, asset: AssetId, salaries: &[(AccountId, u128)]) -> Value {
     let step = |(to, amount): &(AccountId, u128)| {
-        let memo = if *amount > SALARY { hex::encode(MEMO) } else { String::new() };
+        let memo = if *amount > SALARY { hex::encode_prefixed(MEMO) } else { String::new() };
         json!({ "type": "transfer", "to": to, "asset": asset, "amount": amount.to_string(), "memo": memo })
     };
     fs::write(shell.0.beside("payroll"), salaries.iter().map(step).collect::<Value>().to_string()).unwrap();
-    send(shell, "root", "steps @payroll")
+    send(shell, "root", "steps @payroll --allow-unchecked-payees")
 }
 
 fn add_token(shell: &Shell, name: &str, limit: &str) -> String {
