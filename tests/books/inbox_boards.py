@@ -69,7 +69,9 @@ def the_list_shows_what_awaits_a_key(office: Office) -> None:
     assert "has no payment request" in office.refusal(0, "show", "0" * 32)
     assert "is not a key of" in office.refusal(0, "approve", request["id"], "--key", office.clerk, "--yes")
     assert "pass --yes" in office.refusal(0, "approve", request["id"], "--key", third)
-    assert "has no account" in office.command(0, "inbox", *office.payment("LIST-3", "1 EUR", Key(b"nobody").public)).stderr
+    unchecked = office.payment("LIST-3", "1 EUR", Key(b"nobody").public)
+    unchecked.remove("--allow-unchecked-payees")
+    assert "has no account" in office.refusal(0, *unchecked)
     assert "cannot send alone" in office.refusal(0, *office.payment("LIST-4", "1 EUR")[:-1], office.directory / "payer.json")
     assert "has no currency" in office.refusal(0, *office.payment("LIST-2", "2500"))
     assert "typing error" in office.refusal(0, *office.payment("LIST-2", "1 EUR", "quorate1typo"))

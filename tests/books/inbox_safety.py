@@ -106,7 +106,7 @@ def a_spelling_that_was_used_after_the_request_is_refused(office: Office) -> Non
     first, second = (office.request(reference, "1 EUR")["id"] for reference in ("CASE-2", "case-2"))
     office.inbox(0, "approve", second, *keys, "--yes", "--no-submit")
     office.inbox(0, "approve", first, *keys, "--yes")
-    assert 'already used as "CASE-2"' in office.refusal(0, "submit", second)
+    assert 'already used as "CASE-2"' in office.refusal(0, "submit", second, "--yes")
 
 
 CHECKS = [

@@ -104,7 +104,7 @@ mod tests {
     use super::*;
     use quorate_types::codec::{Bytes, Text};
     use quorate_types::contracts::asset_address;
-    use quorate_types::{AccountId, ChainId, Nonce};
+    use quorate_types::{AccountId, Amount, ChainId, Nonce, Word};
 
     const CONTRACT: Address = Address([0x11; 20]);
     const OTHER: Address = Address([0x22; 20]);

@@ -1,8 +1,8 @@
 use super::*;
 use crate::idempotency::IdempotencyKey;
-use quorate_types::codec::List;
+use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{ESCROW, account_address, asset_address};
-use quorate_types::{Address, ChainId, Nonce, Step};
+use quorate_types::{Address, Amount, AssetId, ChainId, Nonce, Step};
 
 const A: AccountId = AccountId([1; 32]);
 const B: AccountId = AccountId([2; 32]);
