@@ -82,7 +82,9 @@ def test_the_browser_page_makes_a_verified_transfer(fresh, tmp_path):
                 server.shutdown()
 
 
-def test_the_typescript_tests_pass(devnet, node_project):
+def test_the_typescript_tests_pass(devnet, version_3, node_project):
     tests = [shutil.copy(test, node_project) for test in TYPESCRIPT.glob("test/*.test.js")]
     variables = {"QUORATE_ROOT": str(ROOT), "QUORATE_DEVNET": str(devnet.directory), "QUORATE_BYTE_CHANGES": os.environ.get("QUORATE_BYTE_CHANGES", "500")}
+    earlier, _ = version_3
+    variables |= {"QUORATE_VERSION_3_RPC": earlier.urls[0], "QUORATE_VERSION_3_KEY": str(earlier.keys[0])}
     assert "# fail 0" in run("node", "--test", "--test-reporter=tap", *tests, env=devnet.environment(**variables), timeout=900).stdout

@@ -166,10 +166,9 @@ fn holds_are_created_decided_and_paid() {
     assert_says(&shell.tx("carol", &format!("release-hold {hold}")), &[&format!("pay-hold {hold}")]);
     shell.tx("bob", &format!("pay-hold {hold}"));
     shell.shows(&format!("query account {bob}"), &["holds      0", "2.50 EUR"]);
-    shell.fails("root", &format!("transfer --to {ESCROW} --amount 1EUR"), "create-hold");
-    let lost =
-        shell.run(&format!("contract call {} transfer {ESCROW} 1 --key @root --wait", shell.token("EUR")));
-    assert_says(&text(&lost), &["cannot transfer to the escrow"]);
+    shell.fails("root", &format!("transfer --to {ESCROW} --amount 1EUR"), "creation of a hold");
+    let lost = shell.run(&format!("contract call {} transfer {ESCROW} 1 --key @root", shell.token("EUR")));
+    assert_says(&text(&lost), &["creation of a hold"]);
     secrets_are_kept(&shell, &bob);
     an_expired_hold_is_refunded_and_forgotten(&shell, &bob);
 }

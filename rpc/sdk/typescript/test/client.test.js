@@ -88,8 +88,11 @@ test("a statement is verified online and offline, and lists have all their pages
   assert.deepEqual(ids, receipts.map((receipt) => receipt.id));
 });
 
-test("a first signature for a stranger's organisation is refused or warned of once", async (context) => {
-  const [key, organisation, sponsor] = [Signer.generate(), Signer.generate().publicKey, await Signer.fromFile(`${home}/accounts/demo-1.json`)];
+test("a first signature for a stranger's organisation is refused on a chain without explicit consent", async () => {
+  const url = process.env.QUORATE_VERSION_3_RPC;
+  const [key, organisation, sponsor] = [Signer.generate(), Signer.generate().publicKey, await Signer.fromFile(process.env.QUORATE_VERSION_3_KEY)];
+  const consenting = new Client(url, { consent: organisation });
+  const admin = consenting.account(sponsor);
   const payment = [steps.transfer({ to: admin, amount: unit("1") })];
   const asParty = [steps.transfer({ to: admin, amount: unit("1"), actor: key })];
   await admin.send([
@@ -97,23 +100,17 @@ test("a first signature for a stranger's organisation is refused or warned of on
     steps.registerAccount({ account: key, organisation, roles: ["member"] }),
     steps.transfer({ to: key, amount: unit("100") }),
   ]);
-  const warn = context.mock.method(console, "warn", () => {});
   const file = await (await admin.prepare(asParty)).sign(key);
-  const strict = new Client(process.env.QUORATE_RPC, { consent: "refuse" });
-  for (const attempt of [
-    () => strict.account(key).send(payment),
-    () => strict.account(sponsor).sendMany([{ steps: asParty, coSigners: [key] }]),
-    () => strict.submit(file),
-  ]) {
+  const strict = new Client(url);
+  for (const attempt of [() => strict.account(key).send(payment), () => strict.submit(file)]) {
     await assert.rejects(attempt, { name: "InvalidInput", reason: "consent_refused" });
   }
+  const [inBatch] = await strict.account(sponsor).sendMany([{ steps: asParty, coSigners: [key] }]);
+  assert.equal(inBatch.reason, "consent_refused");
   const call = { to: `0x${"11".repeat(20)}`, gas: "0x186a0" };
   await assert.rejects(strict.account(key).provider().request({ method: "eth_sendTransaction", params: [call] }), /gives its consent/);
-  await assert.rejects(strict.account(sponsor).prepare([steps.transfer({ to: admin, amount: unit("1"), actor: organisation })]), { name: "NotFound" });
-  await new Client(process.env.QUORATE_RPC, { consent: organisation }).account(key).prepare(payment);
-  await client.submit(file);
-  assert.equal(warn.mock.callCount(), 1);
-  assert.match(warn.mock.calls[0].arguments[0], new RegExp(organisation));
+  await consenting.account(key).prepare(payment);
+  await consenting.submit(file);
   await strict.account(key).send(payment, { sponsor, coSigners: [sponsor] });
 });
 
