@@ -74,7 +74,9 @@ pub(crate) fn run(args: &IndexArgs, output: Output) -> Result<(), CliError> {
     let retry_for = args.retry_for.or(args.exit_when_caught_up.then_some(RETRY_SECONDS));
     options.retry_for = retry_for.map(|seconds| Duration::from_secs(seconds.into()));
     options.connections = NonZeroU8::new(args.connections).unwrap_or(options.connections);
-    let (node, stop, started) = (session.node, stop_flag()?, Instant::now());
+    let node = session.node;
+    let stop = stop_flag()?;
+    let started = Instant::now();
     output.progress(&format!("indexing into {}", options.database));
     let mut printer = Printer { output, printed_at: started, printed: None, failure: None };
     let progress =

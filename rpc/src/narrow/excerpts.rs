@@ -243,7 +243,8 @@ mod tests {
 
     #[test]
     fn a_wallet_sees_the_payer_of_a_call_whose_step_is_hidden() {
-        let (wallet, asset) = (Address([5; 20]), AssetId::NATIVE);
+        let wallet = Address([5; 20]);
+        let asset = AssetId::NATIVE;
         let call =
             Instruction::CallContract { address: wallet, value: Amount(5), gas: 1, input: Bytes::default() };
         let body = TransactionBody::new(ChainId([7; 32]), PAYER, Nonce(0), vec![call]).unwrap();
@@ -269,7 +270,8 @@ mod tests {
             events: vec![ran],
             movements: None,
         };
-        let (limit, state) = (AccountLimit::Accounts([wallet.account()].into()), State::default());
+        let limit = AccountLimit::Accounts([wallet.account()].into());
+        let state = State::default();
         assert!(
             Viewer::with(&limit, &state, |viewer| Ok(cut(viewer, &mut transaction, &mut receipt))).unwrap()
         );

@@ -78,7 +78,8 @@ impl ProofArgs {
     fn finish(&self, proven: Proven, options: &str, output: Output) -> Result<(), CliError> {
         let Proven { saved, value, explanation, .. } = proven;
         let header = saved.proof()?.block.header;
-        let (height, is_verified) = (header.height, self.source.node.trust.genesis().is_some());
+        let height = header.height;
+        let is_verified = self.source.node.trust.genesis().is_some();
         let mut json = json!({ "height": height, "timestamp_ms": header.timestamp_ms, "verified": is_verified, "value": value });
         for (name, value) in explanation.fields {
             json[name] = value;

@@ -65,7 +65,8 @@ fn a_refunded_value_is_a_transfer_and_two_remainders() {
 
 #[test]
 fn an_unrecorded_credit_precedes_the_hold_that_it_funds() {
-    let (contract, escrow) = (Some(CONTRACT.account()), Some(ESCROW.account()));
+    let contract = Some(CONTRACT.account());
+    let escrow = Some(ESCROW.account());
     let movements = call(AssetId::NATIVE, &[(Some(B), escrow, 9)], &[(CONTRACT, ESCROW, 9)]);
     assert_eq!(summary(&movements), [(None, contract, 9), (contract, escrow, 9), (Some(B), None, 9)]);
 }
@@ -82,7 +83,8 @@ fn reference(instruction: &Instruction, event: &Event, guarded_by: AccountId) ->
 
 #[test]
 fn a_reference_belongs_only_to_the_transfers_and_mints_of_its_owner() {
-    let (asset, amount) = (EURO, Amount(5));
+    let asset = EURO;
+    let amount = Amount(5);
     let transfer = Instruction::Transfer { to: B, asset, amount, memo: Bytes::default() };
     for (instruction, event) in [
         (transfer, Event::Transferred { from: A, to: B, asset, amount }),
