@@ -84,6 +84,12 @@ def refusal(call, *arguments):
     return raised.value
 
 
+def not_carried_out(client, request):
+    """Submits a request that cannot take effect completely, and returns its review."""
+    assert refusal(client.submit_request, request).reason == "not_carried_out"
+    return client.review_request(request)
+
+
 def test_requests_are_approved_and_paid_in_any_order(client, office):
     draw = random.Random(1)
     requests = {2**bit: office.clerk.request_payments(office.payer, office.payments(1, 2**bit), HOUR) for bit in range(7)}
@@ -148,7 +154,7 @@ def test_a_reference_is_paid_once_whichever_tool_pays_it(devnet, client, office)
     assert receipt.id in devnet.cli("tx", "status", "--idempotency-key", "INV-1", "--account", office.payer.address).stdout
     assert "proof" in devnet.rest(f"/v1/accounts/{office.payer.public_key}/payment?idempotency_key=INV-1&prove=true")
 
-    review = client.submit_request(duplicate)
+    review = not_carried_out(client, duplicate)
     assert (review.state, states(review)) == ("partly_paid", [("paid", 1), ("unpaid", 1)])
     assert refusal(office.force, duplicate).reason == "condition_data" and office.paid() == 2
     assert isinstance(refusal(office.clerk.request_payments, office.payer, payments, HOUR), errors.IdempotencyConflict)
@@ -179,7 +185,7 @@ def test_only_the_chains_time_proves_an_expiry(client, office, monkeypatch):
 def test_an_expired_request_can_neither_pay_nor_take_a_later_ones_nonce(client, office):
     request = office.request(PART + 1, timedelta(milliseconds=1))
     until(lambda: office.admin.transfer(office.payer, client.native(1)).timestamp_ms >= request.expires_ms)
-    assert client.submit_request(request).state == "expired"
+    assert not_carried_out(client, request).state == "expired"
     first, second = (file.sign(office.keys[0]).sign(office.keys[1]) for file in request.transaction_files())
     assert isinstance(refusal(client.submit, first), errors.TransactionFailed)
 
@@ -237,7 +243,7 @@ def test_a_cancelled_reference_can_never_be_paid(devnet, client, office):
     cancellation = office.admin.request_cancellation(request)
     assert client.review_request(request).state == "approved"
     assert client.submit_request(office.approve(cancellation)).state == "cancelled"
-    assert client.submit_request(request).state == "cancelled" and refusal(office.force, request).reason == "condition_data"
+    assert not_carried_out(client, request).state == "cancelled" and refusal(office.force, request).reason == "condition_data"
     payer = client.account(*office.keys[:2], address=office.payer)
     for call in (lambda key: payer.transfer(office.supplier, client.native(1), idempotency_key=key), payer.payment_status):
         error = refusal(call, "INV-0")
@@ -250,21 +256,23 @@ def test_a_race_with_the_payment_has_one_winner_for_each_transaction(client, off
     request = office.approve(office.request(PART + 1))
     cancellation = office.approve(office.clerk.request_cancellation(request))
     office.force(request)
-    assert states(client.submit_request(cancellation)) == [("paid", PART), ("cancelled", 1)]
-    assert [client.submit_request(one).state for one in (request, cancellation)] == ["partly_paid", "conflict"]
+    assert states(not_carried_out(client, cancellation)) == [("paid", PART), ("cancelled", 1)]
+    assert [not_carried_out(client, one).state for one in (request, cancellation)] == ["partly_paid", "conflict"]
     assert office.paid() == PART
 
     request = office.approve(office.request())
     cancellation = office.approve(office.clerk.request_cancellation(request))
     with ThreadPoolExecutor() as pool:
-        outcomes = [review.state for review in pool.map(client.submit_request, (cancellation, request))]
+        submissions = [pool.submit(client.submit_request, one) for one in (cancellation, request)]
+    assert [one.exception().reason for one in submissions if one.exception()] == ["not_carried_out"]
+    outcomes = [client.review_request(one).state for one in (cancellation, request)]
     assert (outcomes, office.paid()) in [(["cancelled", "cancelled"], PART), (["conflict", "paid"], PART + 1)]
 
 
 def test_one_payment_by_hand_puts_a_request_in_conflict(client, office):
     request = office.approve(office.request(PART + 1))
     client.account(*office.keys[:2], address=office.payer).transfer(office.supplier, client.native(1), idempotency_key="INV-0")
-    review = client.submit_request(request)
+    review = not_carried_out(client, request)
     assert (review.state, states(review)) == ("conflict", [("paid", 1), ("unpaid", PART - 1), ("waiting", 1)])
     assert "request them again" in str(review) and office.clerk.withdraw_request(request).state == "partly_paid"
 
@@ -276,7 +284,7 @@ def test_a_failed_transaction_is_reported_for_its_own_payments(client, office):
     request = office.approve(office.clerk.request_payments(office.payer, payments, HOUR))
     assert 'reference "closed"' in str(refusal(client.submit_request, request))
     refusal(office.force, request)
-    review = client.submit_request(request)
+    review = not_carried_out(client, request)
     assert (review.state, states(review)) == ("partly_paid", [("unpaid", PART), ("paid", 1)])
     assert 'reference "closed"' in str(review) and "Create a new request" in str(review) and office.paid() == 1
 
@@ -375,7 +383,7 @@ def test_an_old_state_neither_revives_a_request_nor_shares_its_carrier(devnet, c
     office.clerk.withdraw_request(request)
     with stale_until_a_submission(approved.height) as liar, devnet.client([liar.url]) as fooled:
         assert fooled.review_request(request) == approved
-        assert fooled.submit_request(request).state == "withdrawn" and office.paid() == 0
+        assert not_carried_out(fooled, request).state == "withdrawn" and office.paid() == 0
 
 
 def test_bad_input_is_refused_before_anything_is_sent(client, office):

@@ -26,6 +26,9 @@ pub struct Options {
     /// The key file of the account that funds the sender accounts. Required with --rpc.
     #[arg(long, value_name = "FILE", requires = "rpc")]
     pub key: Option<PathBuf>,
+    /// Send transactions only to the chain of this genesis document. The measurements have no proof.
+    #[arg(long, env = "QUORATE_GENESIS", value_name = "FILE")]
+    pub genesis: Option<PathBuf>,
     /// The number of transactions to send per second. With --find-peak, this is the first rate to try.
     #[arg(long, value_name = "TX/S", default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub rate: u32,

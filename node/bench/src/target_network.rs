@@ -3,7 +3,7 @@
 use crate::error::BenchError;
 use crate::options::Options;
 use quorate_devnet::Manifest;
-use quorate_genesis::{KeyFile, KeyKind};
+use quorate_genesis::{Genesis, KeyFile, KeyKind};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
@@ -54,13 +54,16 @@ impl Network {
             _ => devnet(options.network.as_deref())?,
         };
         let funder = KeyFile::load(&key, KeyKind::Account)?.into_secret();
-        let (mut nodes, mut chain, mut last) = (Vec::new(), None, None);
+        let mut chain =
+            options.genesis.as_deref().map(Genesis::load).transpose()?.map(|genesis| genesis.chain_id());
+        let mut nodes = Vec::new();
+        let mut last = None;
         for node in all {
             match node.client.status() {
                 Ok(status) if *chain.get_or_insert(status.chain_id) != status.chain_id => {
                     return Err(BenchError::Invalid(format!(
-                        "the node {} is on chain {}, but the nodes listed before it are on a different \
-                         chain. List only nodes of one network",
+                        "the node {} is on chain {}, but the genesis document or the nodes listed before it have a \
+                         different chain. List only nodes of one network, and check QUORATE_GENESIS",
                         node.name, status.chain_id
                     )));
                 }
@@ -74,7 +77,7 @@ impl Network {
                 }
             }
         }
-        match (chain, last) {
+        match (chain.filter(|_| !nodes.is_empty()), last) {
             (Some(chain), _) => Ok(Self { nodes, chain, funder, reserve }),
             (None, Some(error)) => Err(BenchError::Invalid(format!(
                 "no node responds. Check that the network is running, or start one with `quorate devnet`. \

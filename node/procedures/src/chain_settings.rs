@@ -69,9 +69,15 @@ pub(crate) fn missing_chain_id(chain: ChainId) -> Error {
     ))
 }
 
-/// Returns the warnings about a change of the contract settings.
-pub(crate) fn contract_warnings(old: ContractSettings, new: ContractSettings) -> Vec<String> {
-    let (id, mut warnings) = (new.evm_chain_id, Vec::new());
+/// Returns the warnings about a change of the contract settings. `waiting` has the chain's parameters if Ethereum tools will
+/// wait for its blocks.
+pub(crate) fn contract_warnings(
+    old: ContractSettings,
+    new: ContractSettings,
+    waiting: Option<&Parameters>,
+) -> Vec<String> {
+    let id = new.evm_chain_id;
+    let mut warnings = Vec::new();
     if id != old.evm_chain_id && WELL_KNOWN_IDS.contains(&id) {
         warnings.push(format!(
             "other chains use the EVM chain id {id} too, so their Ethereum transactions can be replayed here. Use this id only \
@@ -88,18 +94,13 @@ pub(crate) fn contract_warnings(old: ContractSettings, new: ContractSettings) ->
     if old.is_enabled() && !new.is_enabled() {
         warnings.push("all contracts keep their state and balances, but nobody can call them until contracts are enabled again".to_owned());
     }
+    if !old.is_enabled() && new.is_enabled() && waiting.is_some_and(|parameters| parameters.max_idle_ms == 0)
+    {
+        warnings.push(
+            "max_idle_ms is 0, so an idle chain produces no blocks, and Ethereum tools that wait for several confirmations will \
+             hang. Set the parameter max_idle_ms to 1000"
+                .to_owned(),
+        );
+    }
     warnings
-}
-
-/// Returns a warning if contracts become enabled on a chain that produces no empty blocks.
-pub(crate) fn idle_warning(
-    old: ContractSettings,
-    new: ContractSettings,
-    parameters: &Parameters,
-) -> Option<String> {
-    (!old.is_enabled() && new.is_enabled() && parameters.max_idle_ms == 0).then(|| {
-        "max_idle_ms is 0, so an idle chain produces no blocks, and Ethereum tools that wait for several confirmations will \
-         hang. Set the parameter max_idle_ms to 1000"
-            .to_owned()
-    })
 }

@@ -1,8 +1,6 @@
 //! Creates and checks genesis documents, for a new chain or for the successor of one that has permanently lost its quorum.
 
-use crate::chain_settings::{
-    changed_parameters, check_new_chain, contract_warnings, idle_warning, slow_blocks,
-};
+use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings, slow_blocks};
 use crate::error::{Error, reject};
 use crate::links;
 use crate::session::User;
@@ -169,12 +167,10 @@ pub fn warnings(genesis: &Genesis) -> Vec<String> {
     let unsafe_value = parameters.check_timing().and(parameters.check_refill(parameters)).err();
     warnings.extend(unsafe_value.map(|error| format!("these parameters are safe only for tests: {error}")));
     let contracts = genesis.contracts().unwrap_or_default();
-    warnings.extend(contract_warnings(ContractSettings::default(), contracts));
     // Without a deployer, the EVM serves only controlled assets and holds, whose clients wait for no confirmations.
     let has_deployer = genesis.accounts().iter().any(|account| account.roles.has(Roles::DEPLOYER));
-    if has_deployer || contracts.mode == ContractMode::Open {
-        warnings.extend(idle_warning(ContractSettings::default(), contracts, parameters));
-    }
+    let waiting = (has_deployer || contracts.mode == ContractMode::Open).then_some(parameters);
+    warnings.extend(contract_warnings(ContractSettings::default(), contracts, waiting));
     warnings
 }
 

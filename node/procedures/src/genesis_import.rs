@@ -1,6 +1,6 @@
 //! Creates the genesis files of a chain that continues from the state of an Ethereum chain (V16).
 
-use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings, idle_warning};
+use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings};
 use crate::error::{Error, reject};
 use crate::genesis::{load_descriptors, missing_admin, publish};
 use crate::session::User;
@@ -178,9 +178,8 @@ impl Plan {
         publish(vec![(file, state_path)], &genesis, out)?;
 
         let contracts = plain.contracts().unwrap_or_default();
-        contract_warnings(ContractSettings::default(), contracts)
+        contract_warnings(ContractSettings::default(), contracts, Some(plain.parameters()))
             .iter()
-            .chain(&idle_warning(ContractSettings::default(), contracts, plain.parameters()))
             .for_each(|text| user.warn(text));
         if !self.roles.iter().any(|account| account.roles.has(Roles::ADMIN)) {
             user.warn(&missing_admin("add --role ADDRESS=admin"));

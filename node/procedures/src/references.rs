@@ -17,7 +17,7 @@ pub(crate) fn reference_states(
     let states = run(session.sdk()?.reference_states(payer, payments));
     match states {
         // Every proof needs a block. A node that falsely claims to have none hides no more than with the proof of an old block.
-        Err(Error::Sdk(error)) if error.reason() == Some("not_provable") => {
+        Err(Error::Sdk(error)) if error.is_before_first_block() => {
             Ok(vec![ReferenceState::Unused; payments.len()])
         }
         states => states,

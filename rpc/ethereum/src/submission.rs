@@ -3,6 +3,8 @@
 use crate::context::{Context, MEMPOOL_TIME};
 use crate::error::{Error, Result};
 use quorate_rpc::Submission;
+use quorate_rpc_types::payees::recipient_in;
+use quorate_types::contracts::CREATE2_FACTORY;
 use quorate_types::contracts::{
     ContractMode, ContractRejection, ESCROW, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
     REGISTRY, SERVICE, TRANSACTION_GAS_MAX,
@@ -94,6 +96,7 @@ fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Resu
     }
     check_input(state, inner.gas, inner.to, inner.input, &inner.access_list)?;
     check_value(state, inner.to, inner.value)?;
+    inner.to.map_or(Ok(()), |to| check_token_call(state, to, inner.input))?;
     Ok(settings.mode)
 }
 
@@ -110,6 +113,26 @@ pub(crate) fn check_value(state: &dyn StateReader, to: Option<Address>, value: W
         "the system address {} is not active until {condition}, so the value would be lost",
         address.checksummed()
     )))
+}
+
+/// Rejects a call of an asset's token that would succeed although it pays nothing, or pays a system contract that cannot spend.
+fn check_token_call(state: &dyn StateReader, token: Address, input: &[u8]) -> Result<()> {
+    if !token.is_asset() {
+        return Ok(());
+    }
+    if state.linked_asset(token)?.is_none() {
+        return Err(Error::rejected(format!(
+            "no asset is linked to {}, so the call would have no effect",
+            token.checksummed()
+        )));
+    }
+    match recipient_in(token, input) {
+        Some(to @ (ESCROW | REGISTRY | SERVICE | CREATE2_FACTORY)) => Err(Error::rejected(format!(
+            "nobody can spend at the system address {}, so the tokens would be lost",
+            to.checksummed()
+        ))),
+        _ => Ok(()),
+    }
 }
 
 /// Rejects init code that is too large, and a gas limit with which the EVM would not start.

@@ -44,7 +44,7 @@ export function messageOf(error) {
  * @param {Frame} frame The last frame of a task.
  */
 function resultOf(frame) {
-  if (frame.error) throw new Error(frame.error.message);
+  if (frame.error) throw new Error(frame.error.message, { cause: frame.error.reason });
   return /** @type {Result} */ (frame.done);
 }
 

@@ -178,7 +178,13 @@ export class Queue {
   /** @param {Shown} shown */
   async submit({ file }) {
     await this.#core.run("request_check_spellings", { request: toHex(file) });
-    return this.#keep({ file, review: await this.#core.run("request_submit", { request: toHex(file) }) });
+    try {
+      return this.#keep({ file, review: await this.#core.run("request_submit", { request: toHex(file) }) });
+    } catch (error) {
+      // The review shows which payments were made.
+      if (error instanceof Error && error.cause === "not_carried_out") return this.#keep(await this.#review(file));
+      throw error;
+    }
   }
 
   /** @param {Listed} listed */

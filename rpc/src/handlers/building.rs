@@ -10,8 +10,9 @@ use quorate_rpc_types::building::{
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
 use quorate_rpc_types::idempotency::protect;
+use quorate_rpc_types::key_changes::check_not_weaker;
 use quorate_rpc_types::payees;
-use quorate_rpc_types::state::{Asset, StateCall};
+use quorate_rpc_types::state::{Account, Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
 use quorate_rpc_types::steps::{WrittenStep, read_steps};
 use quorate_types::codec::{List, decode};
@@ -19,7 +20,9 @@ use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::WITNESSES_MAX;
-use quorate_types::{AssetId, Height, PublicKey, Signature, Step, Transaction, TransactionBody};
+use quorate_types::{
+    AccountId, AssetId, Height, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody,
+};
 use std::hash::{BuildHasher, RandomState};
 
 impl Api {
@@ -32,6 +35,11 @@ impl Api {
                 read_steps(&call.instructions, call.account, &labels).map_err(ApiError::BadParameters)?;
             if !call.allow_unchecked_payees {
                 check_payees(reader, written, &steps[..written.len()], is_narrow)?;
+            }
+            if !call.allow_weaker_keys {
+                // A narrow credential must not learn about the keys of other accounts.
+                let is_readable = |account| !is_narrow || account == call.account;
+                check_key_changes(reader, &steps[..written.len()], is_readable)?;
             }
             Ok(steps)
         };
@@ -111,6 +119,23 @@ fn check_payees(
         let call = EthereumAddress::new(AnyAddress::Account(payee));
         let found = super::state::answer(reader, &call, call.options())?.value;
         payees::check_exists(payee, &found).map_err(refusal)?;
+    }
+    Ok(())
+}
+
+fn check_key_changes(
+    reader: &Reader,
+    steps: &[Step],
+    is_readable: impl Fn(AccountId) -> bool,
+) -> Result<(), ApiError> {
+    for step in steps {
+        if let Instruction::SetAccountKeys { account, keys, threshold } = &step.instruction
+            && is_readable(*account)
+            && let Some(present) = find(reader, &Account::new(*account))?
+        {
+            check_not_weaker(&present, keys, *threshold)
+                .map_err(|risk| ApiError::BadParameters(risk + " with allow_weaker_keys"))?;
+        }
     }
     Ok(())
 }
@@ -250,11 +275,15 @@ fn view(
 fn labels(reader: &Reader, assets: impl IntoIterator<Item = AssetId>) -> Result<Vec<AssetLabel>, ApiError> {
     let mut labels = Vec::new();
     for call in assets.into_iter().map(Asset::new) {
-        match super::state::answer(reader, &call, call.options()) {
-            Ok(asset) => labels.extend(AssetLabel::of(&asset.value)),
-            Err(ApiError::NotFound { .. }) => {}
-            Err(error) => return Err(error),
-        }
+        labels.extend(find(reader, &call)?.as_ref().and_then(AssetLabel::of));
     }
     Ok(labels)
+}
+
+fn find<C: StateCall>(reader: &Reader, call: &C) -> Result<Option<C::Value>, ApiError> {
+    match super::state::answer(reader, call, call.options()) {
+        Ok(found) => Ok(Some(found.value)),
+        Err(ApiError::NotFound { .. }) => Ok(None),
+        Err(error) => Err(error),
+    }
 }

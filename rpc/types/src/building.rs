@@ -39,6 +39,9 @@ call! {
         /// Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum.
         #[serde(default, skip_serializing_if = "crate::call::is_false")]
         allow_unchecked_payees: bool,
+        /// Whether to change an account's keys so that fewer of its present keys suffice.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        allow_weaker_keys: bool,
     }
 }
 

@@ -73,6 +73,7 @@ mod health_status;
 pub mod history;
 pub mod idempotency;
 pub mod json;
+pub mod key_changes;
 pub mod key_signature;
 mod known;
 pub mod links;

@@ -4,9 +4,11 @@
 //! written without a checksum may also be mistyped, so its account must exist, which [`check_exists`] decides.
 
 use crate::contracts::EthereumAddressView;
-use crate::token_call::token_recipient;
+use crate::operations::calls::SystemCall;
+pub use crate::token_call::{recipient_in, token_recipient};
 use quorate_types::contracts::{CREATE2_FACTORY, ESCROW, MULTICALL3, REGISTRY, SERVICE};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
+use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
@@ -51,12 +53,30 @@ impl FromStr for Payee {
     }
 }
 
+/// Returns the payee's address in the JSON of a step or a payment.
+#[must_use]
+pub fn written_payee(fields: &Map<String, Value>) -> Option<&str> {
+    fields.get("to").or_else(|| fields.get("beneficiary"))?.as_str()
+}
+
 /// Returns the payee and the asset of a transfer or a mint.
 const fn payment(instruction: &Instruction) -> Option<(AccountId, AssetId)> {
     match *instruction {
         Instruction::Transfer { to, asset, .. } | Instruction::Mint { to, asset, .. } => Some((to, asset)),
         _ => None,
     }
+}
+
+/// Returns the address that a hold, a forced transfer or the mint of a controlled asset's token pays.
+fn system_recipient(instruction: &Instruction) -> Option<Address> {
+    let call = SystemCall::of(instruction)?;
+    let position = match call.function {
+        "mint" => 0,
+        "forcedTransfer" | "forcedTransferFromHold" => 1,
+        "createHold" => 2,
+        _ => return None,
+    };
+    Some(Address::from_word(call.words[position]))
 }
 
 /// Returns the accounts that the steps pay, apart from those that an earlier step registers.
@@ -67,12 +87,15 @@ pub fn payees<'a>(steps: impl IntoIterator<Item = &'a Step>) -> BTreeSet<Account
         if let Instruction::RegisterAccount { account, .. } = step.instruction {
             registered.insert(account);
         }
-        paid.extend(payment(&step.instruction).map(|(to, _)| to).filter(|to| !registered.contains(to)));
+        // A reserved address stands for a native account, and the contracts refuse one that is not linked.
+        let wallet = || system_recipient(&step.instruction).filter(|to| !to.is_reserved());
+        let to = payment(&step.instruction).map(|(to, _)| to).or_else(|| wallet().map(Address::account));
+        paid.extend(to.filter(|to| !registered.contains(to)));
     }
     paid
 }
 
-/// Checks that a transfer, a mint or an ERC-20 transfer does not pay an address that belongs to nobody.
+/// Checks that a transfer, a mint, a hold or an ERC-20 transfer does not pay an address that belongs to nobody.
 ///
 /// # Errors
 /// Names the kind of the address.
@@ -80,7 +103,7 @@ pub fn check_spendable(instruction: &Instruction) -> Result<(), String> {
     let ownerless = match payment(instruction) {
         Some((to, asset)) if [asset, AssetId::NATIVE].contains(&AssetId(to.0)) => Some(ASSET_ID),
         Some((to, _)) => to.wallet_address().and_then(ownerless),
-        None => token_recipient(instruction).and_then(ownerless),
+        None => token_recipient(instruction).or_else(|| system_recipient(instruction)).and_then(ownerless),
     };
     ownerless.map_or(Ok(()), |what| Err(cannot_spend(what)))
 }
@@ -112,7 +135,13 @@ pub fn check_exists(payee: AccountId, found: &EthereumAddressView) -> Result<(),
     if found.asset.is_some() {
         return Err(cannot_spend(ASSET_ID));
     }
-    found.account.map(drop).ok_or_else(|| format!("the payee {} has no account, {NO_CHECKSUM}", plain(payee)))
+    found.account.map(drop).ok_or_else(|| no_account(payee))
+}
+
+/// Returns the refusal of a payee whose address had no checksum, and whose account does not exist.
+#[must_use]
+pub fn no_account(payee: AccountId) -> String {
+    format!("the payee {} has no account, {NO_CHECKSUM}", plain(payee))
 }
 
 /// Returns the refusal of a payee whose address had no checksum, for a caller that may not read other accounts.
@@ -130,12 +159,40 @@ fn plain(account: AccountId) -> String {
 mod tests {
     use super::*;
     use crate::address::visible;
-    use quorate_types::Amount;
-    use quorate_types::codec::Bytes;
+    use crate::operations::Operation;
+    use quorate_types::codec::{Bytes, Text};
     use quorate_types::contracts::{asset_address, encode_call};
+    use quorate_types::{Amount, TimestampMs};
 
     const EURO: AssetId = AssetId([7; 32]);
     const WALLET: Address = Address([0xab; 20]);
+
+    fn hold(beneficiary: AccountId) -> Instruction {
+        Operation::CreateHold {
+            asset: EURO,
+            amount: Amount(1),
+            beneficiary,
+            deadline_ms: TimestampMs(1_000),
+            digest: Some(Word([1; 32])),
+            arbiter: None,
+            salt: None,
+        }
+        .instruction()
+    }
+
+    fn forced(to: AccountId) -> Instruction {
+        let reason = Text::new("order 7").unwrap();
+        Operation::ForceTransfer { asset: EURO, holder: AccountId([3; 32]), to, amount: Amount(1), reason }
+            .instruction()
+    }
+
+    #[test]
+    fn a_wallet_that_an_operation_pays_is_a_payee() {
+        for operation in [hold, forced] {
+            assert_eq!(payees([&operation(WALLET.account()).into()]), [WALLET.account()].into());
+            assert!(payees([&operation(AccountId([9; 32])).into()]).is_empty());
+        }
+    }
 
     #[test]
     fn only_bech32m_and_mixed_case_have_a_checksum() {
@@ -157,13 +214,15 @@ mod tests {
                 transfer(to.account()),
                 Instruction::Mint { to: to.account(), asset: EURO, amount: Amount(1) },
                 Instruction::CallContract { address: asset_address(EURO), value: Amount(0), gas: 0, input },
+                hold(to.account()),
+                forced(to.account()),
             ]
         };
-        for to in
-            [ESCROW, SERVICE, REGISTRY, CREATE2_FACTORY, MULTICALL3, asset_address(EURO), Address([0; 20])]
-        {
+        for to in [ESCROW, SERVICE, REGISTRY, CREATE2_FACTORY, MULTICALL3, Address([0; 20])] {
             assert!(payments(to).iter().all(|payment| check_spendable(payment).is_err()), "{to}");
         }
+        // An operation cannot name an asset's address, because it takes an account.
+        assert!(payments(asset_address(EURO))[..3].iter().all(|payment| check_spendable(payment).is_err()));
         assert!(payments(WALLET).iter().all(|payment| check_spendable(payment).is_ok()));
         for asset in [EURO, AssetId::NATIVE] {
             assert!(check_spendable(&transfer(AccountId(asset.0))).unwrap_err().contains("asset's id"));

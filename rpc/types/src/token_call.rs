@@ -25,7 +25,11 @@ pub(crate) struct TokenCall {
 impl TokenCall {
     /// Decodes a call. Bytes after the arguments are ignored, because contracts ignore them too.
     pub(crate) fn of(instruction: &Instruction) -> Option<Self> {
-        let Instruction::CallContract { address: token, input, .. } = instruction else { return None };
+        let Instruction::CallContract { address, input, .. } = instruction else { return None };
+        Self::decode(*address, input)
+    }
+
+    fn decode(token: Address, input: &[u8]) -> Option<Self> {
         let (selector, arguments) = input.split_first_chunk::<4>()?;
         let word = |index: usize| Some(Word(*arguments.get(32 * index..)?.first_chunk()?));
         let address = |index| word(index).map(Address::from_word);
@@ -37,13 +41,21 @@ impl TokenCall {
             _ => return None,
         };
         let amount = amount.to_u128().filter(|units| *units < u128::MAX).map(Amount);
-        Some(Self { token: *token, function, amount })
+        Some(Self { token, function, amount })
     }
 }
 
 /// Returns the address that a call of ERC-20's `transfer` or `transferFrom` pays.
-pub(crate) fn token_recipient(instruction: &Instruction) -> Option<Address> {
-    match TokenCall::of(instruction)?.function {
+#[must_use]
+pub fn token_recipient(instruction: &Instruction) -> Option<Address> {
+    let Instruction::CallContract { address, input, .. } = instruction else { return None };
+    recipient_in(*address, input)
+}
+
+/// Returns the address that a call of `token` pays, as [`token_recipient`] does.
+#[must_use]
+pub fn recipient_in(token: Address, input: &[u8]) -> Option<Address> {
+    match TokenCall::decode(token, input)?.function {
         Function::Transfer { to } | Function::TransferFrom { to, .. } => Some(to),
         Function::Approve { .. } | Function::IncreaseAllowance { .. } => None,
     }

@@ -25,6 +25,7 @@
 
 mod agreement;
 mod api;
+mod api_cases;
 mod approvals;
 mod artifacts;
 mod audit;

@@ -1,6 +1,7 @@
 //! Tests programs with a replicated service: calls, queries, tools, upgrades and panics.
 
-use crate::api::{case, check_cases};
+use crate::api::check_cases;
+use crate::api_cases::case;
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::evm::{EthereumWallet, metric};

@@ -1,6 +1,7 @@
 //! Encodes the calls of a contract's functions and constructor from text arguments, and runs a call on a node.
 
 use crate::abi_files::abis;
+use crate::amounts::Units;
 use crate::contract_output::{abi_at, missing_function, revert_text};
 use crate::error::{Error, bad, reject};
 use crate::links::{check_asset_ids, unlinked_account, unlinked_asset, unlinked_receiver};
@@ -10,8 +11,9 @@ use crate::session::Session;
 use quorate_abi::{Abi, AbiError, Artifact, Call, Item};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::amount;
 use quorate_rpc_client::types::contract_calls::ESTIMATED_GAS;
-use quorate_rpc_client::types::contracts::{ContractRead, ContractReadView};
+use quorate_rpc_client::types::contracts::{AnyAddress, ContractRead, ContractReadView, EthereumAddress};
 use quorate_sdk::steps;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::ESCROW;
@@ -21,6 +23,50 @@ use std::path::PathBuf;
 
 fn values(arguments: &[String]) -> Vec<Value> {
     arguments.iter().map(|text| text.as_str().into()).collect()
+}
+
+/// Returns the position of the amount among the arguments of a function of an asset's token.
+fn amount_position(function: &str) -> Option<usize> {
+    match function.split('(').next()? {
+        "burn" => Some(0),
+        "transfer" | "approve" | "mint" => Some(1),
+        "transferFrom" | "forcedTransfer" | "forcedTransferFromHold" => Some(2),
+        _ => None,
+    }
+}
+
+/// Converts the amount in a call of an asset's token from a form such as `25.00 EUR` to smallest units. A plain number is
+/// refused if the asset has decimals, because other commands would read it differently.
+pub fn convert_amount(
+    session: &Session,
+    token: Address,
+    function: &str,
+    arguments: &mut [String],
+) -> Result<(), Error> {
+    let Some(text) = amount_position(function)
+        .filter(|_| token.is_asset())
+        .and_then(|position| arguments.get_mut(position))
+    else {
+        return Ok(());
+    };
+    let Some(asset) =
+        session.find(EthereumAddress::new(AnyAddress::Ethereum(token)))?.and_then(|found| found.asset)
+    else {
+        return Ok(());
+    };
+    let unit = Units::of(session)?.unit(asset)?;
+    if text.contains(' ') {
+        *text = amount::read(text, unit.as_ref()).map_err(Error::Usage)?.0.to_string();
+    } else if let Some(unit) = unit.filter(|unit| unit.decimals > 0)
+        && text != "0"
+        && !text.contains(['e', 'E', 'x', 'X'])
+    {
+        return reject(format!(
+            "the amount {text:?} is ambiguous. Write \"{text} {}\", or \"{text} units\" for smallest units",
+            unit.symbol
+        ));
+    }
+    Ok(())
 }
 
 /// An encoded call of a contract's function.

@@ -33,13 +33,6 @@ pub fn withdraw_all(session: &Session, keys: &Arc<[OpenKey]>) -> Result<usize, E
     run(author(session, keys)?.withdraw_all_requests()).map_err(unproven)
 }
 
-fn explain_payee(error: Error) -> Error {
-    match &error {
-        Error::Sdk(refusal) if refusal.reason() == Some("unchecked_payee") => explain_refusal(error),
-        _ => error,
-    }
-}
-
 impl Inbox<'_> {
     /// Posts a request for payments, with the approvals of those `keys` that are the payer's. The first key is the author.
     /// If one of the keys has already requested the same payments, and for no longer, that request is used instead. Nothing
@@ -56,6 +49,7 @@ impl Inbox<'_> {
         let shared = |other: &PaymentRequest| shared_reference(other, &references);
         let latest_ms = u128::from(now().0) + lifetime.as_millis();
         let mut earlier = None;
+        let mut respelled = None;
         self.each_pending(payer, &|other| shared(other).is_some(), &mut |other| {
             // The keys approve without a question, so the terms must be their own.
             let is_same = other.request.payments() == payments
@@ -64,9 +58,22 @@ impl Inbox<'_> {
             if is_same && other.review.state.is_open() && earlier.is_none() {
                 earlier = Some(other);
             } else if let Some(reference) = shared(&other.request) {
-                self.session.user.warn(&rival_warning(&other, &reference));
+                let warning = rival_warning(&other, &reference);
+                // The chain would pay both spellings, but only one of two equal references.
+                if other.review.is_cancellation
+                    || payments.iter().any(|payment| payment.reference.as_str() == reference)
+                {
+                    self.session.user.warn(&warning);
+                } else {
+                    respelled = Some(warning);
+                }
             }
         })?;
+        if let Some(rival) = respelled {
+            return reject(format!(
+                "nothing was requested, because a reference could be paid in two spellings. {rival}"
+            ));
+        }
         self.reuse_or_create(earlier, keys, |author| run(author.request_payments(payer, payments, lifetime)))
     }
 
@@ -131,7 +138,7 @@ impl Inbox<'_> {
         }
         let author = author(self.session, keys)?;
         check_sends_alone(self.session, keys[0].public())?;
-        let request = create(&author).map_err(explain_payee)?;
+        let request = create(&author).map_err(explain_refusal)?;
         let posted =
             self.review(request.clone(), None).and_then(|new| self.approve_if_possible(new, keys, true));
         // A failed post may still have arrived. Otherwise the request would only block one of the author's places.

@@ -8,7 +8,6 @@ use crate::references::check_spellings;
 use crate::sdk::{run, signers};
 use quorate_keys::OpenKey;
 use quorate_sdk::Signer;
-use quorate_sdk::requests::RequestState;
 use quorate_types::PublicKey;
 use std::sync::Arc;
 
@@ -20,15 +19,8 @@ impl Reviewed {
 
     /// Fails unless the request has taken effect completely.
     pub fn check_done(&self) -> Result<(), Error> {
-        let wanted = if self.review.is_cancellation { RequestState::Cancelled } else { RequestState::Paid };
-        if self.review.state == wanted {
-            return Ok(());
-        }
-        reject(format!(
-            "the request did not take effect completely. Its state is: {}. For details, run: quorate inbox show {}",
-            self.review.state,
-            self.short_id()
-        ))
+        let advice = |error| Error::Usage(format!("{error}: quorate inbox show {}", self.short_id()));
+        self.review.check_done().map_err(advice)
     }
 }
 
@@ -52,7 +44,7 @@ impl Inbox<'_> {
     }
 
     /// Fails if an open request has a reference that was used in another spelling after the request was made.
-    fn check_spellings(&self, reviewed: &Reviewed) -> Result<(), Error> {
+    pub fn check_spellings(&self, reviewed: &Reviewed) -> Result<(), Error> {
         let payments = reviewed.request.payments().iter().filter(|_| reviewed.review.state.is_open());
         check_spellings(self.session, reviewed.request.payer(), payments.map(|payment| &payment.reference))
     }
@@ -87,15 +79,18 @@ impl Inbox<'_> {
     /// Submits an approved request, and returns its new state, which [`Reviewed::check_done`] checks. It is safe to repeat.
     pub fn submit(&self, reviewed: Reviewed) -> Result<Reviewed, Error> {
         self.check_spellings(&reviewed)?;
-        let review = run(self.session.sdk()?.submit_request(&reviewed.request)).map_err(|error| match error {
+        match run(self.session.sdk()?.submit_request(&reviewed.request)) {
+            Ok(review) => Ok(Reviewed { review, ..reviewed }),
+            Err(Error::Sdk(error)) if error.reason() == Some("not_carried_out") => {
+                self.review(reviewed.request, reviewed.file)
+            }
             // The usual advice, not to repeat the command, does not apply to a request.
-            Error::Unknown { source, .. } => Error::Usage(format!(
+            Err(Error::Unknown { source, .. }) => reject(format!(
                 "cannot tell whether the request was carried out: {}. It is safe to repeat: quorate inbox submit {}",
                 source.to_string().trim_end_matches('.'),
                 reviewed.short_id()
             )),
-            error => error,
-        })?;
-        Ok(Reviewed { review, ..reviewed })
+            Err(error) => Err(error),
+        }
     }
 }

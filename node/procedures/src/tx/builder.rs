@@ -1,17 +1,20 @@
 //! Turns an operation of protocol version 4 into steps, with the links, allowance and agreements that it needs.
 
+use super::review::check_payees;
 use super::steps::link_account;
 use crate::account_keys::is_key_of;
 use crate::amounts::Units;
 use crate::error::{Error, bad, reject};
 use crate::links::{issuer_name, name};
-use crate::sdk::run;
+use crate::sdk::{explain_refusal, run};
 use crate::session::Session;
 use crate::system_state::controls;
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_client::types::operations::Operation;
+use quorate_rpc_client::types::payees::token_recipient;
 use quorate_rpc_client::types::state::{Account, Asset, AssetView};
+use quorate_types::Address;
 use quorate_types::codec::List;
 use quorate_types::contracts::LinkKind;
 use quorate_types::state::{Power, Powers, Roles};
@@ -57,8 +60,19 @@ impl<'a> StepBuilder<'a> {
             ));
         }
         let preparation = self.preparation(&operation)?;
+        check_payees(self.session, [&step])?;
         self.announce(&operation)?;
         Ok(preparation.into_iter().map(Step::from).chain([step]).collect())
+    }
+
+    /// Returns the step of a contract call whose `arguments` somebody has typed, and checks the wallet that it pays.
+    pub fn typed_call(&self, call: Instruction, arguments: &[String]) -> Result<Step, Error> {
+        for text in arguments {
+            text.parse().map_or(Ok(()), |payee| self.session.payee(payee).map(drop))?;
+        }
+        let wallet = token_recipient(&call).filter(|to| !to.is_reserved()).map(Address::account);
+        run(self.session.sdk()?.check_accounts_exist(wallet)).map_err(explain_refusal)?;
+        Ok(call.into())
     }
 
     /// Returns a step for each admin who agrees to a move, and then the account's own. Without `admins`, they are the

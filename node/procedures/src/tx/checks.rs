@@ -8,6 +8,7 @@ use crate::error::{Error, reject};
 use crate::links::{name, unlinked_asset, unlinked_receiver};
 use crate::query::has_code;
 use crate::receipts::failure_with_advice;
+use crate::session::Session;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
@@ -15,7 +16,7 @@ use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::{
     ESTIMATED_GAS, created_address, factory_grant, revert_data, tokens_needing_a_link,
 };
-use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
+use quorate_rpc_client::types::contracts::{AnyAddress, ContractRead, ContractSettingsOf, EthereumAddress};
 use quorate_rpc_client::types::operations::{explain_service_failure, explain_system_failure};
 use quorate_rpc_client::types::system_state::RegistrySettings;
 use quorate_types::codec::Bytes;
@@ -37,6 +38,21 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error
                  code. Use `quorate tx call --to {0} --value AMOUNT`",
                 address.checksummed()
             ));
+        }
+    }
+    Ok(())
+}
+
+/// Asks before a step closes an account that can hold the tokens of contracts, because the chain does not see those balances.
+pub(super) fn check_closures(session: &Session, steps: &[Step]) -> Result<(), Error> {
+    for step in steps {
+        if let Instruction::SetAccountStatus { account, status: AccountStatus::Closed } = step.instruction
+            && let Some(found) = session.find(EthereumAddress::new(AnyAddress::Account(account)))?
+            && (found.linked || account.wallet_address().is_some())
+        {
+            let warning =
+                format!("if {} holds tokens of a contract, closing it locks them for ever", name(account));
+            session.user.confirm_risk(&warning, "Close it anyway?")?;
         }
     }
     Ok(())

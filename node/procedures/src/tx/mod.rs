@@ -23,6 +23,6 @@ pub mod steps;
 pub use builder::StepBuilder;
 pub use consent::awaiting_consent;
 pub use quorate_sdk::{Sent, signer_name};
-pub use report::describe;
+pub use report::{describe, unless_verified};
 pub use sender::{Sender, commit, submit};
 pub use status::{Subject, status};

@@ -11,9 +11,9 @@ use quorate_types::TransactionBody;
 
 /// Fails if a reference of the transaction was used in another spelling.
 pub(super) fn check_references(session: &Session, body: &TransactionBody) -> Result<(), Error> {
-    keyed_payments(body)
-        .iter()
-        .try_for_each(|payment| check_spellings(session, payment.payer, [&payment.key]))
+    keyed_payments(body).chunk_by(|one, next| one.payer == next.payer).try_for_each(|payments| {
+        check_spellings(session, payments[0].payer, payments.iter().map(|payment| &payment.key))
+    })
 }
 
 /// Fails if the transaction is a payment without a reference, and an equal one is pending.

@@ -80,7 +80,7 @@ pub fn describe(
 }
 
 /// Returns the words that follow an outcome, which say so if it is only the node's word.
-pub(super) const fn unless_verified(is_verified: bool) -> &'static str {
+pub const fn unless_verified(is_verified: bool) -> &'static str {
     if is_verified { "" } else { " (unverified)" }
 }
 

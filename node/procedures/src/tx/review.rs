@@ -12,10 +12,18 @@ use quorate_rpc_client::types::contract_calls::created_address;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Address, Instruction, Step};
 
-/// Tells the user what the steps of `sender` move, create or take away. It checks their payees first, because showing a mistyped
-/// address with a checksum would invite the user to paste it.
+/// Refuses steps whose payee may be unable to spend. Do this before showing them, because a mistyped address with a checksum
+/// would invite the user to paste it.
+pub(super) fn check_payees<'a>(
+    session: &Session,
+    steps: impl IntoIterator<Item = &'a Step>,
+) -> Result<(), Error> {
+    run(session.sdk()?.check_payees(&Vec::from_iter(steps))).map_err(explain_refusal)
+}
+
+/// Checks the payees of the steps of `sender`, and tells the user what the steps move, create or take away.
 pub fn announce(session: &Session, units: &Units, sender: AccountId, steps: &[Step]) -> Result<(), Error> {
-    run(session.sdk()?.check_payees(&Vec::from_iter(steps))).map_err(explain_refusal)?;
+    check_payees(session, steps)?;
     let effect = |step| moves(step, sender, units).or_else(|| lost_roles(&session.node, step));
     steps.iter().filter_map(effect).for_each(|text| session.user.progress(&text));
     Ok(())

@@ -1,6 +1,8 @@
 //! Signs transactions with an account's keys, and sends them through the SDK.
 
-use super::checks::{check_callee, check_grants, check_transfers, failure_of, simulation_advice};
+use super::checks::{
+    check_callee, check_closures, check_grants, check_transfers, failure_of, simulation_advice,
+};
 use super::file::{add_signatures, to_transaction};
 use super::holds::{check_holds, claimed_hold};
 use super::repetition::{check_pending, check_references};
@@ -144,16 +146,13 @@ impl<'a> Sender<'a> {
     }
 
     fn check(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<(), Error> {
-        check_version(self.session, body, self.signers())?;
-        let sdk = self.session.sdk()?;
-        run(sdk.check_payees(&Vec::from_iter(body.instructions.iter()))).map_err(explain_refusal)?;
-        run(sdk.check_key_changes(&body.instructions)).map_err(explain_refusal)?;
-        check_references(self.session, body)?;
+        check_transaction(self.session, body, self.signers())?;
         // With a given nonce, the user decides whether an earlier attempt can be committed too.
         if nonce.is_none() {
             check_pending(self.session, body)?;
         }
         check_holds(self.session, body)?;
+        check_closures(self.session, &body.instructions)?;
         check_transfers(&self.session.node, &body.instructions)
     }
 
@@ -211,8 +210,7 @@ pub fn commit(
 /// Sends a transaction file that has its signatures. Sending it again is safe.
 pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<Sent, Error> {
     let sdk = session.sdk()?;
-    check_version(session, &file.body, file.keys())?;
-    check_references(session, &file.body)?;
+    check_transaction(session, &file.body, file.keys())?;
     check_holds(session, &file.body).map_err(|error| match error {
         Error::Usage(refusal) => Error::Usage(format!(
             "{refusal}. If the file was submitted before, that copy can still commit. Check its id with `quorate tx status`"
@@ -227,18 +225,23 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     verdict.map_err(|error| with_approvals(session, file, error, Approvals::warnings))
 }
 
-/// Fails if the chain's protocol version is too old for a body or its signers.
-fn check_version(session: &Session, body: &TransactionBody, signers: Vec<PublicKey>) -> Result<(), Error> {
+/// Runs the checks that apply both to new steps and to a signed file.
+fn check_transaction(
+    session: &Session,
+    body: &TransactionBody,
+    signers: Vec<PublicKey>,
+) -> Result<(), Error> {
     let calls_service =
         body.instructions.iter().any(|step| step.instruction.called_address() == Some(SERVICE));
-    match run(session.sdk()?.check_version(body, signers)) {
+    match run(session.sdk()?.check_transaction(body, signers)) {
+        Err(Error::Sdk(refusal)) if refusal.reason().is_some() => Err(explain_refusal(Error::Sdk(refusal))),
         Err(Error::Sdk(refusal)) if calls_service && refusal.kind() == ErrorKind::InvalidInput => {
             Err(Error::Usage(format!(
                 "{refusal}. That starts a service only if they run a program that contains it. `quorate service status` \
                  shows the services of a node's program"
             )))
         }
-        checked => checked,
+        checked => checked.and_then(|()| check_references(session, body)),
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
 
-use crate::chain_settings::{contract_warnings, idle_warning, missing_chain_id, slow_blocks};
+use crate::chain_settings::{contract_warnings, missing_chain_id, slow_blocks};
 use crate::error::{Error, reject};
 use quorate_genesis::{GenesisError, member};
 use quorate_governance::{ChainState, Reachability, can_decode, describe_quorum, validator_names};
@@ -135,8 +135,7 @@ fn review_contracts<S: Source<Error: Into<Error>>>(
     if settings == current {
         return reject("nothing would change, because the chain already has these settings");
     }
-    let mut warnings = contract_warnings(current, settings);
-    warnings.extend(idle_warning(current, settings, &chain.parameters));
+    let mut warnings = contract_warnings(current, settings, Some(&chain.parameters));
     if chain.rules.version >= 4 && !settings.is_enabled() {
         warnings.push(
             "while contracts are off, nobody can end an asset's pause or decide a hold. Deadlines pass all the same, so a swap \

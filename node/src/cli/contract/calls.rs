@@ -9,11 +9,11 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::{Output, table};
+use quorate_procedures::Session;
 use quorate_procedures::abi_files;
-use quorate_procedures::contract::function::{FunctionCall, init_code};
+use quorate_procedures::contract::function::{FunctionCall, convert_amount, init_code};
 use quorate_procedures::contract::trace::{trace_json, trace_text};
 use quorate_procedures::query::explain_pruned;
-use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::parse_id_or_hash;
 use quorate_rpc_client::types::contract_calls::deployment;
 use quorate_rpc_client::types::contracts::AnyAddress;
@@ -28,7 +28,8 @@ pub(crate) struct FunctionArgs {
     address: Address,
     /// The function's name, or its signature such as 'balanceOf(address)(uint256)'. A signature needs no --abi.
     function: String,
-    /// The function's arguments, such as 25e18, true, 0x00ff, quorate1…, '[1,2]' or '(1,"a b")'.
+    /// The function's arguments, such as 25e18, true, 0x00ff, quorate1…, '[1,2]' or '(1,"a b")'. A linked asset takes an amount
+    /// such as "5.25 EUR" or "525 units".
     #[arg(value_name = "ARGUMENT", allow_negative_numbers = true)]
     arguments: Vec<String>,
     #[command(flatten)]
@@ -36,8 +37,10 @@ pub(crate) struct FunctionArgs {
 }
 
 impl FunctionArgs {
-    fn encode(&self, node: &Client) -> Result<FunctionCall, CliError> {
-        FunctionCall::new(node, self.address, &self.function, &self.arguments, &self.abis.abis)
+    fn encode(&self, session: &Session) -> Result<FunctionCall, CliError> {
+        let mut arguments = self.arguments.clone();
+        convert_amount(session, self.address, &self.function, &mut arguments)?;
+        FunctionCall::new(&session.node, self.address, &self.function, &arguments, &self.abis.abis)
     }
 }
 
@@ -110,18 +113,18 @@ pub(super) fn deploy(args: &DeployArgs, output: Output) -> Result<(), CliError> 
     let code = init_code(&args.signing.node().client()?, &artifact, &args.arguments, value)?;
     let instruction = deployment(&code, args.salt, value, args.call.gas());
     let instruction = instruction.map_err(|error| CliError::in_file(&args.artifact, error))?;
-    send_with_abi(&args.signing, instruction, &artifact.abi, output)
+    send_with_abi(&args.signing, instruction, &args.arguments, &artifact.abi, output)
 }
 
 pub(super) fn call(args: &CallArgs, output: Output) -> Result<(), CliError> {
-    let function = args.function.encode(&args.signing.node().client()?)?;
+    let function = args.function.encode(&args.signing.node().checked_session()?)?;
     let instruction = function.instruction(args.call.value()?, args.call.gas())?;
-    send_with_abi(&args.signing, instruction, &function.abi, output)
+    send_with_abi(&args.signing, instruction, &args.function.arguments, &function.abi, output)
 }
 
 pub(super) fn read(args: &ReadArgs, output: Output) -> Result<(), CliError> {
     let session = args.node.checked_session()?.reporting(Terminal::new(output));
-    let function = args.function.encode(&session.node)?;
+    let function = args.function.encode(&session)?;
     let result = function.read(&session, args.from, args.moment.height(&session)?)?;
     let decoded = function.call.function.decode_result(&result.output)?;
     let raw = hex::encode_prefixed(&*result.output);

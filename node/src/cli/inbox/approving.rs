@@ -137,6 +137,8 @@ pub(super) fn submit(args: &SubmitArgs, output: Output) -> Result<(), CliError> 
     let inbox = args.lookup.inbox(&session)?;
     let reviewed = find(&inbox, &args.request)?;
     if reviewed.review.state == RequestState::Approved && !reviewed.review.warnings.is_empty() {
+        // No answer overrides this refusal, so it comes before the question.
+        inbox.check_spellings(&reviewed)?;
         session.user.confirm_risk(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
     }
     let submitted = inbox.submit(reviewed)?;

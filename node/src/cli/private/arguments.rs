@@ -70,12 +70,12 @@ impl CollectionArgs {
         find_collection(&vault, &self.collection).map(|id| (vault, id))
     }
 
-    /// Returns a client of the private data vault's node, for API calls that involve no private data. They
+    /// Returns a session with the private data vault's node, for API calls that involve no private data. They
     /// use `--token`, or else the vault's token.
-    pub(super) fn public(&self) -> Result<Client, CliError> {
+    pub(super) fn public(&self) -> Result<Session, CliError> {
         let node = &self.vault.node;
         let token = self.vault.token().filter(|_| !node.has_token() && node.is_confidential());
-        token.map_or_else(|| node.client(), |token| node.with_token(token).client())
+        token.map_or_else(|| node.checked_session(), |token| node.with_token(token).checked_session())
     }
 }
 
@@ -107,19 +107,23 @@ impl SenderArgs {
 }
 
 impl Sender {
-    /// Commits one instruction, and adds the transaction's `id` and `height` to the command's JSON result.
+    /// Commits one instruction, and adds the transaction's `id`, `height` and `verified` to the command's JSON result.
     pub(super) fn commit(
         &self,
-        node: &Client,
+        session: Session,
         instruction: Instruction,
         result: &mut Value,
         terminal: Terminal,
     ) -> Result<(), CliError> {
-        let session = Session::new(node.clone(), None).reporting(terminal);
+        let session = session.reporting(terminal);
         let committed = tx::commit(&session, self.account, &self.keys, instruction)?;
         let (id, height) = (committed.id, committed.height);
-        terminal.output.progress(&format!("committed at height {height} in transaction {id}"));
-        (result["id"], result["height"]) = (json!(id), json!(height));
+        let is_verified = session.trust.is_some();
+        terminal.output.progress(&format!(
+            "committed at height {height} in transaction {id}{}",
+            tx::unless_verified(is_verified)
+        ));
+        (result["id"], result["height"], result["verified"]) = (json!(id), json!(height), json!(is_verified));
         Ok(())
     }
 }

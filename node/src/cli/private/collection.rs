@@ -229,8 +229,9 @@ fn submit(paths: &[PathBuf], sender: &SenderArgs, chain: &Source, output: Output
         ));
     }
     let mut result = file.summary();
-    sender.open()?.commit(&session.node, file.instruction()?, &mut result, Terminal::new(output))?;
-    Ok(output.answer(&table(&terms_text::rows(file.collection, &file.terms, node)), &result)?)
+    let text = table(&terms_text::rows(file.collection, &file.terms, node));
+    sender.open()?.commit(session, file.instruction()?, &mut result, Terminal::new(output))?;
+    Ok(output.answer(&text, &result)?)
 }
 
 fn lifetime_ms(text: &str, output: Output) -> Result<u64, CliError> {

@@ -130,7 +130,7 @@ pub(super) fn disclose(args: &DiscloseArgs, output: Output) -> Result<(), CliErr
         result["hidden"] = json!(hidden);
         format!("Fields disclosed: {opened}, hidden: {hidden}.")
     } else {
-        let public = args.target.public()?;
+        let public = args.target.public()?.node;
         let mut draft = Draft::new(&public, collection)?;
         let unopened = if args.no_fields {
             BTreeMap::new()

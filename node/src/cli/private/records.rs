@@ -96,7 +96,7 @@ pub(super) fn put(args: &PutArgs, output: Output) -> Result<(), CliError> {
     let (vault, collection) = args.target.open()?;
     let public = args.target.public()?;
     if args.step_out.is_none() {
-        check_keys(&public, sender.account, &sender.keys)?;
+        check_keys(&public.node, sender.account, &sender.keys)?;
     }
     let mut call = PrivatePut::new(collection, fields, sender.account);
     call.replaces = args.replaces;
@@ -111,7 +111,7 @@ pub(super) fn put(args: &PutArgs, output: Output) -> Result<(), CliError> {
             quoted(path)
         ));
     } else {
-        sender.commit(&public, stored.step.instruction, &mut result, Terminal::new(output))?;
+        sender.commit(public, stored.step.instruction, &mut result, Terminal::new(output))?;
     }
     Ok(output.answer(&stored.commitment.to_string(), &result)?)
 }
@@ -125,6 +125,7 @@ pub(super) fn erase(args: &EraseArgs, output: Output) -> Result<(), CliError> {
     call.own_copy = args.own_copy;
     let view = vault::erase(&vault, &call, &terminal)?;
     let public = args.target.public()?;
+    let mut rows: Vec<_> = view.signers.iter().map(|id| ("agreed", label(&public.node, *id))).collect();
     let mut result = json!(view);
     let outcome = match (&view.step, &sender, &args.step_out) {
         _ if view.deleted => "your vault's copy was deleted".to_owned(),
@@ -136,7 +137,7 @@ pub(super) fn erase(args: &EraseArgs, output: Output) -> Result<(), CliError> {
             view.needed
         ),
         (Some(step), Some(sender), _) => {
-            sender.commit(&public, step.instruction.clone(), &mut result, terminal)?;
+            sender.commit(public, step.instruction.clone(), &mut result, terminal)?;
             result["erased"] = json!(true);
             "erased. The members' vaults delete the record within a minute".to_owned()
         }
@@ -148,7 +149,6 @@ pub(super) fn erase(args: &EraseArgs, output: Output) -> Result<(), CliError> {
             "not erased yet, but enough members have agreed. To send the transaction, repeat this command with --key".to_owned()
         }
     };
-    let mut rows: Vec<_> = view.signers.iter().map(|id| ("agreed", label(&public, *id))).collect();
     for member in &view.silent {
         let name = labelled(member.organisation, &member.name);
         rows.push(("not reached", format!("{name}: {}", shown(&member.reason))));
@@ -239,7 +239,7 @@ pub(super) fn get(args: &GetArgs, output: Output) -> Result<(), CliError> {
         let value = fields.0.get(name).ok_or_else(|| CliError::Usage(missing.to_owned()))?;
         return print_field(args, &record, value, output);
     }
-    let text = if output.is_json() { String::new() } else { facts(&record, &args.target.public()?) };
+    let text = if output.is_json() { String::new() } else { facts(&record, &args.target.public()?.node) };
     Ok(output.answer(&format!("{text}\n{}", field_lines(fields, "")), &json!(record))?)
 }
 

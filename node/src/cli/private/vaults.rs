@@ -8,9 +8,9 @@ use crate::error::CliError;
 use clap::{ArgGroup, Args, Subcommand};
 use quorate_platform::files::{check_out, write_out};
 use quorate_platform::output::{Output, quoted};
+use quorate_procedures::Session;
 use quorate_procedures::private::organisation::label;
 use quorate_procedures::private::vaults::{DescriptorFile, described, own_vaults, read_vaults};
-use quorate_rpc_client::Client;
 use quorate_rpc_client::types::private::VaultsView;
 use quorate_types::codec::Text;
 use quorate_types::crypto::check_registrable;
@@ -99,7 +99,7 @@ pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), CliErro
         VaultsCommand::Set(args) => set(args, output),
         VaultsCommand::Submit { file, sender, chain } => {
             let session = chain.session()?.reporting(Terminal::new(output));
-            publish(DescriptorFile::read(&session, file)?, sender, &session.node, Terminal::new(output))
+            publish(DescriptorFile::read(&session, file)?, sender, session, Terminal::new(output))
         }
         VaultsCommand::Show { organisation, chain } => {
             let session = chain.session()?;
@@ -127,7 +127,7 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
     let file =
         DescriptorFile::sign(chain_id, &identity, current.as_ref(), &given, remove, args.serial, &terminal)?;
     let Some(path) = &args.out else {
-        return publish(file, &args.sender, &args.chain.node.client()?, terminal);
+        return publish(file, &args.sender, args.chain.session()?, terminal);
     };
     write_out(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
     let text = described(&file.descriptor, file.descriptor.organisation.to_string());
@@ -135,11 +135,16 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&format!("{text}\n{next}"), &json!(file))?)
 }
 
-fn publish(file: DescriptorFile, sender: &SenderArgs, node: &Client, user: Terminal) -> Result<(), CliError> {
-    let text = described(&file.descriptor, label(node, file.descriptor.organisation));
+fn publish(
+    file: DescriptorFile,
+    sender: &SenderArgs,
+    session: Session,
+    user: Terminal,
+) -> Result<(), CliError> {
+    let text = described(&file.descriptor, label(&session.node, file.descriptor.organisation));
     let mut result = json!(file);
     let step = Instruction::SetVaults { descriptor: file.descriptor, signature: file.signature };
-    sender.open()?.commit(node, step, &mut result, user)?;
+    sender.open()?.commit(session, step, &mut result, user)?;
     Ok(user.output.answer(&text, &result)?)
 }
 

@@ -1,11 +1,12 @@
 //! The subcommands of `quorate tx` that add and use an issuer's controls.
 
-use super::arguments::{SigningArgs, account_id};
+use super::arguments::{SigningArgs, account_id, payee};
 use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
 use quorate_procedures::amounts::{AssetArg, WrittenAmount};
 use quorate_procedures::tx::StepBuilder;
 use quorate_rpc_client::types::operations::{Operation, REASON_BYTES_MAX};
+use quorate_rpc_client::types::payees::Payee;
 use quorate_types::codec::Text;
 use quorate_types::state::Power;
 use quorate_types::{AccountId, Step, Word};
@@ -52,8 +53,8 @@ pub(crate) enum ControlCommand {
         #[arg(long, value_name = "ID", conflicts_with = "from")]
         hold: Option<Word>,
         /// The address of the receiving account.
-        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
-        to: AccountId,
+        #[arg(long, value_name = "ADDRESS", value_parser = payee)]
+        to: Payee,
         /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
@@ -157,6 +158,7 @@ impl ControlCommand {
             Self::Unpause(_) => Operation::PauseAsset { asset, paused: false },
             Self::ForceTransfer { from, hold, to, ref amount, ref reason, .. } => {
                 let amount = read(amount)?;
+                let to = builder.session.payee(to)?;
                 let reason = reason.clone();
                 match (from, hold) {
                     (Some(holder), _) => Operation::ForceTransfer { asset, holder, to, amount, reason },

@@ -1,6 +1,6 @@
 //! The subcommands of `quorate tx` that create, decide and pay holds.
 
-use super::arguments::{ClaimRisks, Margin, SigningArgs, account_id};
+use super::arguments::{ClaimRisks, Margin, SigningArgs, account_id, payee};
 use super::contracts::salt;
 use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, Subcommand};
@@ -11,6 +11,7 @@ use quorate_procedures::tx::StepBuilder;
 use quorate_procedures::tx::holds::{Secret, parse_word};
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::operations::Operation;
+use quorate_rpc_client::types::payees::Payee;
 use quorate_rpc_client::types::system_state::deadline_time;
 use quorate_types::{AccountId, AssetId, Step, Word};
 use std::path::PathBuf;
@@ -84,8 +85,8 @@ pub(crate) struct Target {
 #[command(group = ArgGroup::new("end").required(true))]
 pub(crate) struct Terms {
     /// The beneficiary's address.
-    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
-    to: AccountId,
+    #[arg(long, value_name = "ADDRESS", value_parser = payee)]
+    to: Payee,
     /// The amount, such as "5.25 EUR" or "525 units".
     #[arg(long, value_name = "AMOUNT")]
     amount: WrittenAmount,
@@ -129,7 +130,7 @@ impl Terms {
         let steps = builder.steps(Operation::CreateHold {
             asset,
             amount,
-            beneficiary: self.to,
+            beneficiary: builder.session.payee(self.to)?,
             deadline_ms: deadline_time(deadline_seconds),
             digest: secret.as_ref().map(Secret::digest).or(self.digest),
             arbiter: self.arbiter,

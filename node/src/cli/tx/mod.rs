@@ -86,6 +86,10 @@ pub(crate) enum TxCommand {
         #[command(flatten)]
         risks: ClaimRisks,
         #[command(flatten)]
+        payees: UncheckedPayees,
+        #[command(flatten)]
+        keys: WeakerKeys,
+        #[command(flatten)]
         sending: SendingArgs,
         #[command(flatten)]
         abis: AbiFiles,
@@ -140,8 +144,9 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             })
         }
         TxCommand::File(command) => files::run(&command, output),
-        TxCommand::Submit { file, risks, sending, abis } => {
-            let session = sending.session(output)?.accepting(risks.accepted());
+        TxCommand::Submit { file, risks, payees, keys, sending, abis } => {
+            let accepted = risks.accepted().and(payees.accepted()).and(keys.accepted());
+            let session = sending.session(output)?.accepting(accepted);
             let file = file::read(&file)?;
             if session.trust.is_some() {
                 session.chain_id(Some(file.chain), "the file")?;
@@ -161,10 +166,11 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
 pub(super) fn send_with_abi(
     args: &SigningArgs,
     call: Instruction,
+    arguments: &[String],
     abi: &Abi,
     output: Output,
 ) -> Result<(), CliError> {
-    make(args, Some(abi), output, |_| Ok(vec![call.into()]))
+    make(args, Some(abi), output, |builder| Ok(vec![builder.typed_call(call, arguments)?]))
 }
 
 /// Signs one step, and writes it to a file or else waits for its receipt.

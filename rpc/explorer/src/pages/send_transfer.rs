@@ -14,6 +14,7 @@ use axum::http::Extensions;
 use axum::response::Redirect;
 use maud::{Markup, html};
 use quorate_rpc_types::amount::{self, Unit};
+use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
 use quorate_rpc_types::state::Account;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::Domain;
@@ -103,12 +104,19 @@ async fn sign(explorer: &Explorer, from: &DemoAccount, order: &Order) -> Result<
         .map(|one| one.key.public().into());
     let to = match demo.or_else(|| explorer.names.account(&order.to)) {
         Some(to) => to,
-        None => order.to.trim().parse().map_err(|error| bad("to", &error))?,
+        None => {
+            let payee: Payee = order.to.trim().parse().map_err(|error| bad("to", &error))?;
+            if !payee.has_checksum && explorer.backend.account(Account::new(payee.account)).await.is_err() {
+                return Err(bad("to", &no_account(payee.account)));
+            }
+            payee.account
+        }
     };
     let memo = Bytes::new(order.memo.clone().into_bytes()).map_err(|error| bad("memo", &error))?;
     let amount = amount::read(&order.amount, Some(&Unit::native()));
     let amount = amount.map_err(|error| bad("amount", &error))?;
     let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo };
+    check_spendable(&step).map_err(|cause| bad("to", &cause))?;
     let (chain, account) = (explorer.reader().chain(), AccountId::from(from.key.public()));
     let nonce = explorer.backend.account(Account::new(account)).await?.value.nonce;
     let body = TransactionBody::new(chain, account, nonce, vec![step])

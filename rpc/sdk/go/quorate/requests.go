@@ -139,7 +139,7 @@ func (c *Client) DeclineRequest(ctx context.Context, request *PaymentRequest, si
 	return run[*PaymentRequest](ctx, c.driver, "request_decline", arguments, signer)
 }
 
-// SubmitRequest submits an approved request. Check the State, because some payments can fail. It is safe to repeat this.
+// SubmitRequest submits an approved request. It fails unless the request takes effect completely. It is safe to repeat this.
 func (c *Client) SubmitRequest(ctx context.Context, request *PaymentRequest) (*RequestReview, error) {
 	return run[*RequestReview](ctx, c.driver, "request_submit", object{"request": api.Bytes(request.Text)})
 }

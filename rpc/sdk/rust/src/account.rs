@@ -176,9 +176,8 @@ impl Account {
             sponsor: options.sponsor,
             ..self.body(steps).await?
         };
-        self.client.check_version(&body, self.public_keys(&options.co_signers)).await?;
+        self.client.check_transaction(&body, self.public_keys(&options.co_signers)).await?;
         self.client.0.consent.check_steps(&body)?;
-        self.client.check_key_changes(&body.instructions).await?;
         self.client.check_linked(&body).await?;
         Ok(Plan { body, options })
     }

@@ -5,6 +5,7 @@ use crate::error::Error;
 use crate::host::Signer;
 use crate::multi_party::sign_file;
 use quorate_rpc_types::address::visible;
+use quorate_rpc_types::key_changes::signing_keys;
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::transaction_file::TransactionFile;
 use quorate_types::state::AccountKey;
@@ -55,8 +56,7 @@ pub fn signer_name(key: PublicKey) -> String {
 
 /// Returns an account's keys. An account that lists none, or does not exist yet, has the key of its address.
 pub(crate) fn keys_of(id: AccountId, account: Option<&AccountView>) -> Vec<AccountKey> {
-    let listed = account.map(|account| account.keys.clone()).filter(|keys| !keys.is_empty());
-    listed.unwrap_or_else(|| vec![AccountKey { key: PublicKey(id.0), weight: 1 }])
+    signing_keys(id, account.map_or(&[], |account| &account.keys))
 }
 
 impl fmt::Display for Approval {
@@ -152,7 +152,7 @@ impl Client {
     /// Fails if no node gives a valid response.
     pub async fn approvals(&self, file: &TransactionFile) -> Result<Approvals, Error> {
         let mut approvals = match self.read_accounts(&file.body).await {
-            Err(error) if error.reason() == Some("not_provable") => {
+            Err(error) if error.is_before_first_block() => {
                 let note = format!("The nonce and the keys cannot be checked: {error}");
                 Approvals { notes: vec![note], ..Approvals::default() }
             }

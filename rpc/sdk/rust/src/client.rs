@@ -48,7 +48,7 @@ pub struct Settings {
     pub allow_seized_holds: bool,
     /// Whether the client pays an address at which nobody may be able to spend. See [`Client::check_payees`].
     pub allow_unchecked_payees: bool,
-    /// Whether the client changes an account's keys so that fewer of its present keys suffice. See [`Client::check_key_changes`].
+    /// Whether the client changes an account's keys so that fewer of its present keys suffice. See [`Client::check_transaction`].
     pub allow_weaker_keys: bool,
     /// Whether the client accepts the latest state of a node that is catching up or reaches no quorum.
     pub allow_stale: bool,

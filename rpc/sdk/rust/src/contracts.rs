@@ -44,7 +44,7 @@ impl Client {
         let version = match self.read_state(Rules::new(), true).await {
             Ok(rules) => rules.value.map_or(0, |rules| rules.version),
             // If the chain started with version 4, the genesis document has already settled that.
-            Err(error) if error.reason() == Some("not_provable") => self.unproven_version().await?,
+            Err(error) if error.is_before_first_block() => self.unproven_version().await?,
             Err(error) => return Err(error),
         };
         self.0.version.fetch_max(version, Ordering::Relaxed);

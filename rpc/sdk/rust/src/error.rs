@@ -331,7 +331,8 @@ impl Error {
     }
 
     /// Checks whether a verified read has failed because the chain has no block yet, which every proof needs.
-    pub(crate) fn is_before_first_block(&self) -> bool {
+    #[must_use]
+    pub fn is_before_first_block(&self) -> bool {
         self.reason() == Some("not_provable")
     }
 

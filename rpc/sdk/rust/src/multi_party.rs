@@ -91,7 +91,7 @@ impl Client {
     /// Fails as [`Account::send`] does, and with [`ErrorKind::NeverCommitted`] if the file's nonce was used otherwise.
     pub async fn submit(&self, file: &TransactionFile) -> Result<Receipt, Error> {
         self.check_file(file).await?;
-        self.check_version(&file.body, file.keys()).await?;
+        self.check_transaction(&file.body, file.keys()).await?;
         self.check_consent(&file.body, &file.keys()).await?;
         self.send_signed(&file.transaction().map_err(Error::invalid)?, Sending::default()).await?.receipt()
     }

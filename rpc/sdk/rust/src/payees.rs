@@ -32,17 +32,32 @@ impl Client {
     /// Fails with the reason `unchecked_payee` if a step pays an asset's id, the CREATE2 factory or a system address, or an account
     /// that does not exist and was not passed to [`Self::payee`] or [`Self::trust_payee`]. Also fails if no node responds.
     pub async fn check_payees(&self, steps: &[&Step]) -> Result<(), Error> {
+        self.check_spendable(steps.iter().copied())?;
+        self.check_accounts_exist(payees(steps.iter().copied())).await
+    }
+
+    pub(crate) fn check_spendable<'a>(&self, mut steps: impl Iterator<Item = &'a Step>) -> Result<(), Error> {
         if self.0.allow_unchecked_payees {
             return Ok(());
         }
-        let refusal = |cause| {
-            Error::refused("unchecked_payee", format!("{cause}. To pay it anyway, allow unchecked payees"))
-        };
-        steps.iter().try_for_each(|step| check_spendable(&step.instruction)).map_err(refusal)?;
+        steps.try_for_each(|step| check_spendable(&step.instruction)).map_err(refusal)
+    }
+
+    /// Checks payees as [`Self::check_payees`] checks those of steps, such as one that a contract call names in its arguments.
+    ///
+    /// # Errors
+    /// Fails as [`Self::check_payees`] does.
+    pub async fn check_accounts_exist(
+        &self,
+        payees: impl IntoIterator<Item = AccountId>,
+    ) -> Result<(), Error> {
+        if self.0.allow_unchecked_payees {
+            return Ok(());
+        }
         let unconfirmed = |cause| {
             refusal(cause).with_note("In Go and Rust, parse the address with the client's method `payee`")
         };
-        let mut unknown = Vec::from_iter(payees(steps.iter().copied()));
+        let mut unknown = Vec::from_iter(payees);
         unknown.retain(|payee| !self.0.sound_payees.contains(*payee));
         let lookup = |payee: &AccountId| {
             let mut call = EthereumAddress::new(AnyAddress::Account(*payee));
@@ -60,4 +75,8 @@ impl Client {
         }
         Ok(())
     }
+}
+
+fn refusal(cause: String) -> Error {
+    Error::refused("unchecked_payee", cause + ". To pay it anyway, allow unchecked payees")
 }

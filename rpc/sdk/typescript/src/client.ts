@@ -319,10 +319,11 @@ export class Client {
   }
 
   /**
-   * Submits an approved payment request, and returns its review. Check its `state`. It is safe to repeat this.
+   * Submits an approved payment request, and returns its review once it has taken effect completely. It is safe to repeat this.
    *
    * Throws `InvalidInput` with the reason `not_approved` if approvals are missing, and with `would_fail` if the payer lacks the
-   * funds or a simulation fails. The approvals stay valid then. It can also throw the errors of {@link submit}.
+   * funds or a simulation fails. The approvals stay valid then. With the reason `not_carried_out`, the request has ended
+   * in another state, and {@link reviewRequest} shows which payments were made. It can also throw the errors of {@link submit}.
    */
   async submitRequest(request: PaymentRequest): Promise<RequestReview> {
     return reviewOf(await this.#driver.run("request_submit", { request: toHex(request.data) }));

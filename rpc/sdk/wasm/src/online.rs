@@ -13,6 +13,7 @@ use quorate_sdk::api::block::{
 };
 use quorate_sdk::api::contracts::{ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode};
 use quorate_sdk::api::folder::FileAt;
+use quorate_sdk::api::payees::written_payee;
 use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
@@ -93,7 +94,8 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
 /// Tells the client which payees of the operation's steps and payments are written with a checksum.
 fn note_payees(client: &Client, arguments: &Value) {
     let items = |name| arguments[name].as_array().into_iter().flatten();
-    for address in items("steps").chain(items("payments")).filter_map(|payment| payment["to"].as_str()) {
+    let payments = items("steps").chain(items("payments"));
+    for address in payments.filter_map(Value::as_object).filter_map(written_payee) {
         // The operation itself reports an invalid address.
         let _ = client.payee(address);
     }

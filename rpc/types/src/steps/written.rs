@@ -3,7 +3,7 @@
 use super::{StepInput, byte_fields};
 use crate::amount::{self, Unit, WrittenAmount};
 use crate::description::AssetLabel;
-use crate::payees::Payee;
+use crate::payees::{Payee, written_payee};
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Amount, AssetId, Instruction, Step};
 use serde::{Deserialize, Serialize};
@@ -70,10 +70,10 @@ impl WrittenStep {
         AssetId::deserialize(asset).ok().filter(|id| *id != AssetId::NATIVE)
     }
 
-    /// Returns the account in the field `to`, if its address has a checksum.
+    /// Returns the step's payee, if its address has a checksum.
     #[must_use]
     pub fn checksummed_payee(&self) -> Option<AccountId> {
-        self.fields.get("to")?.as_str()?.parse::<Payee>().ok()?.checksummed()
+        written_payee(&self.fields)?.parse::<Payee>().ok()?.checksummed()
     }
 
     /// Returns the name and the length in bytes of each field that is read as hexadecimal, although it lacks the prefix `0x` and

@@ -93,7 +93,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Turns off [`Client::check_key_changes`], so that fewer of an account's present keys may suffice after a change.
+    /// Lets the client change an account's keys so that fewer of its present keys suffice.
     pub const fn allow_weaker_keys(mut self) -> Self {
         self.settings.allow_weaker_keys = true;
         self

@@ -80,16 +80,20 @@ impl Client {
         Ok(standing)
     }
 
-    /// Submits an approved payment request, waits for its transactions, and returns its new state.
+    /// Submits an approved payment request, waits for its transactions, and returns its review once it has taken effect completely.
     ///
-    /// **Check the state in the result.** Up to 21 payments share a transaction, which can fail while the others succeed.
-    /// Anybody can make this call, any number of times. It continues an interrupted submission, and only reports the state of
-    /// a request that is no longer open.
+    /// Anybody can make this call, any number of times. It continues an interrupted submission.
     ///
     /// # Errors
     /// Fails with the reason `not_approved` if approvals are missing, and with `would_fail` if the payer lacks the funds or a
-    /// simulation fails. The approvals stay valid then. Otherwise it fails as [`Self::submit`] does.
+    /// simulation fails. The approvals stay valid then. Fails with `not_carried_out` if the request has ended in another state, for
+    /// example because one of its transactions failed while the others paid. Otherwise it fails as [`Self::submit`] does.
     pub async fn submit_request(&self, request: &PaymentRequest) -> Result<RequestReview, Error> {
+        let review = Box::pin(self.carry_out(request)).await?;
+        review.check_done().map(|()| review)
+    }
+
+    async fn carry_out(&self, request: &PaymentRequest) -> Result<RequestReview, Error> {
         let standing = Box::pin(self.standing(request)).await?;
         if !standing.state.is_open() {
             return Box::pin(self.review_with(request, &standing)).await;

@@ -4,19 +4,19 @@
 //! submits it. Requests do not use the payer's nonce, so they can be approved and submitted in any order.
 //!
 //! ```no_run
-//! use quorate_sdk::requests::{Payment, RequestState};
+//! use quorate_sdk::requests::Payment;
 //! use quorate_sdk::types::AccountId;
 //! use quorate_sdk::{Account, Client, Error, Signer};
 //! use std::time::Duration;
 //!
-//! async fn pay(client: &Client, clerk: &Account, payer: AccountId, keys: [&dyn Signer; 2]) -> Result<bool, Error> {
+//! async fn pay(client: &Client, clerk: &Account, payer: AccountId, keys: [&dyn Signer; 2]) -> Result<(), Error> {
 //!     let payment = Payment::of("INV-7", "quorate1…".parse()?, &client.native().amount("5")?, "")?;
 //!     let mut request = clerk.request_payments(payer, vec![payment], Duration::from_secs(86_400)).await?;
 //!     for key in keys {
 //!         println!("{}", client.review_request(&request).await?.summary.join("\n"));
 //!         client.approve_request(&mut request, key).await?;
 //!     }
-//!     Ok(client.submit_request(&request).await?.state == RequestState::Paid)
+//!     client.submit_request(&request).await.map(drop)
 //! }
 //! ```
 //!

@@ -112,6 +112,24 @@ pub(super) fn failure(request: &PaymentRequest, part: usize, receipt: &ReceiptVi
     }
 }
 
+impl RequestReview {
+    /// Checks that the request has taken effect completely.
+    ///
+    /// # Errors
+    /// Fails with the reason `not_carried_out`.
+    pub fn check_done(&self) -> Result<(), Error> {
+        let wanted = if self.is_cancellation { RequestState::Cancelled } else { RequestState::Paid };
+        if self.state == wanted {
+            return Ok(());
+        }
+        let message = format!(
+            "the request did not take effect completely. Its state is: {}. Its review shows the state of each payment",
+            self.state
+        );
+        Err(Error::refused("not_carried_out", message))
+    }
+}
+
 impl Client {
     /// Describes a payment request for its approvers, and reports its state.
     ///

@@ -145,7 +145,7 @@ public final class Client implements AutoCloseable {
         return driver.run(Receipt.class, "submit", file.json);
     }
 
-    /** Submits an approved payment request. Check the result's state. It is safe to repeat this. */
+    /** Submits an approved payment request. It fails unless the request takes effect completely. It is safe to repeat this. */
     public PaymentRequest.Review submit(PaymentRequest request) {
         return driver.run(PaymentRequest.Review.class, "request_submit", request.json);
     }

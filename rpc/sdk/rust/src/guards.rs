@@ -1,0 +1,48 @@
+//! The checks that every transaction passes before it is signed or submitted, whoever has written it.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use quorate_rpc_types::key_changes::check_not_weaker;
+use quorate_rpc_types::state::{Account, AccountView};
+use quorate_types::{AccountId, Instruction, PublicKey, Step, TransactionBody};
+
+impl Client {
+    /// Refuses a transaction that the chain's protocol version does not support, that pays an address without an owner, or that
+    /// weakens an account's keys. [`Self::check_payees`] also finds mistyped addresses, which only a transaction's author can do.
+    ///
+    /// # Errors
+    /// Fails with the reason `unchecked_payee` or `weaker_keys` unless the [`Settings`](crate::Settings) allow that, as
+    /// [`Self::check_version`] does, or if no node responds.
+    pub async fn check_transaction(
+        &self,
+        body: &TransactionBody,
+        signers: Vec<PublicKey>,
+    ) -> Result<(), Error> {
+        self.check_version(body, signers).await?;
+        self.check_spendable(body.instructions.iter())?;
+        self.check_key_changes(&body.instructions).await
+    }
+
+    pub(crate) async fn check_key_changes(&self, steps: &[Step]) -> Result<(), Error> {
+        for step in steps.iter().filter(|_| !self.0.allow_weaker_keys) {
+            if let Instruction::SetAccountKeys { account, keys, threshold } = &step.instruction
+                && let Some(present) = self.present_account(*account).await?
+            {
+                check_not_weaker(&present, keys, *threshold)
+                    .map_err(|risk| Error::refused("weaker_keys", risk))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads an account. Before the chain's first block nothing can be proven, so it takes the node's word.
+    async fn present_account(&self, id: AccountId) -> Result<Option<AccountView>, Error> {
+        match self.possibly_stale(Account::new(id)).await {
+            Err(error) if error.is_before_first_block() => match self.ask(&Account::new(id)).await {
+                Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+                found => Ok(Some(found?.value)),
+            },
+            found => Ok(found?.value),
+        }
+    }
+}
