@@ -102,6 +102,9 @@ UNDO_VERSION_3 = (
 def check_migrated_parameter(net: Devnet, database: Database) -> None:
     """Checks that the migration to schema version 3 finds the parameter `open` in a complete index. It loses other columns."""
     database.execute(UNDO_VERSION_3)
+    database.execute("CREATE TABLE notes (movement BIGINT REFERENCES movements (id) ON DELETE CASCADE)")
+    fails(index(net, database.location), "a foreign key of notes")
+    database.execute("DROP TABLE notes")
     succeeds(index(net, database.location))
     assert database.rows("SELECT is_open FROM chain") == [{"is_open": True}]
 

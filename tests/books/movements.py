@@ -158,7 +158,7 @@ def check_references(books: Books) -> None:
     books.workload.commit(net.call("assemble_tx", body=prepared["body"], signatures=signatures)["tx"])
     books.send(payer, step("link_address", kind="account", id=payee))
     address = net.call("ethereum_address", address=payee.address)["ethereum_address"]
-    net.cli("contract", "call", token_of(euro), "transfer", address, 5, *options, "call")
+    net.cli("contract", "call", token_of(euro), "transfer", address, "5 units", *options, "call")
 
     references = [REFERENCE, "carried-1", "carried-2", "call"]
     for account, other in ((payee, payer), (payer, payee)):

@@ -8,6 +8,7 @@ from typing import Any
 from harness import NodeTest, call, native_get, transact, wait_for, when_indexed
 from wallet import LOGGER, Wallet, data, encode_call, init_code, keccak, word
 
+ESCROW = "0x51756f7261746500000000000000000000000002"
 PROXY = "0x" + "77" * 20
 
 
@@ -58,6 +59,11 @@ class Assets(NodeTest):
         self.fails(3, "has frozen", "eth_call", self.request(self.other, "transfer(address,uint256)", self.holder, 1), "latest", funded)
         echo = self.fails(3, "", "eth_call", {"to": PROXY, "data": error.data}, "latest", {PROXY: {"code": "0x365f5f37365ffd"}})
         self.assertEqual(echo.message, "execution reverted")
+
+    def test_a_token_call_that_would_lose_or_pay_nothing_is_rejected(self) -> None:
+        wallet = self.node.wallets[0]
+        self.rejects("nobody can spend", wallet.sign(0, self.token, encode_call("transfer(address,uint256)", ESCROW, 1)))
+        self.rejects("no asset is linked", wallet.sign(0, "0x" + "ff" * 20, encode_call("transfer(address,uint256)", self.other, 1)))
 
     def test_a_balance_from_before_the_link_can_be_read(self) -> None:
         read = self.request(self.other, "balanceOf(address)", self.holder)

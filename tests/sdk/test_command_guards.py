@@ -4,7 +4,7 @@ import json
 import random
 
 import pytest
-from quorate import Payment, Signer, steps
+from quorate import Address, Payment, Signer, errors, steps
 
 from network import SdkDevnet, until
 
@@ -38,8 +38,54 @@ def test_a_reference_is_paid_once_in_any_spelling(devnet, client, key, tmp_path)
         assert "already used as" in refused(devnet, "inbox", "request", *request, "--reference", spelling, "--key", key)
         done = devnet.cli("pay", file, "--asset", "UNIT", "--key", key, "--yes", check=False)
         assert done.returncode and "already used as" in done.stdout + done.stderr
+    assert "already used as" in refused(devnet, *transfer(devnet, key, 1, "--idempotency-key", "Inv\u20132"))
+    assert '"Inv-2", so do not pay' in refused(devnet, "tx", "status", "--account", me.address, "--idempotency-key", "inv-2")
     assert "was made before" in devnet.cli(*transfer(devnet, key, 1, "--idempotency-key", "Ab")).stderr
     assert client.balance(me, client.native).units == 996
+
+
+def test_two_spellings_of_a_reference_are_not_requested_side_by_side(devnet, key, tmp_path):
+    (board := tmp_path / "board").mkdir()
+    request = ["inbox", "request", "--account", devnet.admin.address, "--to", devnet.other.address, "--amount", "1 UNIT"]
+    request += ["--board", board, "--key", key, "--reference"]
+    devnet.cli(*request, "REQ-1")
+    assert "two spellings" in refused(devnet, *request, "req-1")
+
+
+def test_a_typed_amount_or_payee_has_one_meaning(devnet, client, key, tmp_path):
+    me = client.account(Signer.from_file(key))
+    client.account(devnet.admin).send([steps.set_account_roles(me, ["member", "issuer"])])
+    me.send([steps.create_asset("TYPED", 2, 10**6)])
+    asset = client.asset("TYPED", issuer=me)
+    devnet.cli("tx", "link-address", "--asset", "TYPED", "--key", key, "--yes")
+    assert "Add the symbol" in refused(devnet, *transfer(devnet, key, "25.00"))
+    devnet.cli(*transfer(devnet, key, "25.00", "--asset", "TYPED"))
+    wallet = "0x" + Signer.generate().address.hex[:40]
+    call = ["contract", "call", "0xffffffff" + asset.id[:32], "--key", key, "transfer"]
+    assert "is ambiguous" in refused(devnet, *call, Address(wallet).evm, "2500")
+    assert "without a checksum" in refused(devnet, *call, wallet, "2500 units")
+    devnet.cli(*call, Address(wallet).evm, "25.00 TYPED")
+    assert client.balance(me, asset) == asset("9950.00")
+    assert "locks them for ever" in refused(devnet, "tx", "set-status", "--key", devnet.keys[0], "--address", wallet, "--status", "closed")
+
+    devnet.cli(*transfer(devnet, key, "1.00 TYPED", "--out", file := tmp_path / "payment.tx"))
+    assert "1.00 TYPED" in devnet.cli("tx", "sign", file, "--online").stdout
+    offline = devnet.cli("tx", "sign", file).stdout
+    assert "100 " in offline and "1.00" not in offline
+    step = {"type": "transfer", "to": str(devnet.other.address), "asset": "00" * 32, "amount": "1", "memo": "2027"}
+    (file := tmp_path / "steps.json").write_text(json.dumps([step]))
+    assert "memo_text" in refused(devnet, "tx", "steps", file, "--key", key)
+
+
+def test_prepare_tx_refuses_weaker_keys(devnet, client, key):
+    signer = Signer.from_file(key)
+    keys = [{"key": one.public_key, "weight": 1} for one in (signer, Signer.generate())]
+    client.account(signer).send([steps.set_account_keys(signer, keys, 2)])
+    devnet.settle()
+    weaker = [steps.set_account_keys(signer, keys, 1)]
+    with pytest.raises(errors.QuorateError, match="allow_weaker_keys"):
+        client.api.prepare_tx(signer, weaker)
+    assert client.api.prepare_tx(signer, weaker, allow_weaker_keys=True)["body"]
 
 
 def test_the_search_for_spellings_agrees_with_a_scan(devnet, client, key):
@@ -120,6 +166,7 @@ def test_a_command_that_is_repeated_during_an_outage_pays_once(tmp_path):
         devnet.cli(*transfer(devnet, key, 1))
         with devnet.paused(1):
             until(lambda: "no_quorum" in devnet.cli("why", check=False).stderr)
+            refused(devnet, "health")
             pending = devnet.cli(*transfer(devnet, key, 100, "--no-wait"), **genesis).stdout.strip()
             assert pending in refused(devnet, *transfer(devnet, key, 100))
             assert pending in refused(devnet, *transfer(devnet, key, 100, "--out", "again.tx"))

@@ -11,6 +11,7 @@ use quorate_rpc_client::types::contracts::{
 };
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::history::BlockAt;
+use quorate_rpc_client::types::node::HealthStatus;
 use quorate_rpc_client::types::recovery::span;
 use quorate_rpc_client::types::state::{StateAnswer, StateCall, Validators, ValidatorsView};
 use quorate_rpc_client::types::statement::StatementOf;
@@ -95,10 +96,13 @@ pub fn read<C: StateCall + Clone>(session: &Session, call: C) -> Result<Read<C::
             ))
         })?;
     json["verified"] = false.into();
-    let note = stale.map(|health| {
-        format!("This state may be out of date, because the node's health is {}.", health.name())
-    });
+    let note = stale.map(stale_note);
     Ok(Read { found: Verified { value: Some(value), height, timestamp_ms }, name: call.name(), json, note })
+}
+
+/// Returns the sentence that goes with an unverified response which its node has marked as stale.
+pub fn stale_note(health: HealthStatus) -> String {
+    format!("This state may be out of date, because the node's health is {}.", health.name())
 }
 
 /// Returns a verified value in the form of the API's response, so that a genesis document does not change the form.
@@ -116,9 +120,12 @@ pub(crate) fn check_current(session: &Session, saved: &SavedProof) -> Result<(),
     refusal.map_or(Ok(()), |refusal| Err(explain_stale(Error::Refused(refusal))))
 }
 
-fn explain_stale(error: Error) -> Error {
+/// Adds the option that accepts a stale state to its refusal.
+pub(crate) fn explain_stale(error: Error) -> Error {
     match error {
-        Error::Refused(mut refusal) if refusal.stale().is_some() => {
+        Error::Refused(mut refusal) | Error::Client(ClientError::Rpc(mut refusal))
+            if refusal.stale().is_some() =>
+        {
             refusal.message += " with --allow-stale";
             ClientError::Rpc(refusal).into()
         }

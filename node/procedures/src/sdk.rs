@@ -1,6 +1,7 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
+use crate::query::explain_stale;
 use quorate_keys::OpenKey;
 use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
 use quorate_sdk::{
@@ -113,7 +114,7 @@ pub(crate) fn run<T>(call: impl Future<Output = Result<T, impl Into<Error>>>) ->
                     nonce: transaction.body().nonce,
                     source: Box::new(cause(error.last_failure().unwrap_or(&error))),
                 },
-                None => cause(&error),
+                None => explain_stale(cause(&error)),
             }
         }
         error => error,

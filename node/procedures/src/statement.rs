@@ -3,7 +3,7 @@
 use crate::error::Error;
 use crate::links::{ADDRESS_COLUMNS, issuer_name, name};
 use crate::proof::saving::{save_part, statement_parts};
-use crate::query::{ask, bad_response};
+use crate::query::{ask, bad_response, stale_note};
 use crate::session::Session;
 use quorate_platform::output::{plain_json, table};
 use quorate_rpc_client::Client;
@@ -41,6 +41,7 @@ impl StatementPages {
     pub fn fetch(session: &Session, mut call: StatementOf) -> Result<Self, Error> {
         call.limit = Some(STATEMENT_PAGE_MAX);
         let first = ask(&session.node, &call)?;
+        first.stale.map(stale_note).into_iter().for_each(|note| session.user.progress(&note));
         let page = first.statement;
         if let Some(start) = page.from_ms.filter(|start| page.closing.timestamp_ms < Some(*start))
             && !page.period_ended
@@ -69,7 +70,7 @@ impl StatementPages {
             params["allow_other_payments"] = json!(true);
         }
         let mut whole = None::<Self>;
-        for (number, saved) in (1..).zip(statement_parts(session.node.clone(), params.clone())) {
+        for (number, saved) in (1..).zip(statement_parts(session, params.clone())) {
             let saved = saved?;
             let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {
                 Some(verified) => Self::verified(&verified.value)?,

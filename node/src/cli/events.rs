@@ -1,7 +1,7 @@
 //! `quorate events`.
 
 use super::node_address::NodeAddress;
-use super::query::receipt;
+use super::query::{movement, receipt};
 use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
@@ -10,6 +10,7 @@ use quorate_procedures::amounts::Units;
 use quorate_rpc_client::Events;
 use quorate_rpc_client::types::block::{Outcome, ReceiptView};
 use quorate_rpc_client::types::search::{Cursor, Notice};
+use quorate_types::receipt::Event;
 use serde_json::json;
 
 #[derive(Debug, Subcommand)]
@@ -73,11 +74,24 @@ fn line(notice: &Notice, units: &Units) -> String {
             let done = match status {
                 Outcome::Failed => receipt(transaction),
                 Outcome::Success => {
-                    let events = events.iter().map(|event| units.in_words(&json!(event)).to_string());
-                    events.collect::<Vec<_>>().join(" ")
+                    let movements =
+                        transaction.movements().into_iter().map(|one| in_one_line(&movement(&one, units)));
+                    let others = events
+                        .iter()
+                        .filter(|event| !is_movement(event))
+                        .map(|event| units.in_words(&json!(event)).to_string());
+                    movements.chain(others).collect::<Vec<_>>().join("  ")
                 }
             };
             format!("{cursor}  {}  {done}", transaction.committed.id)
         }
     }
+}
+
+fn in_one_line(lines: &str) -> String {
+    lines.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+const fn is_movement(event: &Event) -> bool {
+    matches!(event, Event::Transferred { .. } | Event::Minted { .. } | Event::Burned { .. })
 }

@@ -116,8 +116,7 @@ enum Command {
     Index(index::IndexArgs),
     /// Report whether the chain can commit blocks, and if not, why.
     ///
-    /// The command exits with code 0 whenever the node responds, even if the chain has stopped. In scripts,
-    /// read the `status` field of the --json output.
+    /// The command prints its report, and then fails unless the node commits blocks.
     #[command(visible_aliases = ["diagnose", "health"])]
     Why(why::WhyArgs),
     #[command(visible_alias = "debug-dump")]

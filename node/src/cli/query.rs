@@ -6,7 +6,7 @@ mod source;
 mod system_state;
 mod text_output;
 
-pub(super) use lists::{Paging, Period};
+pub(super) use lists::{Paging, Period, movement};
 pub(super) use source::{Moment, Source};
 pub(super) use text_output::receipt;
 

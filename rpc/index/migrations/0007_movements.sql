@@ -1,6 +1,6 @@
 -- `movements` gets the real payers and the references, which `backfill/movements.rs` fills in. Both databases use this file.
 
-DROP VIEW gross_movements;
+DROP VIEW IF EXISTS gross_movements;
 DROP TABLE call_transfers;
 DROP TABLE payment_references;
 

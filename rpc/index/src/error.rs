@@ -35,6 +35,12 @@ pub enum IndexError {
         /// The latest schema version of this release.
         supported: u64,
     },
+    /// A migration rewrites rows on which these triggers and foreign keys of a user depend.
+    #[error(
+        "the database was not migrated, because that rewrites `movements` and `balances`, on which this depends: {0}. Drop that \
+         first. The ids of movements change, so refer to them by height and transaction"
+    )]
+    Dependants(String),
     /// The database or the genesis document belongs to another chain than the node.
     #[error(
         "the {what} belongs to chain {found}, but the node serves chain {node}. Check --rpc, or use another {what}"

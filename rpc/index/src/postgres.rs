@@ -17,10 +17,7 @@ const MIGRATIONS: [&str; 7] = [
     include_str!("../migrations/postgres/0003_contracts.sql"),
     include_str!("../migrations/postgres/0004_private_data.sql"),
     include_str!("../migrations/postgres/0005_actions.sql"),
-    concat!(
-        include_str!("../migrations/postgres/0006_books.sql"),
-        include_str!("../migrations/0006_gross_movements.sql")
-    ),
+    include_str!("../migrations/postgres/0006_books.sql"),
     concat!(
         include_str!("../migrations/0007_movements.sql"),
         "CREATE OR REPLACE VIEW ",
@@ -129,6 +126,13 @@ impl<'a> Postgres<'a> {
 impl Store for Postgres<'_> {
     fn migrations(&self) -> &'static [&'static str] {
         &MIGRATIONS
+    }
+
+    fn dependants_query(&self) -> &'static str {
+        "SELECT 'the trigger ' || tgname FROM pg_trigger \
+         WHERE NOT tgisinternal AND tgrelid IN ('movements'::regclass, 'balances'::regclass) \
+         UNION SELECT 'a foreign key of ' || conrelid::regclass::text FROM pg_constraint \
+         WHERE confrelid IN ('movements'::regclass, 'balances'::regclass)"
     }
 
     fn claim(&mut self) -> Result<bool, IndexError> {

@@ -16,10 +16,7 @@ const MIGRATIONS: [&str; 7] = [
     include_str!("../migrations/sqlite/0003_contracts.sql"),
     include_str!("../migrations/sqlite/0004_private_data.sql"),
     include_str!("../migrations/sqlite/0005_actions.sql"),
-    concat!(
-        include_str!("../migrations/sqlite/0006_books.sql"),
-        include_str!("../migrations/0006_gross_movements.sql")
-    ),
+    include_str!("../migrations/sqlite/0006_books.sql"),
     concat!(
         include_str!("../migrations/0007_movements.sql"),
         include_str!("../migrations/sqlite/0007_amounts.sql"),
@@ -157,6 +154,12 @@ impl Sqlite {
 impl Store for Sqlite {
     fn migrations(&self) -> &'static [&'static str] {
         &MIGRATIONS
+    }
+
+    fn dependants_query(&self) -> &'static str {
+        "SELECT 'the trigger ' || name FROM sqlite_schema WHERE type = 'trigger' AND lower(tbl_name) IN ('movements', 'balances') \
+         UNION SELECT 'a foreign key of ' || name FROM sqlite_schema, pragma_foreign_key_list(name) AS link \
+         WHERE type = 'table' AND lower(link.\"table\") IN ('movements', 'balances')"
     }
 
     fn claim(&mut self) -> Result<bool, IndexError> {

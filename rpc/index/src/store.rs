@@ -28,6 +28,9 @@ pub(crate) trait Store {
     /// Returns the statements of all migrations, starting with version 1.
     fn migrations(&self) -> &'static [&'static str];
 
+    /// Returns a query for the triggers and foreign keys on `movements` and `balances`, which only a user can have added.
+    fn dependants_query(&self) -> &'static str;
+
     /// Tries to become the database's only indexer until this connection ends. Returns `false` if there is another one.
     fn claim(&mut self) -> Result<bool, IndexError>;
 

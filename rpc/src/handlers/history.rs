@@ -5,6 +5,8 @@ use crate::errors::ApiError;
 use crate::narrow::rules::STATE_PROOF;
 use quorate_history::{History, HistoryError, Query};
 use quorate_ledger::Reader;
+use quorate_rpc_types::lists::Page;
+use quorate_rpc_types::state::ReadOptions;
 use quorate_rpc_types::statement::{StatementAnswer, StatementOf};
 use quorate_types::Height;
 use quorate_types::rejection::Rejection;
@@ -22,6 +24,15 @@ impl Api {
     ) -> Result<T, ApiError> {
         let height = self.view.reader.tip().height;
         self.indexed_at(height, true, move |index| index.retry_if_pruned(query)).await
+    }
+
+    /// Waits for a page of a list, and marks it if it may be out of date.
+    pub(crate) async fn list<T, F: Future<Output = Result<Page<T>, ApiError>>>(
+        self,
+        read: impl FnOnce(Self) -> F,
+    ) -> Result<Page<T>, ApiError> {
+        let stale = self.staleness(ReadOptions::default());
+        Ok(Page { stale, ..read(self).await? })
     }
 
     /// Runs a query of blocks or transactions. It waits for the index to reach the latest block only if the
@@ -43,9 +54,12 @@ impl Api {
             let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
             turn = Some(Arc::clone(&self.proving).acquire_owned().await.map_err(|_| ApiError::Stopping)?);
         }
+        let stale = self.staleness(ReadOptions::default());
         self.indexed(move |query| {
             let _turn = &turn;
-            query.statement(&call)
+            let mut answer = query.statement(&call)?;
+            answer.stale = stale.filter(|_| !answer.statement.period_ended);
+            Ok(answer)
         })
         .await
     }

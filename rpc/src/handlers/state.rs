@@ -67,7 +67,7 @@ impl Api {
 
     /// Returns the node's health if a read of its latest state may be out of date. It is taken before the read, because the node
     /// may have caught up afterwards.
-    fn staleness(&self, options: ReadOptions) -> Option<HealthStatus> {
+    pub(super) fn staleness(&self, options: ReadOptions) -> Option<HealthStatus> {
         // A full health report takes longer than most reads.
         let is_split = self.sources.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.borrow().is_split);
         if options.height != At::Latest || (self.view.follows_a_quorum() && !is_split) {

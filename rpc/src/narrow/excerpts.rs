@@ -155,7 +155,7 @@ pub(crate) fn matching(
     } else {
         stand_in(body, &excerpt.steps).ok_or(ApiError::Internal)?
     };
-    if !filter.matches(&visible, &Receipt { events, ..*receipt }) {
+    if !filter.matches_excerpt(&visible, &Receipt { events, ..*receipt }, Some(&excerpt.movements)) {
         return Ok(None);
     }
     let mut answer = TransactionAnswer::new(header, index, transaction, receipt);
@@ -201,6 +201,7 @@ mod tests {
     use quorate_rpc_types::idempotency::IdempotencyKey;
     use quorate_types::codec::Bytes;
     use quorate_types::contracts::BalanceChange;
+    use quorate_types::receipt::ReceiptStatus;
     use quorate_types::{AccountId, Address, Amount, AssetId, ChainId, Nonce};
 
     const PAYER: AccountId = AccountId([1; 32]);
@@ -277,6 +278,14 @@ mod tests {
         );
         let seen: Vec<_> = receipt.movements_of(&transaction).iter().map(|one| (one.from, one.to)).collect();
         assert_eq!((transaction.instructions, seen), (vec![], vec![(Some(PAYER), Some(wallet.account()))]));
+
+        let visible = stand_in(&body, &[]).unwrap();
+        let events = List::new(receipt.events).unwrap();
+        let excerpt = Receipt { transaction: visible.id(), status: ReceiptStatus::Success, events };
+        let matches = |query: &str| {
+            query.parse::<Filter>().unwrap().matches_excerpt(&visible, &excerpt, receipt.movements.as_deref())
+        };
+        assert!(matches("type = transferred") && !matches("type = minted"));
     }
 
     #[test]

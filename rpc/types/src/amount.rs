@@ -105,10 +105,16 @@ impl WrittenAmount {
         Some(self.suffix.as_str()).filter(|suffix| !suffix.is_empty() && *suffix != UNITS)
     }
 
-    /// Explains a symbol that matches no asset, if it looks like more of the number, as in `1’000` or `1.25E+03`.
+    /// Returns whether the amount has a decimal point, but no symbol.
+    #[must_use]
+    pub fn is_bare_decimal(&self) -> bool {
+        self.suffix.is_empty() && self.number.contains('.')
+    }
+
+    /// Explains a symbol if it looks like more of the number, as in `1’000` or `1.25E+03`.
     ///
     /// # Errors
-    /// Fails with that explanation. It does not apply if an asset has this symbol, which can be as odd as `$1`.
+    /// Fails with that explanation.
     pub fn check_stray_symbol(&self) -> Result<(), String> {
         let mut before_letters = self.suffix.chars().take_while(|c| !c.is_alphabetic());
         let is_exponent = ["E+", "E-", "e+", "e-"].iter().any(|start| self.suffix.starts_with(start));

@@ -15,7 +15,7 @@
 use crate::call::call;
 use crate::idempotency::IdempotencyKey;
 use crate::movements::TransactionRow;
-use crate::node::Trust;
+use crate::node::{HealthStatus, Trust};
 use crate::state::{AssetView, OrganisationView};
 use crate::time::Time;
 use quorate_types::codec::Bytes;
@@ -241,6 +241,9 @@ pub struct Page<T> {
     /// because they are pruned or not indexed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_block: Option<Height>,
+    /// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stale: Option<HealthStatus>,
     /// Always `node`, because nothing proves that the list is correct and complete.
     pub trust: Trust,
 }
@@ -249,7 +252,7 @@ impl<T> Page<T> {
     /// Creates a page as of the block at `height`.
     #[must_use]
     pub const fn new(items: Vec<T>, next: Option<String>, height: Height) -> Self {
-        Self { items, next, height, first_block: None, trust: Trust::Node }
+        Self { items, next, height, first_block: None, stale: None, trust: Trust::Node }
     }
 }
 

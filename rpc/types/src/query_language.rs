@@ -18,14 +18,14 @@
 //! must all match the same event. If there is such a condition, that event must also name each account that
 //! did not act itself. Only `account` and `height` may appear with several values, except that
 //! `type = transaction` can accompany another type. An action of protocol version 4 is matched like an event.
-//! The types `transferred`, `minted` and `burned` match the movements of contract calls too.
+//! So is a movement of a contract call, whose type is `transferred`, `minted` or `burned`.
 
 use crate::block::TransactionAnswer;
 use crate::idempotency::{IdempotencyKey, keyed_payments};
 use crate::movements::{Action, ActionKind, Movement, Owners};
 use crate::search::{Cursor, Notice};
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
-use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction, TransactionBody};
+use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction};
 use std::str::FromStr;
 
 /// The maximum length of a query, in bytes.
@@ -121,13 +121,28 @@ impl Filter {
     /// checks.
     #[must_use]
     pub fn matches(&self, transaction: &Transaction, receipt: &Receipt) -> bool {
+        self.matches_excerpt(transaction, receipt, None)
+    }
+
+    /// Works like [`Self::matches`] for a part of a transaction. The `movements` that it has cannot be derived from that part.
+    #[must_use]
+    pub fn matches_excerpt(
+        &self,
+        transaction: &Transaction,
+        receipt: &Receipt,
+        movements: Option<&[Movement]>,
+    ) -> bool {
         if self.success.is_some_and(|success| success != (receipt.status == ReceiptStatus::Success)) {
             return false;
         }
         let body = transaction.body();
         let is_paid = |reference: &IdempotencyKey| {
-            receipt.status == ReceiptStatus::Success
-                && keyed_payments(body).iter().any(|payment| payment.key == *reference)
+            let is_shown = movements
+                .into_iter()
+                .flatten()
+                .any(|one| one.reference.as_deref() == Some(reference.as_str()));
+            let is_keyed = keyed_payments(body).iter().any(|payment| payment.key == *reference);
+            receipt.status == ReceiptStatus::Success && (is_shown || is_keyed)
         };
         if !self.reference.as_ref().is_none_or(is_paid) {
             return false;
@@ -137,18 +152,27 @@ impl Filter {
         };
         let touched: Vec<_> =
             self.accounts.iter().chain(&self.parties).filter(|account| !acts(account)).collect();
-        let is_private = self.collection.is_some() || self.commitment.is_some();
-        if self.data.is_none()
-            && self.hold.is_none()
-            && !is_private
-            && self.matches_call(body, receipt, &touched)
-        {
+        if self.matches_receipt(receipt, &touched) {
             return true;
         }
+        // The events of a call have only its net effect.
+        let has_call = receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. }));
+        if !has_call || self.needs_action() || self.data.is_some() || self.is_private() {
+            return false;
+        }
+        self.matches_movement(
+            movements.map_or_else(|| Movement::all_of(body, &receipt.events), <[_]>::to_vec),
+            &touched,
+        )
+    }
+
+    /// Returns whether an event or an action matches the query, and names the `touched` accounts.
+    fn matches_receipt(&self, receipt: &Receipt, touched: &[&AccountId]) -> bool {
+        let is_private = self.is_private();
         let actions = || receipt.events.iter().flat_map(|event| Action::of_logs(event.logs()));
         if self.needs_action() || self.asset.is_some() {
             let needs_event = self.event.is_some() || self.data.is_some() || is_private;
-            let is_found = !needs_event && actions().any(|action| self.matches_action(&action, &touched));
+            let is_found = !needs_event && actions().any(|action| self.matches_action(&action, touched));
             if is_found || self.needs_action() {
                 return is_found;
             }
@@ -161,11 +185,11 @@ impl Filter {
                 }
                 receipt.events.iter().any(|event| event.all_accounts().any(|one| one == *account))
             };
-            return touched.into_iter().all(is_touched);
+            return touched.iter().copied().all(is_touched);
         }
         receipt.events.iter().any(|event| {
             self.event.as_deref().is_none_or(|name| name == event.name())
-                && self.asset.is_none_or(|asset| concerns(event, asset, &touched))
+                && self.asset.is_none_or(|asset| concerns(event, asset, touched))
                 && self
                     .data
                     .as_ref()
@@ -175,23 +199,20 @@ impl Filter {
         })
     }
 
-    /// Returns whether the query asks for a type of movement, and a contract call has caused one that matches.
-    fn matches_call(&self, body: &TransactionBody, receipt: &Receipt, parties: &[&AccountId]) -> bool {
-        let Some(wanted @ ("transferred" | "minted" | "burned")) = self.event.as_deref() else {
-            return false;
-        };
-        if !receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. })) {
-            return false;
-        }
+    fn matches_movement(&self, movements: Vec<Movement>, parties: &[&AccountId]) -> bool {
         let mut owners = Owners::default();
         self.asset.into_iter().for_each(|asset| owners.add_asset(asset));
         parties.iter().for_each(|party| owners.add_account(**party));
-        Movement::all_of(body, &receipt.events).into_iter().any(|mut movement| {
+        movements.into_iter().any(|mut movement| {
             movement.identify(&|address| owners.get(address));
-            movement.kind() == wanted
+            self.event.as_deref().is_none_or(|wanted| wanted == movement.kind())
                 && self.asset.is_none_or(|asset| asset == movement.asset)
                 && parties.iter().all(|party| movement.involves(**party))
         })
+    }
+
+    const fn is_private(&self) -> bool {
+        self.collection.is_some() || self.commitment.is_some()
     }
 
     const fn needs_action(&self) -> bool {
@@ -337,6 +358,7 @@ impl FromStr for Filter {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_types::TransactionBody;
     use quorate_types::codec::List;
     use quorate_types::crypto::SecretKey;
     use quorate_types::instruction::Instruction;

@@ -89,7 +89,12 @@ pub fn folded(reference: &str) -> String {
     }
     // The step through capitals joins ß with ss, and the final sigma with the other.
     let lower = reference.nfkd().flat_map(char::to_lowercase);
-    lower.flat_map(char::to_uppercase).flat_map(char::to_lowercase).nfkd().collect()
+    lower.flat_map(char::to_uppercase).flat_map(char::to_lowercase).nfkd().map(plain_hyphen).collect()
+}
+
+/// Replaces the dashes that word processors put for a hyphen.
+const fn plain_hyphen(character: char) -> char {
+    if matches!(character, '\u{2010}'..='\u{2015}' | '\u{2212}') { '-' } else { character }
 }
 
 /// Returns the [`folded`] text without its combining marks, which normalisation can reorder. The stem of a text therefore
@@ -114,6 +119,8 @@ mod tests {
             ("Stra\u{df}e", "STRASSE"),
             ("ΟΔΟΣ-1", "οδος-1"),
             ("ＩＮＶ-1", "inv-1"),
+            ("INV\u{2011}7", "INV-7"),
+            ("INV-7", "INV\u{2013}7"),
             ("a\u{323}\u{307}", "A\u{307}\u{323}"),
         ];
         for (one, other) in same {

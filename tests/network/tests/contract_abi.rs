@@ -246,10 +246,13 @@ fn a_linked_asset_needs_no_abi_or_layout(session: &Session) {
     session.fails(&format!("contract call {token} transfer {holder} 1 SIGNED"), &["issuer must first link"]);
     session.text(&format!("tx link-address --asset {asset} SIGNED"));
     mistakes_with_an_asset_are_explained(session, asset, token);
-    let paid = session.text(&format!("contract call {token} transfer {holder} 30 SIGNED"));
+    let paid = session.text(&format!("contract call {token} transfer {holder} 0.30BOND SIGNED"));
     assert_says(&paid, &["Transfer(from: ", "value: 30)", "result    true"]);
     assert_says(&session.text(&format!("query holders {token}")), &[&holder.checksummed()]);
-    session.text(&format!("contract call {token} approve {holder} 4 --key {} --out @approval", session.key));
+    session.text(&format!(
+        "contract call {token} approve {holder} 4units --key {} --out @approval",
+        session.key
+    ));
     assert_says(&session.text("tx submit @approval --wait"), &["Approval(owner: ", "result    true"]);
     session.fails(
         &format!("contract call {token} transfer {holder} 1e9 SIGNED"),
@@ -293,17 +296,15 @@ fn mistakes_with_an_asset_are_explained(session: &Session, asset: &str, token: A
     );
     let me = session.account;
     assert_says(&session.text(&format!("query account {}", account_address(me))), &[&me.bech32m()]);
-    session.fails(
-        &format!("contract call {token} transfer {me} 12.50 SIGNED"),
-        &["smallest unit", "2 decimals"],
-    );
+    session
+        .fails(&format!("contract call {token} transfer {me} 12.50 SIGNED"), &["is ambiguous", "12.50 BOND"]);
     session.fails(&format!("contract call {token} mint() SIGNED"), &["may not exist"]);
     let transfer = run(&session.arguments(&format!("tx transfer --to {token} --amount 1 SIGNED")));
     assert_says(&text(&transfer), &["error: ", "not an account"]);
 
     let other = session.json("keys account --out @other")["address"].as_str().unwrap().to_owned();
     session.fails(
-        &format!("contract call {token} transfer {other} 1 SIGNED"),
+        &format!("contract call {token} transfer {other} 1units SIGNED"),
         &["ERC20InvalidReceiver", "tx link-address --address"],
     );
     let balance = run(&session.arguments(&format!("contract read {token} balanceOf {other}")));

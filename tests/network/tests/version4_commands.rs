@@ -133,7 +133,7 @@ fn no_step_calls_an_unlinked_asset_unnoticed() {
 fn a_reason_is_escaped(shell: &Shell, hold: &str, to: &str) {
     let token = shell.token("BOND");
     let call = format!(
-        "contract call {token} forcedTransferFromHold {hold} {to} 1 wipe\u{1b}[2J --key @root --wait"
+        "contract call {token} forcedTransferFromHold {hold} {to} 1units wipe\u{1b}[2J --key @root --wait"
     );
     let receipt = text(&shell.succeed(&call));
     let list = wait_for("the forced transfer is listed", || {
@@ -167,7 +167,8 @@ fn holds_are_created_decided_and_paid() {
     shell.tx("bob", &format!("pay-hold {hold}"));
     shell.shows(&format!("query account {bob}"), &["holds      0", "2.50 EUR"]);
     shell.fails("root", &format!("transfer --to {ESCROW} --amount 1EUR"), "creation of a hold");
-    let lost = shell.run(&format!("contract call {} transfer {ESCROW} 1 --key @root", shell.token("EUR")));
+    let lost =
+        shell.run(&format!("contract call {} transfer {ESCROW} 1units --key @root", shell.token("EUR")));
     assert_says(&text(&lost), &["creation of a hold"]);
     secrets_are_kept(&shell, &bob);
     an_expired_hold_is_refunded_and_forgotten(&shell, &bob);

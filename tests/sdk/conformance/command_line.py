@@ -20,7 +20,10 @@ def text_of(value):
 
 
 class CommandLine:
-    """Has the operations `transfer`, `send`, `balance` and `payment_status`. Its errors have only a message and a reason."""
+    """Has the operations `transfer`, `send`, `submit`, `balance`, `statement` and `payment_status`.
+
+    Its errors have only a message and a reason.
+    """
 
     def __init__(self, directory):
         self.directory = directory
@@ -47,6 +50,12 @@ class CommandLine:
         (file := self.directory / "steps.json").write_text(json.dumps(payment["steps"], default=text_of))
         keys = [word for signer in [key, *payment.get("co_signers", [])] for word in ("--key", signer)]
         return self._run("tx", "steps", file, *keys)
+
+    def submit(self, file):
+        return self._run("tx", "submit", file)
+
+    def statement(self, address):
+        return self._run("statement", address)
 
     def balance(self, address):
         return self._run("query", "account", address)["balances"][0]["amount"]

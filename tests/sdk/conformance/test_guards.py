@@ -61,6 +61,38 @@ def test_a_payee_must_be_able_to_spend(tool, devnet, payer, key, euro):
     assert tool.balance(address=payer) == "995"
 
 
+def test_a_hold_needs_a_beneficiary_who_can_spend(tool, devnet, client, key):
+    tool.use(devnet)
+    wallet = "0x" + Signer.generate().address.hex[:40]
+
+    def hold(beneficiary):
+        step = steps.create_hold(client.native(1), beneficiary, 2**42, digest=b"d" * 32)
+        return {"key": key, "payment": {"steps": [step]}}
+
+    for beneficiary in (wallet, FACTORY):
+        assert refusal(tool.send, **hold(beneficiary))["reason"] == "unchecked_payee"
+    tool.send(**hold(Address(Address(wallet).evm)))
+
+
+def test_a_signed_file_is_checked_when_it_is_submitted(tool, devnet, payer, tmp_path):
+    other = Signer.generate()
+    keys = [{"key": one.public_key, "weight": 1} for one in (payer, other)]
+    with devnet.client(allow_unchecked_payees=True, allow_weaker_keys=True) as careless:
+        careless.account(payer).send([steps.set_account_keys(payer, keys, 2)])
+        devnet.settle()
+        slips = {"unchecked_payee": steps.transfer(ESCROW, careless.native(1)), "weaker_keys": steps.set_account_keys(payer, keys, 1)}
+        tool.use(devnet)
+        for reason, step in slips.items():
+            careless.account(payer, other).prepare([step]).save(file := tmp_path / reason)
+            assert refusal(tool.submit, file=file)["reason"] == reason
+    tool.use(devnet, allow_weaker_keys=True)
+    tool.submit(file=file)
+
+
+def test_the_keys_of_an_sdk_are_exact(sdk, devnet, key):
+    assert len({sdk.transfer(key=key, to=devnet.other, amount="1", idempotency_key=one)["id"] for one in ("aB", "Ab")}) == 2
+
+
 def test_a_batch_and_a_request_check_their_payees(sdk, devnet, payer, key, tmp_path):
     unknown = Signer.generate().address.hex
     known = [devnet.other.address.hex, devnet.admin.address.hex]
@@ -106,17 +138,27 @@ def test_a_reference_that_paid_nothing_is_not_reported_as_paid(tool, devnet, cli
     refusal(tool.transfer, key=key, to=devnet.other, amount="1", idempotency_key="INV-1")
 
 
-def test_a_client_skips_a_node_that_marks_its_state_as_stale(sdk, devnet, payer):
-    asked = []
+def catching_up(asked):
+    """Returns the hook of a proxy that marks its accounts as stale, and records those requests."""
 
-    def catching_up(request, forward):
+    def hook(request, forward):
         response = forward()
         if request["method"] == "account":
             asked.append(request)
             response["result"]["stale"] = "catching_up"
         return response
 
-    with Proxy(devnet.urls[0], catching_up) as proxy:
+    return hook
+
+
+def test_the_state_of_a_node_that_is_catching_up_is_refused(tool, devnet, payer):
+    with Proxy(devnet.urls[0], catching_up([])) as proxy:
+        tool.use(devnet, proxy.url)
+        assert refusal(tool.balance, address=payer)["reason"] == "stale"
+
+
+def test_a_client_skips_a_node_that_marks_its_state_as_stale(sdk, devnet, payer):
+    with Proxy(devnet.urls[0], catching_up(asked := [])) as proxy:
         sdk.use(devnet, proxy.url, devnet.urls[1])
         assert [sdk.balance(address=payer) for _ in range(2)] == ["1000"] * 2
     assert len(asked) == 1
@@ -136,7 +178,10 @@ def test_the_state_of_a_node_without_a_quorum_is_read_only_on_request(tool, stop
     tool.use(stopped, stopped.urls[0])
     for address in (stopped.other, Signer.generate()):
         assert refusal(tool.balance, address=address)["reason"] == "stale"
+    assert refusal(tool.statement, address=stopped.other)["reason"] == "stale"
+    assert stopped.rest("/v1/accounts")["stale"] == "no_quorum"
     tool.use(stopped, stopped.urls[0], allow_stale=True)
+    tool.statement(address=stopped.other)
     assert tool.balance(address=stopped.other) == "1000001"
 
 

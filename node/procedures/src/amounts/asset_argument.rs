@@ -39,10 +39,6 @@ impl FromStr for AssetArg {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // Any issuer can call an asset UNIT.
-        if text.eq_ignore_ascii_case(NATIVE_SYMBOL) {
-            return Ok(Self::Id(AssetId::NATIVE));
-        }
         if text.len() <= SYMBOL_BYTES_MAX {
             return Ok(Self::Symbol(text.to_owned()));
         }
@@ -60,6 +56,15 @@ impl FromStr for AssetArg {
 }
 
 impl AssetArg {
+    /// Returns the id if it needs no lookup. `UNIT` is the native asset, although any issuer can call an asset so.
+    pub(super) fn known_id(&self) -> Option<AssetId> {
+        match self {
+            Self::Id(id) => Some(*id),
+            Self::Symbol(symbol) if symbol.eq_ignore_ascii_case(NATIVE_SYMBOL) => Some(AssetId::NATIVE),
+            _ => None,
+        }
+    }
+
     /// Returns the asset's id. A symbol must belong to exactly one asset, because any issuer can reuse it.
     pub fn find(&self, client: &Client) -> Result<AssetId, Error> {
         let symbol = match self {
@@ -68,6 +73,7 @@ impl AssetArg {
                 let found = client.ask(&EthereumAddress::new(AnyAddress::Ethereum(*address)))?;
                 return linked_asset(*address, Some(found.value));
             }
+            Self::Symbol(_) if let Some(id) = self.known_id() => return Ok(id),
             Self::Symbol(symbol) => symbol,
         };
         let mut call = ListAssets::default();
@@ -124,6 +130,7 @@ impl AssetArg {
                     units.ask(EthereumAddress::new(AnyAddress::Ethereum(*address)))?,
                 );
             }
+            Self::Symbol(symbol) if symbol == NATIVE_SYMBOL => return Ok(AssetId::NATIVE),
             Self::Symbol(symbol) => symbol,
         };
         let id = quorate_types::codec::Text::new(symbol.as_str())

@@ -26,29 +26,56 @@ impl Units {
         Ok((asset, amount))
     }
 
+    /// Works like [`Self::read`] for the options `--amount` and `--asset` of a payment.
+    pub fn read_payment(
+        &self,
+        written: &WrittenAmount,
+        asset: Option<&AssetArg>,
+        payer: AccountId,
+    ) -> Result<(AssetId, Amount), Error> {
+        self.read(written, asset.map(|asset| self.paid_asset(asset, payer)).transpose()?, payer)
+    }
+
     fn asset_of(&self, written: &WrittenAmount, payer: AccountId) -> Result<AssetId, Error> {
+        if written.is_bare_decimal() {
+            return reject(
+                "the amount has decimals, which UNIT does not have. Add the symbol of its asset, as in \"5.00 EUR\"",
+            );
+        }
         let Some(symbol) = written.symbol() else { return Ok(AssetId::NATIVE) };
         // A stranger can issue an asset whose symbol is the rest of a mistyped number.
         let advice = ". If this is a symbol, name the asset with --asset ID";
         written.check_stray_symbol().map_err(|cause| Error::Usage(cause + advice))?;
-        match (symbol.parse().map_err(Error::Usage)?, &self.session) {
-            (AssetArg::Id(id), _) => Ok(id),
-            (asset, Some(session)) => {
-                let listed = asset.find_verified(session)?;
-                if session.trust.is_some() {
-                    self.check_holdings(payer, symbol, listed)?;
-                }
-                Ok(listed)
-            }
-            (_, None) => reject(format!("cannot look up the symbol {symbol:?} without a node")),
+        self.paid_asset(&symbol.parse().map_err(Error::Usage)?, payer)
+    }
+
+    /// Returns the id of the asset in which `payer` pays. A symbol must belong to exactly one of the chain's assets.
+    pub fn paid_asset(&self, asset: &AssetArg, payer: AccountId) -> Result<AssetId, Error> {
+        if let Some(id) = asset.known_id() {
+            return Ok(id);
         }
+        let Some(session) = &self.session else {
+            return reject("cannot look up an asset's symbol without a node");
+        };
+        let listed = asset.find_verified(session)?;
+        if let AssetArg::Symbol(symbol) = asset
+            && session.trust.is_some()
+        {
+            self.check_holdings(payer, symbol, listed)?;
+        }
+        Ok(listed)
     }
 
     /// Fails if the payer is proven to hold another asset with the symbol. The list of assets has no proof, so a dishonest node
     /// could have left that one out.
     fn check_holdings(&self, payer: AccountId, symbol: &str, listed: AssetId) -> Result<(), Error> {
-        let balances = self.ask(Account::new(payer))?.map(|account| account.balances).unwrap_or_default();
-        for other in balances.iter().map(|balance| balance.asset).filter(|asset| *asset != listed) {
+        let Some(account) = self.ask(Account::new(payer))? else { return Ok(()) };
+        if account.balances.len() < account.holdings as usize {
+            return reject(format!(
+                "the account holds too many assets to verify the symbol {symbol:?}. Name the asset with --asset ID"
+            ));
+        }
+        for other in account.balances.iter().map(|balance| balance.asset).filter(|asset| *asset != listed) {
             if self.unit(other)?.is_some_and(|unit| unit.symbol == symbol) {
                 return reject(format!(
                     "the node lists only the asset {listed} for the symbol {symbol:?}, but the account holds {other} with that \

@@ -1,7 +1,7 @@
 //! Encodes the calls of a contract's functions and constructor from text arguments, and runs a call on a node.
 
 use crate::abi_files::abis;
-use crate::amounts::Units;
+use crate::amounts::{Unit, Units};
 use crate::contract_output::{abi_at, missing_function, revert_text};
 use crate::error::{Error, bad, reject};
 use crate::links::{check_asset_ids, unlinked_account, unlinked_asset, unlinked_receiver};
@@ -55,16 +55,17 @@ pub fn convert_amount(
         return Ok(());
     };
     let unit = Units::of(session)?.unit(asset)?;
-    if text.contains(' ') {
-        *text = amount::read(text, unit.as_ref()).map_err(Error::Usage)?.0.to_string();
-    } else if let Some(unit) = unit.filter(|unit| unit.decimals > 0)
-        && text != "0"
-        && !text.contains(['e', 'E', 'x', 'X'])
-    {
+    let is_plain = text.chars().all(|sign| sign.is_ascii_digit() || sign == '.');
+    if let Some(Unit { symbol, decimals: 1.. }) = unit.as_ref().filter(|_| is_plain && text != "0") {
         return reject(format!(
-            "the amount {text:?} is ambiguous. Write \"{text} {}\", or \"{text} units\" for smallest units",
-            unit.symbol
+            "the amount {text:?} is ambiguous. Write \"{text} {symbol}\", or a number of smallest units such as \"2500 units\""
         ));
+    }
+    // The ABI's own forms, such as 0xff and 25e18, always count smallest units.
+    let is_number =
+        text.starts_with("0x") || text.chars().all(|sign| sign.is_ascii_digit() || ".eE-".contains(sign));
+    if !is_number {
+        *text = amount::read(text, unit.as_ref()).map_err(Error::Usage)?.0.to_string();
     }
     Ok(())
 }

@@ -5,9 +5,9 @@ use crate::query::check_current;
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_platform::{ErrorContext, files};
+use quorate_rpc_client::SavedProof;
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::{Call, SAVED_BYTES_MAX};
-use quorate_rpc_client::{Client, SavedProof};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -18,23 +18,22 @@ pub fn save(
     params: &Value,
     path: &Path,
 ) -> Result<Vec<(PathBuf, String)>, Error> {
-    let node = &session.node;
     files::check_out(path, |text| asks_for(text, method, params))?;
     if method != StatementOf::METHOD {
-        let saved = node.save_proof(method, params.clone())?;
+        let saved = session.node.save_proof(method, params.clone())?;
         check_current(session, &saved)?;
         return Ok(vec![(path.to_owned(), save_to(path, &saved)?)]);
     }
-    let parts = (1..).zip(statement_parts(node.clone(), params.clone()));
+    let parts = (1..).zip(statement_parts(session, params.clone()));
     parts.map(|(number, saved)| save_part(path, params, number, &saved?)).collect()
 }
 
 /// Fetches the proofs of a statement's consecutive parts, without verifying them. An error ends the iteration.
 pub(crate) fn statement_parts(
-    node: Client,
+    session: &Session,
     params: Value,
-) -> impl Iterator<Item = Result<SavedProof, Error>> {
-    let session = Session::new(node, None);
+) -> impl Iterator<Item = Result<SavedProof, Error>> + use<> {
+    let session = Session::new(session.node.clone(), None).accepting(session.risks);
     let mut rest = Some(params);
     std::iter::from_fn(move || {
         let period = rest.take()?;

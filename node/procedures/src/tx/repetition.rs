@@ -28,7 +28,7 @@ pub(super) fn check_pending(session: &Session, body: &TransactionBody) -> Result
     ask(&session.node, &call)?.pending.map_or(Ok(()), |id| {
         reject(format!(
             "nothing was sent, because an equal payment is pending and can still be committed. Check it with `quorate tx status \
-             {id}`. To make a second payment, give it an --idempotency-key"
+             {id}`. Only if you want to pay twice, give this one an --idempotency-key"
         ))
     })
 }

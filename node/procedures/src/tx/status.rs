@@ -2,11 +2,13 @@
 
 use super::report::unless_verified;
 use crate::error::Error;
+use crate::references::used_spellings;
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_platform::output::table;
 use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::similar_payments::Spelling;
 use quorate_rpc_client::types::status::{PaymentStatus, SignedTxStatus, StatusReason, TxState, TxStatus};
 use quorate_types::{AccountId, Transaction, TransactionId};
 use serde_json::{Value, json};
@@ -25,6 +27,14 @@ pub enum Subject {
 /// session has a genesis document.
 pub fn status(session: &Session, subject: Subject) -> Result<(String, Value, Option<Error>), Error> {
     let node = &session.node;
+    if let Subject::Payment(payer, key) = &subject {
+        // This is only a hint, so a node that cannot tell does not stop the command.
+        for Spelling { used, .. } in used_spellings(session, *payer, [key]).unwrap_or_default() {
+            session
+                .user
+                .warn(&format!("the account has used this reference as \"{used}\", so do not pay it again"));
+        }
+    }
     let status = match (subject, session.trust.is_some()) {
         (Subject::Id(id), true) => run(session.sdk()?.status(id))?,
         (Subject::Signed(transaction), true) => run(session.sdk()?.status_of(&transaction))?,

@@ -12,14 +12,14 @@ use clap::Args;
 use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::{Output, quoted};
-use quorate_procedures::amounts::{Units, WrittenAmount};
+use quorate_procedures::amounts::{AssetArg, Units, WrittenAmount};
 use quorate_procedures::bad;
 use quorate_procedures::inbox::{Inbox, Reviewed, Wanted, allow_requests, withdraw_all, write_setup};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::payees::Payee;
 use quorate_sdk::requests::{Payment, PaymentState};
+use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
-use quorate_types::{AccountId, AssetId};
 use serde_json::json;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -36,9 +36,9 @@ pub(crate) struct RequestArgs {
     /// The amount with its symbol, such as "5.25 EUR". With --asset, it can be "525 units".
     #[arg(long, value_name = "AMOUNT")]
     amount: WrittenAmount,
-    /// The asset's id [default: the chain's only asset with the amount's symbol].
-    #[arg(long, value_name = "ID")]
-    asset: Option<AssetId>,
+    /// The asset's id or symbol [default: the chain's only asset with the amount's symbol].
+    #[arg(long, value_name = "ID|SYMBOL")]
+    asset: Option<AssetArg>,
     /// A name for this payment, such as an invoice number. The account pays each reference at most once. It becomes public
     /// with the payment.
     #[arg(long, value_name = "TEXT")]
@@ -140,7 +140,8 @@ pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), CliError
         );
     }
     let memo = Bytes::new(args.memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
-    let (asset, amount) = Units::of(&session)?.read(&args.amount, args.asset, args.account)?;
+    let (asset, amount) =
+        Units::of(&session)?.read_payment(&args.amount, args.asset.as_ref(), args.account)?;
     let payment = Payment::new(args.reference.clone(), session.payee(args.to)?, asset, amount, memo);
     let reviewed = inbox.request(&args.keys.open()?, args.account, vec![payment], args.expires)?;
     args.result.conclude(&inbox, reviewed, output)

@@ -9,7 +9,7 @@ use clap::{Args, Subcommand};
 use quorate_platform::output::{Output, end_with_reader, quoted};
 use quorate_procedures::amounts::{AssetArg, Unit, Units};
 use quorate_procedures::links::{ADDRESS_COLUMNS, issuer_name, name};
-use quorate_procedures::query::{bad_response, explain_pruned, fetch};
+use quorate_procedures::query::{bad_response, explain_pruned, fetch, stale_note};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
@@ -213,7 +213,7 @@ fn transaction(row: &TransactionRow, units: &Units) -> String {
     lines.join("\n")
 }
 
-fn movement(movement: &Movement, units: &Units) -> String {
+pub(crate) fn movement(movement: &Movement, units: &Units) -> String {
     let verb = match (movement.from, movement.to) {
         _ if movement.contract => "a contract call moved ",
         (None, _) => "minted ",
@@ -323,7 +323,7 @@ impl Paging {
 }
 
 fn footer<T>(page: &Page<T>, is_empty: bool) -> String {
-    let more = match (&page.next, is_empty) {
+    let mut more = match (&page.next, is_empty) {
         (Some(next), true) => {
             format!("no results yet. Continue with --cursor {}, or use --all", quoted(next))
         }
@@ -331,6 +331,9 @@ fn footer<T>(page: &Page<T>, is_empty: bool) -> String {
         (None, true) => "no results".to_owned(),
         (None, false) => "no more results".to_owned(),
     };
+    if let Some(health) = page.stale {
+        more = format!("{more}\n{}", stale_note(health));
+    }
     match page.first_block {
         None => more,
         Some(first) => format!(

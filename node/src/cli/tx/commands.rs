@@ -31,10 +31,10 @@ pub(crate) enum InstructionCommand {
         /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
-        /// The asset's id [default: the chain's only asset with the amount's symbol, or the native asset UNIT if
+        /// The asset's id or symbol [default: the chain's only asset with the amount's symbol, or the native asset UNIT if
         /// there is no symbol].
-        #[arg(long, value_name = "ID")]
-        asset: Option<AssetId>,
+        #[arg(long, value_name = "ID|SYMBOL")]
+        asset: Option<AssetArg>,
         /// A public note for the receiver, of at most 256 bytes.
         #[arg(long, value_name = "TEXT")]
         memo: Option<String>,
@@ -362,10 +362,10 @@ impl InstructionCommand {
         let StepBuilder { session, units, sender, .. } = *builder;
         let key = |text: &str| Bytes::new(text.as_bytes().to_vec()).map_err(bad("--data-key"));
         Ok(match *self {
-            Self::Transfer { to, ref amount, asset, ref memo, .. } => {
+            Self::Transfer { to, ref amount, ref asset, ref memo, .. } => {
                 let memo =
                     Bytes::new(memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
-                let (asset, amount) = units.read(amount, asset, sender)?;
+                let (asset, amount) = units.read_payment(amount, asset.as_ref(), sender)?;
                 Instruction::Transfer { to: session.payee(to)?, asset, amount, memo }
             }
             Self::RegisterOrganisation { organisation, ref name, .. } => {

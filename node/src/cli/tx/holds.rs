@@ -6,14 +6,14 @@ use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, Subcommand};
 use quorate_platform::clock::now;
 use quorate_procedures::AcceptedRisks;
-use quorate_procedures::amounts::WrittenAmount;
+use quorate_procedures::amounts::{AssetArg, WrittenAmount};
 use quorate_procedures::tx::StepBuilder;
 use quorate_procedures::tx::holds::{Secret, parse_word};
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::operations::Operation;
 use quorate_rpc_client::types::payees::Payee;
 use quorate_rpc_client::types::system_state::deadline_time;
-use quorate_types::{AccountId, AssetId, Step, Word};
+use quorate_types::{AccountId, Step, Word};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -90,10 +90,10 @@ pub(crate) struct Terms {
     /// The amount, such as "5.25 EUR" or "525 units".
     #[arg(long, value_name = "AMOUNT")]
     amount: WrittenAmount,
-    /// The asset's id [default: the chain's only asset with the amount's symbol, or the native asset UNIT if there is no
+    /// The asset's id or symbol [default: the chain's only asset with the amount's symbol, or the native asset UNIT if there is no
     /// symbol].
-    #[arg(long, value_name = "ID")]
-    asset: Option<AssetId>,
+    #[arg(long, value_name = "ID|SYMBOL")]
+    asset: Option<AssetArg>,
     /// The time from which the hold can only be refunded, such as 2027-03-31T17:00+02:00. A day stands for its start in UTC.
     #[arg(long, value_name = "TIME", group = "end")]
     deadline: Option<Time>,
@@ -120,7 +120,8 @@ pub(crate) struct Terms {
 
 impl Terms {
     fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, CliError> {
-        let (asset, amount) = builder.units.read(&self.amount, self.asset, builder.sender)?;
+        let (asset, amount) =
+            builder.units.read_payment(&self.amount, self.asset.as_ref(), builder.sender)?;
         let deadline_seconds = match (self.deadline, self.expires_in) {
             (Some(time), _) => time.start().0 / 1_000,
             (_, Some(span)) => now().0.div_ceil(1_000).saturating_add(span.as_secs()),

@@ -1,4 +1,4 @@
--- References, the transfers within contract calls, and addresses and names for display. `backfill/books.rs` fills them in.
+-- References, the transfers within contract calls, and addresses and names for display. `backfill/names.rs` fills in the last two.
 
 CREATE TABLE payment_references (
     height      INTEGER NOT NULL,

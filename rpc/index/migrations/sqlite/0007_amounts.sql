@@ -16,6 +16,8 @@ UPDATE sqlite_schema SET sql = replace(sql, ' remaining       TEXT', ' remaining
 UPDATE sqlite_schema SET sql = replace(replace(sql, ') STRICT,', ')'), ') STRICT', ')')
 WHERE name IN ('movements', 'balances', 'assets', 'documents', 'actions', 'holds');
 PRAGMA writable_schema = RESET;
+-- A user's partial index on an amount now selects other rows.
+REINDEX;
 
 CREATE TEMP TABLE quorate_limits AS SELECT '000000000000000000000000000000000000000' AS zeros, '000000000000000000009223372036854775807' AS largest;
 UPDATE movements SET

@@ -22,6 +22,10 @@ const TRANSACTIONS_PER_PAGE: usize = 100;
 type Place = (u64, usize);
 
 pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+    let dependants = store.rows(store.dependants_query())?.concat();
+    if !dependants.is_empty() {
+        return Err(IndexError::Dependants(dependants.join(", ")));
+    }
     return_to_genesis(store)?;
     replay(store)
 }

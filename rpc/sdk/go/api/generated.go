@@ -3183,6 +3183,9 @@ type BlockRowPage struct {
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
 
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
 }
@@ -3219,6 +3222,9 @@ type TransactionRowPage struct {
 	// The first block that the node can search. It is present only if earlier blocks are missing from the results, because
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
+
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
@@ -3287,6 +3293,9 @@ type AssetViewPage struct {
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
 
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
 }
@@ -3330,6 +3339,9 @@ type HolderRowPage struct {
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
 
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
 }
@@ -3360,6 +3372,9 @@ type OrganisationViewPage struct {
 	// The first block that the node can search. It is present only if earlier blocks are missing from the results, because
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
+
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
@@ -3418,6 +3433,9 @@ type AccountRowPage struct {
 	// The first block that the node can search. It is present only if earlier blocks are missing from the results, because
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
+
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
@@ -3503,6 +3521,10 @@ type StatementAnswer struct {
 
 	// The movements, oldest first. A transfer from the account to itself appears as a debit and a credit.
 	Movements []Line `json:"movements"`
+
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the period may have later
+	// movements.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// The cursor of the next page. It is absent on the last page.
 	Next *string `json:"next,omitzero"`
@@ -3630,6 +3652,9 @@ type DataRowPage struct {
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
 
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
+
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
 }
@@ -3663,6 +3688,9 @@ type PublisherRowPage struct {
 	// The first block that the node can search. It is present only if earlier blocks are missing from the results, because
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
+
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
@@ -3739,6 +3767,9 @@ type CollectionRowPage struct {
 	// The first block that the node can search. It is present only if earlier blocks are missing from the results, because
 	// they are pruned or not indexed.
 	FirstBlock *Height `json:"first_block,omitzero"`
+
+	// The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date.
+	Stale *HealthStatus `json:"stale,omitzero"`
 
 	// Always `node`, because nothing proves that the list is correct and complete.
 	Trust Trust `json:"trust"`
@@ -6317,6 +6348,9 @@ type PrepareTxParams struct {
 
 	// Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum.
 	AllowUncheckedPayees bool `json:"allow_unchecked_payees,omitzero"`
+
+	// Whether to change an account's keys so that fewer of its present keys suffice.
+	AllowWeakerKeys bool `json:"allow_weaker_keys,omitzero"`
 }
 
 // QueryStateParams has the parameters of the method query_state.

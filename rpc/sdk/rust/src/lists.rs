@@ -10,10 +10,12 @@ use quorate_rpc_types::lists::{
 };
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
+use quorate_rpc_types::state::ReadOptions;
 use quorate_rpc_types::state::{AssetView, OrganisationView};
 use quorate_rpc_types::statement::{Line, StatementAnswer, StatementOf};
 use quorate_rpc_types::{At, Call, RpcError, Time};
 use quorate_types::Height;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -161,6 +163,8 @@ impl Client {
         min_height: Height,
     ) -> Result<T, Error> {
         let page: Value = self.call_node(node, method, params).await?;
+        let stale = Deserialize::deserialize(&page["stale"]).ok().filter(|_| !self.0.allow_stale);
+        ReadOptions::default().check_current(stale)?;
         // A statement has no `height`. Its cursor names the closing block, which the node checks itself.
         if let Some(height) = page["height"].as_u64().filter(|height| *height < min_height.0) {
             let cause = format!(

@@ -7,8 +7,8 @@ use quorate_rpc_types::statement::{
     Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, split_time,
 };
 use quorate_rpc_types::{Call, SavedProof, Time};
-use quorate_types::Epoch;
 use quorate_types::proof::LightClient;
+use quorate_types::{Epoch, Height};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -87,7 +87,8 @@ impl Client {
             return Ok(whole);
         }
         call.limit = Some(STATEMENT_PAGE_MAX);
-        let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;
+        let StatementAnswer { mut statement, mut next, .. } =
+            self.ask_page(StatementOf::METHOD, &json!(call), Height::ZERO).await?;
         while advance(&mut call.cursor, next)? {
             let page = self.ask(&call).await?;
             statement.movements.extend(page.statement.movements);

@@ -1995,6 +1995,8 @@ export interface BlockRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2023,6 +2025,8 @@ export interface TransactionRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2073,6 +2077,8 @@ export interface AssetViewPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2105,6 +2111,8 @@ export interface HolderRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2129,6 +2137,8 @@ export interface OrganisationViewPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2175,6 +2185,8 @@ export interface AccountRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2239,6 +2251,8 @@ export interface StatementAnswer {
   account_address?: string | null;
   /** The movements, oldest first. A transfer from the account to itself appears as a debit and a credit. */
   movements: Array<Line>;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the period may have later movements. */
+  stale?: HealthStatus | null;
   /** The cursor of the next page. It is absent on the last page. */
   next?: string | null;
   /** The proof of the latest block in `evidence`. It is present only if the request set `prove`. */
@@ -2331,6 +2345,8 @@ export interface DataRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2357,6 +2373,8 @@ export interface PublisherRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -2417,6 +2435,8 @@ export interface CollectionRowPage {
   height: Height;
   /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
   first_block?: Height | null;
+  /** The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. */
+  stale?: HealthStatus | null;
   /** Always `node`, because nothing proves that the list is correct and complete. */
   trust: Trust;
 }
@@ -3022,6 +3042,8 @@ export interface PrepareTxRequest {
   idempotency_key?: string | null;
   /** Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum. */
   allow_unchecked_payees?: boolean;
+  /** Whether to change an account's keys so that fewer of its present keys suffice. */
+  allow_weaker_keys?: boolean;
 }
 
 /** Returns a disclosure file, which proves chosen fields of a committed record to an outsider. */
@@ -4731,7 +4753,7 @@ export interface Methods {
   /** Returns the next committed transactions or blocks that match a query, oldest first. If there are none yet, it waits for them (long polling). */
   poll_events: { params: { query?: string; since?: string; wait_ms?: number }; result: EventsView };
   /** Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted. */
-  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null; allow_unchecked_payees?: boolean }; result: EncodedTxView };
+  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null; allow_unchecked_payees?: boolean; allow_weaker_keys?: boolean }; result: EncodedTxView };
   /** Returns the governance proposals that have a valid approval on the chain's board, with their effect and approvers. */
   proposals: { params: Record<string, never>; result: ProposalsView };
   /** Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist. */

@@ -104,7 +104,7 @@ export class TransactionEvent extends Committed {
 
   /** Converts a notice of the API's event stream. */
   constructor(notice: api.TransactionNotice) {
-    super({ ...notice, receipt: { ...notice.receipt, movements: notice.movements } });
+    super(notice);
     this.cursor = notice.cursor;
   }
 }

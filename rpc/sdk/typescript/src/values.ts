@@ -170,5 +170,5 @@ export function assetId(asset: Asset | string): string {
 export function makeStep(given: object, known: string[], fields: Record<string, unknown>): StepInput {
   checkNames(given, known);
   const present = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(present.map(([name, value]) => [name, name === "to" ? written(value) : addressText(value)])) as unknown as StepInput;
+  return Object.fromEntries(present.map(([name, value]) => [name, ["to", "beneficiary"].includes(name) ? written(value) : addressText(value)])) as unknown as StepInput;
 }

@@ -27,7 +27,8 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
     let operation: fn(&Value) -> Outcome = match operation {
         "address" => |arguments| {
             let id: AccountId = argument(arguments, "address")?;
-            let has_checksum = Payee::written(id, &argument::<String>(arguments, "address")?).has_checksum;
+            let has_checksum =
+                Payee::written(id, arguments["address"].as_str().unwrap_or_default()).has_checksum;
             Ok(json!({
                 "hex": id, "bech32m": id.bech32m(), "evm": account_address(id).checksummed(),
                 "kind": KeyKind::of(PublicKey(id.0)), "visible": visible(id), "has_checksum": has_checksum,

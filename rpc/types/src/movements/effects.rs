@@ -49,11 +49,12 @@ impl Effects {
             if let Some((position, step)) = steps.find(|(_, step)| causes(step, event)) {
                 next_step = position + 1;
                 let actor = body.actor(step);
-                let is_mint = matches!(event, Event::Minted { .. });
+                found.transfers = call_transfers(actor, &step.instruction, event);
+                let mints_in_call = found.transfers.iter().flatten().any(|transfer| transfer.from.is_none());
+                let is_mint = mints_in_call || matches!(event, Event::Minted { .. });
                 let payment = payments.iter().find(|payment| payment.steps.contains(&position));
                 let payment = payment.filter(|payment| !is_mint || payment.payer == actor);
                 found.reference = payment.map(|payment| (payment.payer, payment.key.to_string()));
-                found.transfers = call_transfers(actor, &step.instruction, event);
                 if let (Instruction::Transfer { memo, .. }, [transfer]) = (&step.instruction, &mut net[..]) {
                     transfer.memo = memo.clone();
                 }

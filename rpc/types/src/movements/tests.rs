@@ -1,8 +1,10 @@
 use super::*;
 use crate::idempotency::IdempotencyKey;
+use crate::query_language::Filter;
 use quorate_types::codec::{Bytes, List};
-use quorate_types::contracts::{ESCROW, account_address, asset_address};
-use quorate_types::{Address, Amount, AssetId, ChainId, Nonce, Step};
+use quorate_types::contracts::{ESCROW, Log, TRANSFER_TOPIC, account_address, asset_address};
+use quorate_types::receipt::ReceiptStatus;
+use quorate_types::{Address, Amount, AssetId, ChainId, Nonce, PublicKey, Signature, Step, Word};
 
 const A: AccountId = AccountId([1; 32]);
 const B: AccountId = AccountId([2; 32]);
@@ -81,12 +83,48 @@ fn reference(instruction: &Instruction, event: &Event, guarded_by: AccountId) ->
     Movement::all_of(&body, std::slice::from_ref(event)).remove(0).reference
 }
 
+/// Returns a call that logs these transfers of `EURO`, and its event without the changes of balances.
+fn token_call(transfers: &[(Address, Address)]) -> (Instruction, Event) {
+    let token = asset_address(EURO);
+    let log = |&(from, to): &(Address, Address)| Log {
+        address: token,
+        topics: List::new(vec![TRANSFER_TOPIC, from.into(), to.into()]).unwrap(),
+        data: Bytes::new(Word::from(5_u128).0.to_vec()).unwrap(),
+    };
+    let logs = List::new(transfers.iter().map(log).collect()).unwrap();
+    let ran = Event::ContractRan {
+        gas_used: 1,
+        created: None,
+        contracts: List::default(),
+        logs,
+        balances: List::default(),
+    };
+    (Instruction::CallContract { address: token, value: Amount(0), gas: 1, input: Bytes::default() }, ran)
+}
+
+#[test]
+fn a_query_finds_an_account_whose_balance_a_call_leaves_unchanged() {
+    let [b, c] = [B, C].map(account_address);
+    let (call, event) = token_call(&[(b, c), (c, b)]);
+    let body = TransactionBody::new(ChainId([2; 32]), A, Nonce(0), vec![call]).unwrap();
+    let transaction = Transaction::with_signatures(body, vec![(PublicKey(A.0), Signature([0; 64]))]).unwrap();
+    let events = List::new(vec![event]).unwrap();
+    let receipt = Receipt { transaction: transaction.id(), status: ReceiptStatus::Success, events };
+    let matches = |query: String| query.parse::<Filter>().unwrap().matches(&transaction, &receipt);
+    for condition in ["", &format!(" AND asset = {EURO}"), " AND type = transferred"] {
+        assert!(matches(format!("account = {B}{condition}")), "{condition}");
+        assert!(!matches(format!("account = {}{condition}", AccountId([4; 32]))), "{condition}");
+    }
+    assert!(!matches(format!("account = {B} AND type = minted")));
+}
+
 #[test]
 fn a_reference_belongs_only_to_the_transfers_and_mints_of_its_owner() {
     let asset = EURO;
     let amount = Amount(5);
     let transfer = Instruction::Transfer { to: B, asset, amount, memo: Bytes::default() };
     for (instruction, event) in [
+        token_call(&[(Address::default(), account_address(B))]),
         (transfer, Event::Transferred { from: A, to: B, asset, amount }),
         (Instruction::Mint { asset, to: B, amount }, Event::Minted { asset, to: B, amount }),
     ] {

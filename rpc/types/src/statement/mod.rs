@@ -62,7 +62,7 @@ call! {
         /// the commands and the explorer refuse such a file by default.
         #[serde(default, skip_serializing_if = "crate::call::is_false")]
         allow_other_payments: bool,
-        /// Makes a node of release 0.6.0 list the real payers, as later ones always do.
+        /// Makes a node of release 0.6.0 list the real payers while a network is upgraded. Its clients send the field too.
         #[serde(default)]
         #[cfg_attr(feature = "schema", schemars(skip))]
         gross: AlwaysTrue,
@@ -81,6 +81,9 @@ pub struct StatementAnswer {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(skip))]
     pub gross: Option<AlwaysTrue>,
+    /// The node's health if it is catching up, reaches no quorum or has halted, so that the period may have later movements.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stale: Option<crate::node::HealthStatus>,
     /// The cursor of the next page. It is absent on the last page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,

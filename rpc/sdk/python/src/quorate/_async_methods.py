@@ -313,9 +313,9 @@ class AsyncMethods:
         waits for them (long polling)."""
         return cast("api.EventsView", await self._call("poll_events", {"query": query, "since": since, "wait_ms": wait_ms}))
 
-    async def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None, allow_unchecked_payees: bool | None = None) -> api.EncodedTxView:
+    async def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None, allow_unchecked_payees: bool | None = None, allow_weaker_keys: bool | None = None) -> api.EncodedTxView:
         """Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted."""
-        return cast("api.EncodedTxView", await self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key, "allow_unchecked_payees": allow_unchecked_payees}))
+        return cast("api.EncodedTxView", await self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key, "allow_unchecked_payees": allow_unchecked_payees, "allow_weaker_keys": allow_weaker_keys}))
 
     async def proposals(self) -> api.ProposalsView:
         """Returns the governance proposals that have a valid approval on the chain's board, with their effect and

@@ -296,10 +296,11 @@ class Client:
         return PaymentRequest((self._driver.run("request_decline", arguments, [signer]))["text"])
 
     def submit_request(self, request: PaymentRequest) -> RequestReview:
-        """Submits an approved payment request, and returns its review. Check its `state`. It is safe to repeat this.
+        """Submits an approved payment request, and returns its review once it has taken effect completely. It is safe to repeat this.
 
         Raises `InvalidInput` with the reason `not_approved` if approvals are missing, and with `would_fail` if the payer lacks the
-        funds or a simulation fails. The approvals stay valid then. It can also raise the errors of `submit`.
+        funds or a simulation fails. The approvals stay valid then. With the reason `not_carried_out`, the request has ended
+        in another state, and `review_request` shows which payments were made. It can also raise the errors of `submit`.
         """
         return review_from_json(self._driver.run("request_submit", {"request": request.data.hex()}))
 

@@ -155,5 +155,5 @@ def units_text(units: int | None) -> str | None:
 
 def make_step(fields: dict[str, Any]) -> api.StepInput:
     """Returns a step without its absent fields, and with addresses as text."""
-    given = {name: written(value) if name == "to" else value for name, value in fields.items() if value is not None}
+    given = {name: written(value) if name in ("to", "beneficiary") else value for name, value in fields.items() if value is not None}
     return cast("api.StepInput", {name: value.address.hex if hasattr(value, "address") else value for name, value in given.items()})

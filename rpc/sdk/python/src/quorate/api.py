@@ -3006,6 +3006,8 @@ class BlockRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3048,6 +3050,8 @@ class TransactionRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3096,6 +3100,8 @@ class AssetViewPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3123,6 +3129,8 @@ class HolderRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3152,6 +3160,8 @@ class OrganisationViewPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3205,6 +3215,8 @@ class AccountRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3343,6 +3355,9 @@ class StatementAnswer(TypedDict):
     """The account's address with a checksum, as `quorate1…` or `0x…`. It is absent if the response has a proof."""
     movements: list[Line]
     """The movements, oldest first. A transfer from the account to itself appears as a debit and a credit."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the period may have later
+    movements."""
     next: NotRequired[str | None]
     """The cursor of the next page. It is absent on the last page."""
     proof: NotRequired[Proof | None]
@@ -3376,6 +3391,8 @@ class DataRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3401,6 +3418,8 @@ class PublisherRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -3469,6 +3488,8 @@ class CollectionRowPage(TypedDict):
     first_block: NotRequired[Height | None]
     """The first block that the node can search. It is present only if earlier blocks are missing from the results,
     because they are pruned or not indexed."""
+    stale: NotRequired[HealthStatus | None]
+    """The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date."""
     trust: Trust
     """Always `node`, because nothing proves that the list is correct and complete."""
 
@@ -4995,6 +5016,8 @@ class PrepareTxRequest(TypedDict):
     succeeds."""
     allow_unchecked_payees: NotRequired[bool]
     """Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum."""
+    allow_weaker_keys: NotRequired[bool]
+    """Whether to change an account's keys so that fewer of its present keys suffice."""
 
 
 class PrivateDiscloseRequest(TypedDict):

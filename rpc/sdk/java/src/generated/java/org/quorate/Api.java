@@ -263,6 +263,15 @@ public final class Api {
             return find("first_block", Long.class);
         }
 
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
         public String trust() {
             return get("trust", String.class);
@@ -903,6 +912,15 @@ public final class Api {
             return find("first_block", Long.class);
         }
 
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
         public String trust() {
             return get("trust", String.class);
@@ -1259,6 +1277,15 @@ public final class Api {
          */
         public Optional<Long> firstBlock() {
             return find("first_block", Long.class);
+        }
+
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
@@ -1707,6 +1734,15 @@ public final class Api {
          */
         public Optional<Long> firstBlock() {
             return find("first_block", Long.class);
+        }
+
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
@@ -2554,6 +2590,15 @@ public final class Api {
          */
         public Optional<Long> firstBlock() {
             return find("first_block", Long.class);
+        }
+
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
@@ -4027,6 +4072,15 @@ public final class Api {
             return find("first_block", Long.class);
         }
 
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
         public String trust() {
             return get("trust", String.class);
@@ -4888,6 +4942,15 @@ public final class Api {
             return find("first_block", Long.class);
         }
 
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
         public String trust() {
             return get("trust", String.class);
@@ -5699,6 +5762,15 @@ public final class Api {
          */
         public Optional<Long> firstBlock() {
             return find("first_block", Long.class);
+        }
+
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */
@@ -7328,6 +7400,15 @@ public final class Api {
             return list("movements", Api.Line.class);
         }
 
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the period may have later movements.
+         * Known values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
+        }
+
         /** The cursor of the next page. It is absent on the last page. */
         public Optional<String> next() {
             return find("next", String.class);
@@ -7926,6 +8007,15 @@ public final class Api {
          */
         public Optional<Long> firstBlock() {
             return find("first_block", Long.class);
+        }
+
+        /**
+         * The node's health if it is catching up, reaches no quorum or has halted, so that the list may be out of date. Known
+         * values: <code>ok</code>, <code>degraded</code>, <code>no_quorum</code>, <code>catching_up</code>,
+         * <code>record_lost</code>, <code>halted</code>.
+         */
+        public Optional<String> stale() {
+            return find("stale", String.class);
         }
 
         /** Always <code>node</code>, because nothing proves that the list is correct and complete. Known values: <code>node</code>. */

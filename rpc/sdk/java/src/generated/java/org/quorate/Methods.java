@@ -1980,6 +1980,14 @@ public final class Methods {
         public PrepareTxRequest withAllowUncheckedPayees(boolean allowUncheckedPayees) {
             return new PrepareTxRequest(client, params.with("allow_unchecked_payees", allowUncheckedPayees));
         }
+
+        /**
+         * Returns a copy with <code>allow_weaker_keys</code>. Whether to change an account's keys so that fewer of its present
+         * keys suffice.
+         */
+        public PrepareTxRequest withAllowWeakerKeys(boolean allowWeakerKeys) {
+            return new PrepareTxRequest(client, params.with("allow_weaker_keys", allowWeakerKeys));
+        }
     }
 
     /** Returns the governance proposals that have a valid approval on the chain's board, with their effect and approvers. */

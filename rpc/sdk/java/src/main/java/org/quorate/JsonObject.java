@@ -68,8 +68,8 @@ public class JsonObject {
     final JsonObject with(Object... pairs) {
         Map<String, Object> copy = new LinkedHashMap<>(members);
         for (int index = 0; index < pairs.length; index += 2) {
-            if (pairs[index].equals("to") && pairs[index + 1] instanceof Address payee) {
-                copy.put("to", payee.written());
+            if (List.of("to", "beneficiary").contains(pairs[index]) && pairs[index + 1] instanceof Address payee) {
+                copy.put((String) pairs[index], payee.written());
             } else if (pairs[index + 1] != null) {
                 copy.put((String) pairs[index], Json.plain(pairs[index + 1]));
             }
