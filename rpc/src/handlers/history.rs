@@ -5,7 +5,6 @@ use crate::errors::ApiError;
 use crate::narrow::rules::STATE_PROOF;
 use quorate_history::{History, HistoryError, Query};
 use quorate_ledger::Reader;
-use quorate_rpc_types::lists::Page;
 use quorate_rpc_types::state::ReadOptions;
 use quorate_rpc_types::statement::{StatementAnswer, StatementOf};
 use quorate_types::Height;
@@ -24,15 +23,6 @@ impl Api {
     ) -> Result<T, ApiError> {
         let height = self.view.reader.tip().height;
         self.indexed_at(height, true, move |index| index.retry_if_pruned(query)).await
-    }
-
-    /// Waits for a page of a list, and marks it if it may be out of date.
-    pub(crate) async fn list<T, F: Future<Output = Result<Page<T>, ApiError>>>(
-        self,
-        read: impl FnOnce(Self) -> F,
-    ) -> Result<Page<T>, ApiError> {
-        let stale = self.staleness(ReadOptions::default());
-        Ok(Page { stale, ..read(self).await? })
     }
 
     /// Runs a query of blocks or transactions. It waits for the index to reach the latest block only if the

@@ -1,4 +1,4 @@
-//! Serves the lists of accounts and of transactions, which a narrow credential sees only in part.
+//! Serves the pages of lists. A narrow credential sees those of accounts and of transactions only in part.
 
 use super::Api;
 use crate::errors::ApiError;
@@ -9,11 +9,21 @@ use crate::rights::AccountLimit;
 use quorate_ledger::{LedgerError, Reader};
 use quorate_rpc_types::lists::{AccountRow, ListAccounts, ListTransactions, Order, Page};
 use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::state::ReadOptions;
 use quorate_types::state::StateReader;
 use quorate_types::{AccountId, AssetId};
 use std::collections::BTreeSet;
 
 impl Api {
+    /// Reads a page of a list, and marks it if it may be out of date.
+    pub(crate) async fn list<T, F: Future<Output = Result<Page<T>, ApiError>>>(
+        self,
+        read: impl FnOnce(Self) -> F,
+    ) -> Result<Page<T>, ApiError> {
+        let stale = self.staleness(ReadOptions::default());
+        Ok(Page { stale, ..read(self).await? })
+    }
+
     pub(crate) async fn list_accounts(self, mut call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
         let Some(limit) = self.limit.clone() else {
             return self.indexed(move |query| query.list_accounts(&call)).await;

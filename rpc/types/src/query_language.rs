@@ -358,7 +358,6 @@ impl FromStr for Filter {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_types::TransactionBody;
     use quorate_types::codec::List;
     use quorate_types::crypto::SecretKey;
     use quorate_types::instruction::Instruction;

@@ -5,7 +5,6 @@ use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
 use crate::program::{run, succeed, text, wait_until};
 use quorate_rpc_client::types::node::HealthStatus;
-use quorate_rpc_client::types::state::Validators;
 use quorate_rpc_client::types::system_state::{HoldOf, RegistrySettings};
 use quorate_rpc_client::{Client, ClientError, VerifyingClient};
 use quorate_sdk::steps::{self, Operation};

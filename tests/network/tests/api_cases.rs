@@ -2,6 +2,7 @@
 
 use crate::wallet::Wallet;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::state::Validators;
 use quorate_types::codec::{Bytes, Text, encode};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;

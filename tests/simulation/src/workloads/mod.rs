@@ -14,6 +14,7 @@ mod replacements;
 mod saved_mempool;
 pub(crate) mod service;
 mod shared_folder;
+mod slips;
 mod subscriber;
 mod swaps;
 mod version4;
@@ -40,4 +41,5 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<swaps::Swaps>(),
     Kind::of::<service::Service>(),
     Kind::of::<back_office::BackOffice>(),
+    Kind::of::<slips::Slips>(),
 ];
