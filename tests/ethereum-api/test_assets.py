@@ -62,7 +62,7 @@ class Assets(NodeTest):
 
     def test_a_token_call_that_would_lose_or_pay_nothing_is_rejected(self) -> None:
         wallet = self.node.wallets[0]
-        self.rejects("nobody can spend", wallet.sign(0, self.token, encode_call("transfer(address,uint256)", ESCROW, 1)))
+        self.rejects("would be lost", wallet.sign(0, self.token, encode_call("transfer(address,uint256)", ESCROW, 1)))
         self.rejects("no asset is linked", wallet.sign(0, "0x" + "ff" * 20, encode_call("transfer(address,uint256)", self.other, 1)))
 
     def test_a_balance_from_before_the_link_can_be_read(self) -> None:

@@ -47,9 +47,10 @@ def test_a_reference_is_paid_once_in_any_spelling(devnet, client, key, tmp_path)
 def test_two_spellings_of_a_reference_are_not_requested_side_by_side(devnet, key, tmp_path):
     (board := tmp_path / "board").mkdir()
     request = ["inbox", "request", "--account", devnet.admin.address, "--to", devnet.other.address, "--amount", "1 UNIT"]
-    request += ["--board", board, "--key", key, "--reference"]
-    devnet.cli(*request, "REQ-1")
-    assert "two spellings" in refused(devnet, *request, "req-1")
+    request += ["--board", board, "--reference"]
+    devnet.cli(*request, "REQ-1", "--key", key)
+    assert "two spellings" in refused(devnet, *request, "req-1", "--key", key)
+    assert "Another request" in devnet.cli(*request, "req-1", "--key", devnet.keys[1]).stderr, "a stranger blocks nothing"
 
 
 def test_a_typed_amount_or_payee_has_one_meaning(devnet, client, key, tmp_path):
@@ -63,7 +64,8 @@ def test_a_typed_amount_or_payee_has_one_meaning(devnet, client, key, tmp_path):
     wallet = "0x" + Signer.generate().address.hex[:40]
     call = ["contract", "call", "0xffffffff" + asset.id[:32], "--key", key, "transfer"]
     assert "is ambiguous" in refused(devnet, *call, Address(wallet).evm, "2500")
-    assert "without a checksum" in refused(devnet, *call, wallet, "2500 units")
+    for unknown in (wallet, Signer.generate().address.hex):
+        assert "without a checksum" in refused(devnet, *call, unknown, "2500 units")
     devnet.cli(*call, Address(wallet).evm, "25.00 TYPED")
     assert client.balance(me, asset) == asset("9950.00")
     assert "locks them for ever" in refused(devnet, "tx", "set-status", "--key", devnet.keys[0], "--address", wallet, "--status", "closed")
@@ -167,6 +169,7 @@ def test_a_command_that_is_repeated_during_an_outage_pays_once(tmp_path):
         with devnet.paused(1):
             until(lambda: "no_quorum" in devnet.cli("why", check=False).stderr)
             refused(devnet, "health")
+            assert "--allow-stale" in refused(devnet, "query", "accounts", **genesis)
             pending = devnet.cli(*transfer(devnet, key, 100, "--no-wait"), **genesis).stdout.strip()
             assert pending in refused(devnet, *transfer(devnet, key, 100))
             assert pending in refused(devnet, *transfer(devnet, key, 100, "--out", "again.tx"))

@@ -16,8 +16,8 @@ use quorate_rpc_client::types::recovery::span;
 use quorate_rpc_client::types::state::{StateAnswer, StateCall, Validators, ValidatorsView};
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::sync::SyncOf;
-use quorate_rpc_client::types::{At, Call, Time};
-use quorate_rpc_client::{Client, ClientError, SavedProof, Verified, VerifyingClient};
+use quorate_rpc_client::types::{At, Call, RpcError, Time};
+use quorate_rpc_client::{Client, ClientError, Verified, VerifyingClient};
 use quorate_types::proof::ProofError;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{AccountId, Address, AssetId, Epoch, Height, TimestampMs};
@@ -114,9 +114,9 @@ pub fn verified_json<T: Serialize>(found: &Verified<T>) -> Value {
     json
 }
 
-/// Fails if a node has marked the state of a proof as stale, unless the user has accepted that.
-pub(crate) fn check_current(session: &Session, saved: &SavedProof) -> Result<(), Error> {
-    let refusal = saved.check_current().err().filter(|_| !session.risks.stale);
+/// Passes on the refusal of a state that its node has marked as stale, unless the user has accepted that.
+pub fn check_current(session: &Session, checked: Result<(), RpcError>) -> Result<(), Error> {
+    let refusal = checked.err().filter(|_| !session.risks.stale);
     refusal.map_or(Ok(()), |refusal| Err(explain_stale(Error::Refused(refusal))))
 }
 

@@ -3,8 +3,7 @@
 use crate::context::{Context, MEMPOOL_TIME};
 use crate::error::{Error, Result};
 use quorate_rpc::Submission;
-use quorate_rpc_types::payees::recipient_in;
-use quorate_types::contracts::CREATE2_FACTORY;
+use quorate_rpc_types::payees::{ownerless, recipient_in};
 use quorate_types::contracts::{
     ContractMode, ContractRejection, ESCROW, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
     REGISTRY, SERVICE, TRANSACTION_GAS_MAX,
@@ -115,7 +114,7 @@ pub(crate) fn check_value(state: &dyn StateReader, to: Option<Address>, value: W
     )))
 }
 
-/// Rejects a call of an asset's token that would succeed although it pays nothing, or pays a system contract that cannot spend.
+/// Rejects a call of an asset's token that would succeed although it pays nothing, or pays an address without an owner.
 fn check_token_call(state: &dyn StateReader, token: Address, input: &[u8]) -> Result<()> {
     if !token.is_asset() {
         return Ok(());
@@ -126,13 +125,8 @@ fn check_token_call(state: &dyn StateReader, token: Address, input: &[u8]) -> Re
             token.checksummed()
         )));
     }
-    match recipient_in(token, input) {
-        Some(to @ (ESCROW | REGISTRY | SERVICE | CREATE2_FACTORY)) => Err(Error::rejected(format!(
-            "nobody can spend at the system address {}, so the tokens would be lost",
-            to.checksummed()
-        ))),
-        _ => Ok(()),
-    }
+    let lost = |what| Err(Error::rejected(format!("the receiver is {what}, so the tokens would be lost")));
+    recipient_in(token, input).and_then(ownerless).map_or(Ok(()), lost)
 }
 
 /// Rejects init code that is too large, and a gas limit with which the EVM would not start.

@@ -7,7 +7,7 @@
 /**
  * @typedef {object} Frame The next effect of a task, or its result.
  * @property {unknown} [done]
- * @property {{ message: string }} [error]
+ * @property {{ message: string, reason?: string }} [error]
  * @property {{ path: string, content_type: string, timeout_ms: number }} [http]
  * @property {{ messages: string[] }} [sign]
  * @property {number} [sleep_ms]

@@ -108,7 +108,9 @@ pub fn check_spendable(instruction: &Instruction) -> Result<(), String> {
     ownerless.map_or(Ok(()), |what| Err(cannot_spend(what)))
 }
 
-fn ownerless(address: Address) -> Option<&'static str> {
+/// Describes an address that belongs to nobody, or returns `None` for any other.
+#[must_use]
+pub fn ownerless(address: Address) -> Option<&'static str> {
     Some(match address {
         ESCROW => "the escrow, which takes money only by the creation of a hold",
         SERVICE => "the address of the chain's service",

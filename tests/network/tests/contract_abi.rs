@@ -296,8 +296,7 @@ fn mistakes_with_an_asset_are_explained(session: &Session, asset: &str, token: A
     );
     let me = session.account;
     assert_says(&session.text(&format!("query account {}", account_address(me))), &[&me.bech32m()]);
-    session
-        .fails(&format!("contract call {token} transfer {me} 12.50 SIGNED"), &["is ambiguous", "12.50 BOND"]);
+    session.fails(&format!("contract call {token} transfer {me} 12.50 SIGNED"), &["needs the symbol"]);
     session.fails(&format!("contract call {token} mint() SIGNED"), &["may not exist"]);
     let transfer = run(&session.arguments(&format!("tx transfer --to {token} --amount 1 SIGNED")));
     assert_says(&text(&transfer), &["error: ", "not an account"]);

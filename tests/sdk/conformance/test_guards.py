@@ -185,6 +185,11 @@ def test_the_state_of_a_node_without_a_quorum_is_read_only_on_request(tool, stop
     assert tool.balance(address=stopped.other) == "1000001"
 
 
+def test_the_list_of_a_node_without_a_quorum_is_refused(sdk, stopped):
+    sdk.use(stopped, stopped.urls[0])
+    assert refusal(sdk.transactions, sender=stopped.admin)["reason"] == "stale"
+
+
 def test_a_first_signature_consents_only_to_a_named_organisation(tool, version_3, tmp_path):
     devnet, client = version_3
     owner = Signer.generate()

@@ -130,7 +130,6 @@ impl AssetArg {
                     units.ask(EthereumAddress::new(AnyAddress::Ethereum(*address)))?,
                 );
             }
-            Self::Symbol(symbol) if symbol == NATIVE_SYMBOL => return Ok(AssetId::NATIVE),
             Self::Symbol(symbol) => symbol,
         };
         let id = quorate_types::codec::Text::new(symbol.as_str())

@@ -76,7 +76,7 @@ impl Units {
             ));
         }
         for other in account.balances.iter().map(|balance| balance.asset).filter(|asset| *asset != listed) {
-            if self.unit(other)?.is_some_and(|unit| unit.symbol == symbol) {
+            if self.unit(other)?.is_some_and(|unit| unit.symbol.to_lowercase() == symbol.to_lowercase()) {
                 return reject(format!(
                     "the node lists only the asset {listed} for the symbol {symbol:?}, but the account holds {other} with that \
                      symbol. Name the asset with --asset ID"

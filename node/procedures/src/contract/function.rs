@@ -1,7 +1,7 @@
 //! Encodes the calls of a contract's functions and constructor from text arguments, and runs a call on a node.
 
 use crate::abi_files::abis;
-use crate::amounts::{Unit, Units};
+use crate::amounts::Units;
 use crate::contract_output::{abi_at, missing_function, revert_text};
 use crate::error::{Error, bad, reject};
 use crate::links::{check_asset_ids, unlinked_account, unlinked_asset, unlinked_receiver};
@@ -27,10 +27,10 @@ fn values(arguments: &[String]) -> Vec<Value> {
 
 /// Returns the position of the amount among the arguments of a function of an asset's token.
 fn amount_position(function: &str) -> Option<usize> {
-    match function.split('(').next()? {
+    match function.split('(').next()?.split_whitespace().last()? {
         "burn" => Some(0),
         "transfer" | "approve" | "mint" => Some(1),
-        "transferFrom" | "forcedTransfer" | "forcedTransferFromHold" => Some(2),
+        "transferFrom" | "permit" | "setDelegate" | "forcedTransfer" | "forcedTransferFromHold" => Some(2),
         _ => None,
     }
 }
@@ -55,16 +55,13 @@ pub fn convert_amount(
         return Ok(());
     };
     let unit = Units::of(session)?.unit(asset)?;
-    let is_plain = text.chars().all(|sign| sign.is_ascii_digit() || sign == '.');
-    if let Some(Unit { symbol, decimals: 1.. }) = unit.as_ref().filter(|_| is_plain && text != "0") {
-        return reject(format!(
-            "the amount {text:?} is ambiguous. Write \"{text} {symbol}\", or a number of smallest units such as \"2500 units\""
-        ));
+    let has_only = |signs: &str| text.chars().all(|sign| sign.is_ascii_digit() || signs.contains(sign));
+    if has_only(".") && text.contains('.') {
+        return reject(format!("the amount {text:?} needs the symbol of its asset, as in \"5.00 EUR\""));
     }
-    // The ABI's own forms, such as 0xff and 25e18, always count smallest units.
-    let is_number =
-        text.starts_with("0x") || text.chars().all(|sign| sign.is_ascii_digit() || ".eE-".contains(sign));
-    if !is_number {
+    // The ABI's own forms, such as 0xff, 25e18 and an unlimited allowance, always count smallest units.
+    let is_abi_number = text.starts_with("0x") || (has_only(".eE-") && text.parse::<u128>().is_err());
+    if !is_abi_number {
         *text = amount::read(text, unit.as_ref()).map_err(Error::Usage)?.0.to_string();
     }
     Ok(())

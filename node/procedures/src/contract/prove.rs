@@ -83,7 +83,7 @@ fn fetch<C: StateCall>(session: &Session, call: C) -> Result<(SavedProof, Value)
     let saved = session.node.save_proof(C::METHOD, json!(call));
     let saved =
         saved.map_err(|error| explain_missing_state(error.into(), &session.node, call.options().height))?;
-    crate::query::check_current(session, &saved)?;
+    crate::query::check_current(session, saved.check_current())?;
     verify(session, &saved)?;
     let result = call.replay(&saved.proof()?).map_err(ClientError::from)?;
     Ok((saved, json!(result.ok_or_else(|| bad_response("it has no result"))?)))

@@ -46,6 +46,7 @@ impl Inbox<'_> {
     ) -> Result<Reviewed, Error> {
         check_spellings(self.session, payer, payments.iter().map(|payment| &payment.reference))?;
         let references = payments.iter().map(|payment| folded(&payment.reference)).collect();
+        let exact: BTreeSet<_> = payments.iter().map(|payment| payment.reference.as_str()).collect();
         let shared = |other: &PaymentRequest| shared_reference(other, &references);
         let latest_ms = u128::from(now().0) + lifetime.as_millis();
         let mut earlier = None;
@@ -58,14 +59,12 @@ impl Inbox<'_> {
             if is_same && other.review.state.is_open() && earlier.is_none() {
                 earlier = Some(other);
             } else if let Some(reference) = shared(&other.request) {
-                let warning = rival_warning(&other, &reference);
-                // The chain would pay both spellings, but only one of two equal references.
-                if other.review.is_cancellation
-                    || payments.iter().any(|payment| payment.reference.as_str() == reference)
-                {
-                    self.session.user.warn(&warning);
-                } else {
-                    respelled = Some(warning);
+                // The chain would pay both spellings, but only one of two equal references. A stranger's request must not block any.
+                let is_own = is_author(keys, &other.request) || other.review.weight > 0;
+                let mut used = other.request.payments().iter().map(|payment| &payment.reference);
+                match used.find(|used| !exact.contains(used.as_str()) && references.contains(&folded(used))) {
+                    Some(used) if is_own => respelled = Some(rival_warning(&other, used.as_str())),
+                    _ => self.session.user.warn(&rival_warning(&other, &reference)),
                 }
             }
         })?;

@@ -21,7 +21,7 @@ pub fn save(
     files::check_out(path, |text| asks_for(text, method, params))?;
     if method != StatementOf::METHOD {
         let saved = session.node.save_proof(method, params.clone())?;
-        check_current(session, &saved)?;
+        check_current(session, saved.check_current())?;
         return Ok(vec![(path.to_owned(), save_to(path, &saved)?)]);
     }
     let parts = (1..).zip(statement_parts(session, params.clone()));

@@ -12,7 +12,11 @@ use quorate_types::TransactionBody;
 /// Fails if a reference of the transaction was used in another spelling.
 pub(super) fn check_references(session: &Session, body: &TransactionBody) -> Result<(), Error> {
     keyed_payments(body).chunk_by(|one, next| one.payer == next.payer).try_for_each(|payments| {
-        check_spellings(session, payments[0].payer, payments.iter().map(|payment| &payment.key))
+        match check_spellings(session, payments[0].payer, payments.iter().map(|payment| &payment.key)) {
+            // A credential that may only submit carries a file that its author's command has checked.
+            Err(Error::Client(error)) if error.reason() == Some("forbidden") => Ok(()),
+            checked => checked,
+        }
     })
 }
 

@@ -9,13 +9,14 @@ use clap::{Args, Subcommand};
 use quorate_platform::output::{Output, end_with_reader, quoted};
 use quorate_procedures::amounts::{AssetArg, Unit, Units};
 use quorate_procedures::links::{ADDRESS_COLUMNS, issuer_name, name};
-use quorate_procedures::query::{bad_response, explain_pruned, fetch, stale_note};
+use quorate_procedures::query::{bad_response, check_current, explain_pruned, fetch, stale_note};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
     ListOrganisations, ListTransactions, Page,
 };
 use quorate_rpc_client::types::movements::{Action, ActionKind, Movement, TransactionRow, display_text};
+use quorate_rpc_client::types::state::ReadOptions;
 use quorate_rpc_client::types::state::{AssetView, OrganisationView, PER_PAGE_MAX};
 use quorate_rpc_client::types::{Call, Time};
 use quorate_types::codec::Bytes;
@@ -288,7 +289,8 @@ impl Paging {
         line: impl Fn(&T) -> String,
         output: Output,
     ) -> Result<(), CliError> {
-        let client = self.node.client()?;
+        let session = self.node.checked_session()?;
+        let client = &session.node;
         let mut params = json!(call);
         params["order"] = json!(self.order.as_deref().map(str::to_ascii_lowercase));
         params["cursor"] = json!(self.cursor);
@@ -299,8 +301,11 @@ impl Paging {
         let mut is_empty = true;
         loop {
             let json: Value =
-                fetch(&client, C::METHOD, &params).map_err(|error| explain_pruned(error, &client))?;
+                fetch(client, C::METHOD, &params).map_err(|error| explain_pruned(error, client))?;
             let page: Page<T> = serde::Deserialize::deserialize(&json).map_err(bad_response)?;
+            if session.trust.is_some() {
+                check_current(&session, ReadOptions::default().check_current(page.stale))?;
+            }
             if output.is_json() {
                 output.answer("", &json)?;
             } else if !page.items.is_empty() {

@@ -16,7 +16,7 @@ use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::crypto::check_registrable;
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
-use quorate_types::{AccountId, Address, AssetId, OrganisationId, PublicKey};
+use quorate_types::{AccountId, Address, OrganisationId, PublicKey};
 use std::path::PathBuf;
 use std::str::FromStr;
 
@@ -184,9 +184,9 @@ pub(crate) enum InstructionCommand {
     },
     /// Burn an amount of an asset that the sending account holds.
     Burn {
-        /// The asset's id.
-        #[arg(long, value_name = "ID")]
-        asset: AssetId,
+        /// The asset's id or symbol.
+        #[arg(long, value_name = "ID|SYMBOL")]
+        asset: AssetArg,
         /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
@@ -431,8 +431,9 @@ impl InstructionCommand {
                     amount: units.read(amount, Some(asset), sender)?.1,
                 }
             }
-            Self::Burn { asset, ref amount, .. } => {
-                Instruction::Burn { asset, amount: units.read(amount, Some(asset), sender)?.1 }
+            Self::Burn { ref asset, ref amount, .. } => {
+                let (asset, amount) = units.read_payment(amount, Some(asset), sender)?;
+                Instruction::Burn { asset, amount }
             }
             Self::FreezeHolder { ref asset, holder, thaw, .. } => {
                 let asset = asset.managed_by(sender, units)?;

@@ -55,7 +55,7 @@ pub(crate) struct SkipArgs {
 }
 
 pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
-    let session = args.node.checked_session()?;
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let subject = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
         (Some(id), ..) => Subject::Id(id),
         (_, Some(path), _) => Subject::Signed(Box::new(file::to_transaction(file::read(path)?, &session)?)),

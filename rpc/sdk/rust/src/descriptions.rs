@@ -46,7 +46,7 @@ impl Client {
         }
         description.warnings.extend(unlinked.into_iter().map(|token| do_not_sign(&not_linked(token))));
         description.warnings.extend(find_mistakes(&file.body.instructions));
-        match self.check_key_changes(&file.body.instructions).await {
+        match self.check_key_changes(&file.body).await {
             Err(error) if error.reason() == Some("weaker_keys") => {
                 description.warnings.push(format!("Note that {error}."))
             }

@@ -4,7 +4,7 @@ use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use quorate_rpc_types::key_changes::check_not_weaker;
 use quorate_rpc_types::state::{Account, AccountView};
-use quorate_types::{AccountId, Instruction, PublicKey, Step, TransactionBody};
+use quorate_types::{AccountId, Instruction, Nonce, PublicKey, TransactionBody};
 
 impl Client {
     /// Refuses a transaction that the chain's protocol version does not support, that pays an address without an owner, or that
@@ -20,13 +20,15 @@ impl Client {
     ) -> Result<(), Error> {
         self.check_version(body, signers).await?;
         self.check_spendable(body.instructions.iter())?;
-        self.check_key_changes(&body.instructions).await
+        self.check_key_changes(body).await
     }
 
-    pub(crate) async fn check_key_changes(&self, steps: &[Step]) -> Result<(), Error> {
-        for step in steps.iter().filter(|_| !self.0.allow_weaker_keys) {
+    pub(crate) async fn check_key_changes(&self, body: &TransactionBody) -> Result<(), Error> {
+        for step in body.instructions.iter().filter(|_| !self.0.allow_weaker_keys) {
             if let Instruction::SetAccountKeys { account, keys, threshold } = &step.instruction
                 && let Some(present) = self.present_account(*account).await?
+                // A transaction that is submitted again has used its nonce. A new one has none yet, which is written as 0.
+                && !(*account == body.account && (Nonce(1)..present.nonce).contains(&body.nonce))
             {
                 check_not_weaker(&present, keys, *threshold)
                     .map_err(|risk| Error::refused("weaker_keys", risk))?;
@@ -35,13 +37,14 @@ impl Client {
         Ok(())
     }
 
-    /// Reads an account. Before the chain's first block nothing can be proven, so it takes the node's word.
+    /// Reads an account, if the credential may. Before the chain's first block nothing can be proven, so it takes the node's word.
     async fn present_account(&self, id: AccountId) -> Result<Option<AccountView>, Error> {
         match self.possibly_stale(Account::new(id)).await {
             Err(error) if error.is_before_first_block() => match self.ask(&Account::new(id)).await {
                 Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
                 found => Ok(Some(found?.value)),
             },
+            Err(error) if error.reason() == Some("forbidden") => Ok(None),
             found => Ok(found?.value),
         }
     }

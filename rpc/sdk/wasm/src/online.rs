@@ -217,10 +217,11 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
             Err(Error::invalid("use send or submit to submit a transaction"))
         }
         // The iterators over lists set `page_height` to the height of the previous page.
-        _ => match argument::<Option<Height>>(arguments, "page_height")? {
-            Some(height) => client.ask_page(method, params, height).await,
-            None => client.ask_json(method, params).await,
-        },
+        _ if method.starts_with("list_") || method == "statement" => {
+            let height: Option<Height> = argument(arguments, "page_height")?;
+            client.ask_page(method, params, height.unwrap_or_default()).await
+        }
+        _ => client.ask_json(method, params).await,
     }
 }
 
