@@ -15,6 +15,14 @@ pub(super) enum Kind {
     Doubtful(&'static str),
 }
 
+/// A property of a workbook's cell that is independent of its value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Flag {
+    Struck,
+    /// The cell has a formula, and its workbook has one that reads the clock or a random number.
+    Volatile,
+}
+
 /// One row of a spreadsheet. It takes several lines if a quoted cell has line breaks.
 #[derive(Clone)]
 pub(super) struct Record {
@@ -28,6 +36,8 @@ pub(super) struct Record {
     pub(super) digit_joints: Vec<usize>,
     /// The columns of the cells that are not plain text, in ascending order.
     pub(super) kinds: Vec<(usize, Kind)>,
+    /// The flags of the cells, with their columns.
+    pub(super) flags: Vec<(usize, Flag)>,
     /// The reason why the cells cannot be trusted.
     pub(super) damage: Option<&'static str>,
 }
@@ -40,6 +50,7 @@ impl Record {
             width: 0,
             digit_joints: Vec::new(),
             kinds: Vec::new(),
+            flags: Vec::new(),
             damage: None,
         }
     }

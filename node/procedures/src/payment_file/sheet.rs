@@ -5,7 +5,7 @@ use super::file::{Options, Problem};
 use super::header::Header;
 use super::marks::is_stop_word;
 use super::numbers::Number;
-use super::records::{Kind, Record};
+use super::records::{Flag, Kind, Record};
 use super::report::is_result_header;
 use super::table::Table;
 use super::text::{excerpt, plain};
@@ -15,6 +15,8 @@ use std::collections::BTreeSet;
 
 /// The maximum number of rows with content below the header.
 pub(super) const ROWS_MAX: usize = 100_000;
+/// The maximum size of the text in one row.
+pub(super) const ROW_BYTES_MAX: usize = 64 * 1024;
 /// The length above which a memo is a sentence, and no mark such as `DO NOT PAY`.
 const STOP_WORD_BYTES: usize = 12;
 /// The starts of the labels of a row that adds up the others.
@@ -68,8 +70,9 @@ impl Sheet {
         let mut problems = Vec::new();
         let mut ignored_columns = BTreeSet::new();
         for record in table.records() {
+            check_size(&record).map_err(|problem| vec![problem])?;
             if record.number < header.record.number {
-                if holds_rows(&record, table.separator()) || is_payment(&header, &record) {
+                if holds_rows(&record, table.separator()) || has_payment(&header, &record) {
                     problems
                         .push(Problem::new(record.number, "a payment is above the header. Move it below"));
                 } else {
@@ -149,10 +152,21 @@ impl Line {
     }
 }
 
-/// Distinguishes a payment from a title, which may have the payer's address.
-fn is_payment(header: &Header, record: &Record) -> bool {
-    header.cell(record, Role::Payee).parse::<AccountId>().is_ok()
-        && header.cell(record, Role::Amount).contains(|sign: char| sign.is_ascii_digit())
+fn check_size(record: &Record) -> Result<(), Problem> {
+    if record.cells.iter().map(String::len).sum::<usize>() <= ROW_BYTES_MAX {
+        return Ok(());
+    }
+    let message = format!("the row has more than {} KiB of text. Shorten or delete it", ROW_BYTES_MAX >> 10);
+    Err(Problem::new(record.number, message))
+}
+
+/// Distinguishes the cells of a payment from those of a title, which may have the payer's address.
+pub(super) fn is_payment(payee: &str, amount: &str) -> bool {
+    amount.contains(|sign: char| sign.is_ascii_digit()) && payee.parse::<AccountId>().is_ok()
+}
+
+fn has_payment(header: &Header, record: &Record) -> bool {
+    is_payment(header.cell(record, Role::Payee), header.cell(record, Role::Amount))
 }
 
 /// Checks whether a cell of a CSV file contains other rows, as happens between two stray quotes.
@@ -188,8 +202,30 @@ fn check_row(
     }
     match separator {
         Some(separator) => check_shape(header, record, separator, is_rectangle),
-        None => check_kinds(header, record),
+        None => check_flags(header, record).and_then(|()| check_kinds(header, record)),
     }
+}
+
+/// Checks that no cell of a workbook's row is struck through, and that its reference stays the same.
+fn check_flags(header: &Header, record: &Record) -> Result<(), String> {
+    for &(column, flag) in &record.flags {
+        let cause = match flag {
+            Flag::Struck if !header.is_dismissed(column) => {
+                "is struck through. Delete the row if it is not to be paid, and otherwise remove the line"
+            }
+            Flag::Volatile if header.column(Role::Reference) == Some(column) => {
+                "has a formula, and the workbook has a function such as NOW, TODAY or RAND that changes by itself. A changed \
+                 reference would be paid again. Copy the column, and paste only its values"
+            }
+            _ => continue,
+        };
+        return Err(cell_problem(header, record, column, cause));
+    }
+    Ok(())
+}
+
+fn cell_problem(header: &Header, record: &Record, column: usize, cause: &str) -> String {
+    format!("the cell {} in the column {} {cause}", excerpt(record.cell(column)), header.describe(column))
 }
 
 /// Checks that the payment's cells in a workbook hold what they show.
@@ -203,7 +239,7 @@ fn check_kinds(header: &Header, record: &Record) -> Result<(), String> {
             }
             _ => continue,
         };
-        return Err(format!("the cell {} in the column {} {cause}", excerpt(cell), header.describe(column)));
+        return Err(cell_problem(header, record, column, cause));
     }
     Ok(())
 }
@@ -254,7 +290,7 @@ fn is_total(header: &Header, record: &Record) -> bool {
     match (is_empty(Role::Payee), is_empty(Role::Reference)) {
         (true, true) => !is_empty(Role::Amount),
         (true, false) => has_label(),
-        (false, true) => !is_payment(header, record) && has_label(),
+        (false, true) => !has_payment(header, record) && has_label(),
         (false, false) => false,
     }
 }

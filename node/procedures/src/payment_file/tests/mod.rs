@@ -7,7 +7,7 @@ use super::assets::{ASSET_NAMES_MAX, Currency};
 use super::dates::Day;
 use super::file::Row;
 use super::records::COLUMNS_MAX;
-use super::sheet::ROWS_MAX;
+use super::sheet::{ROW_BYTES_MAX, ROWS_MAX};
 use super::*;
 use crate::amounts::{AssetArg, Unit};
 use crate::error::{Error, reject};
@@ -317,8 +317,8 @@ fn a_wrong_table_is_reported_with_its_row() {
         ("to,account,amount,reference\n@,@,5,A\n", "row 1: the columns A \"to\" and B \"account\""),
         ("@,5,A\nto,amount,reference\n@,5,B\n", "row 1: a payment is above the header"),
         ("to,amount,reference\n@,5,A\n\n@,5,a\n", "row 4: row 2 also has the reference"),
-        ("to,amount,reference\n@,5,A\nTotal,5,\n", "row 3: this is a total"),
-        ("to,amount,reference\n@,5,A\n,5,\n", "row 3: this is a total"),
+        ("to,amount,reference\nTotal,5,\n", "row 2: this is a total"),
+        ("to,amount,reference\n@,5,A\n,5,\n@,5,B\n", "row 3: this is a total"),
         ("to,reference,amount\n@,A,12,50\n", "row 2: the row has 4 cells"),
         ("to,reference,amount,memo\n@,A,12,50,\n", "row 2: the row has 5 cells"),
         ("to,reference,amount,,\n@,A,12,50\n", "row 2: the row has 4 cells"),
@@ -409,6 +409,9 @@ fn rows_columns_and_assets_are_limited() {
     assert!(problems(&long).starts_with("a file must have 1 to 100000 payments"));
     let wide = read(&format!("to,amount,reference\n{}x\n", ",".repeat(COLUMNS_MAX)), &paying("EUR"));
     assert_eq!(problems(&wide), "row 2: the row has too many cells");
+    let title =
+        read(&format!("{}\nto,amount,reference\n@,5,A\n", "a ".repeat(ROW_BYTES_MAX)), &paying("EUR"));
+    assert!(problems(&title).starts_with("row 1: the row has more than 64 KiB"));
     let rows: Vec<_> = (0..2 * ASSET_NAMES_MAX).map(|index| format!("x,5,A,S{index}\n")).collect();
     let lookups = Cell::new(0);
     let counting = |name: &AssetArg| {

@@ -147,7 +147,8 @@ fn a_number_pays_what_it_shows_and_never_the_noise_of_floating_point() {
         ("33.333333333333336", "0.00", "33.33", "EUR", Err("more decimals than it shows")),
         ("1500000", "#,##0,", "1,500", "EUR", Err("shows other digits")),
         ("5", "[$$-409]0.00", "$5.00", "EUR", Err("marked \"$\"")),
-        ("5", "0%", "500%", "EUR", Err("%")),
+        ("5", "0%", "500%", "EUR", Err("\"500%\" in the column C \"amount\" is a percentage")),
+        ("5", ";;;", "", "EUR", Err("shows other digits")),
         ("-5", "0;(0)", "(5)", "EUR", Err("minus sign")),
     ] {
         check(&one_sheet(format, &xlsx_row("", &format!("<c s='1'><v>{value}</v></c>"))), symbol, expected);
@@ -207,6 +208,92 @@ fn a_cell_or_row_that_is_not_what_it_seems_is_a_problem() {
     }
 }
 
+/// Replaces a text in all parts of a workbook.
+fn edited(mut parts: Parts, old: &str, new: &str) -> Parts {
+    assert!(parts.iter().any(|(_, content)| content.contains(old)), "{old}");
+    parts.iter_mut().for_each(|(_, content)| *content = content.replace(old, new));
+    parts
+}
+
+#[test]
+fn a_struck_cell_stops_its_row_wherever_its_style_is_set() {
+    let five = ods_texts(&["5"]);
+    let plain = || ods(&ods_row("", &five));
+    let styled = |name: &str| {
+        ods(&ods_row("", &five.replace("office:", &format!("table:style-name='{name}' office:"))))
+    };
+    let column = "'March'><table:table-column table:number-columns-repeated='2'/>\
+                  <table:table-column table:default-cell-style-name='struck'/>";
+    let child = "<style:style style:name='child' style:parent-style-name='Gone'/><table:table ";
+    let named = "<style:style style:name='Gone'><style:text-properties style:text-line-through-type='single'/></style:style>";
+    let mut inherited = edited(styled("child"), "<table:table ", child);
+    inherited.push(("styles.xml".into(), named.into()));
+    let name = "<c s='2' t='str'><v>Ben</v></c>";
+    let struck_name = one_sheet("0", &xlsx_row("", &format!("<c><v>5</v></c><c/>{name}")));
+    for parts in [
+        &edited(plain(), "'March'>", column),
+        &ods(&ods_row("table:default-cell-style-name='struck'", &five)),
+        &inherited,
+        &edited(plain(), ">5<", "><text:span text:style-name='struck'>5</text:span><"),
+        &struck_name,
+    ] {
+        check(parts, "EUR", Err("struck through"));
+    }
+    let unstruck = edited(
+        edited(plain(), "'March'>", column),
+        "office:value-type",
+        "table:style-name='Default' office:value-type",
+    );
+    check(&unstruck, "EUR", Ok(500));
+    let dismissing = Options { ignored_columns: vec!["E".into()], ..paying("EUR") };
+    assert_eq!(problems(&read_bytes(&pack(&struck_name), &dismissing)), "");
+}
+
+#[test]
+fn a_cell_that_a_merged_one_covers_is_empty() {
+    let second = format!("<row>{}<c><v>999</v></c></row>", xlsx_texts(&["@", "B"]));
+    let parts = one_sheet("0", &(xlsx_row("", "<c><v>5</v></c>") + &second));
+    let merges = "</sheetData><mergeCells><mergeCell ref='C2:C3'/><mergeCell ref='D1:E1'/></mergeCells>";
+    let file = read_bytes(&pack(&edited(parts, "</sheetData>", merges)), &paying("EUR"));
+    assert_eq!(problems(&file), "row 3: the amount is missing");
+}
+
+#[test]
+fn a_reference_must_not_depend_on_the_clock_or_on_chance() {
+    for (reference, memo, expected) in [
+        ("TEXT(NOW(),0)", "1", Err("changes by itself")),
+        ("D2", "RANDBETWEEN(1,9)", Err("changes by itself")),
+        ("D2", "1", Ok(500)),
+    ] {
+        let cell = |formula| format!("<c t='str'><f>{formula}</f><v>A</v></c>");
+        let row =
+            format!("<row>{}{}<c><v>5</v></c>{}</row>", xlsx_texts(&["@"]), cell(reference), cell(memo));
+        check(&one_sheet("0", &row), "EUR", expected);
+        let cell =
+            |formula| ods_texts(&["A"]).replace("office:", &format!("table:formula='of:={formula}' office:"));
+        let cells = [ods_texts(&["@"]), cell(reference), ods_texts(&["5"]), cell(memo)].concat();
+        check(&ods(&format!("<table:table-row>{cells}</table:table-row>")), "EUR", expected);
+    }
+    let memo = "<c><v>5</v></c><c t='str'><f>TODAY()</f><v>March</v></c>";
+    check(&one_sheet("0", &xlsx_row("", memo)), "EUR", Ok(500));
+}
+
+#[test]
+fn another_sheet_is_a_problem_only_if_it_has_payments() {
+    for (rows, expected) in [
+        (&[&["@", "B", "7"][..]][..], Err("row 1 of the sheet \"Other\" looks like a payment")),
+        (&[&["Description", "Amount"], &["Salaries", "5"]], Ok(500)),
+        (&[&["Account", "Name", "Currency"], &["@", "Ada", "EUR"]], Ok(500)),
+    ] {
+        let rows: String = rows
+            .iter()
+            .map(|cells| format!("<table:table-row>{}</table:table-row>", ods_texts(cells)))
+            .collect();
+        let other = format!("<table:table table:name='Other'>{rows}</table:table><table:table ");
+        check(&edited(ods(&ods_row("", &ods_texts(&["5"]))), "<table:table ", &other), "EUR", expected);
+    }
+}
+
 #[test]
 fn exactly_one_visible_sheet_must_have_payments() {
     let row = xlsx_row("", "<c><v>5</v></c>");
@@ -229,6 +316,13 @@ fn the_unpacked_size_is_limited() {
     check(&styles, "EUR", Err("larger than 256 MiB"));
     let repeated = ods_row("table:number-rows-repeated='4000000000'", &ods_texts(&[&"x".repeat(100_000)]));
     check(&ods(&repeated), "EUR", Err("larger than 256 MiB"));
+    let font = format!("<font><name val='{}'/></font>", "A".repeat(100_000));
+    let copies = "<xf fontId='0'/>".repeat(3_000) + "</cellXfs>";
+    let fonts = edited(edited(one_sheet("0", ""), "<font/>", &font), "</cellXfs>", &copies);
+    check(&fonts, "EUR", Err("larger than 256 MiB"));
+    let mut strings = one_sheet("0", "");
+    strings.push(("xl/sharedStrings.xml".into(), format!("<sst>{}</sst>", "<si/>".repeat(3_000_000))));
+    check(&strings, "EUR", Err("larger than 256 MiB"));
 }
 
 /// The parts are damaged before they are packed, because the archive's checksums would reject nearly every file.

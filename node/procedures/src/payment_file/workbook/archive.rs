@@ -42,6 +42,12 @@ impl<'a> Archive<'a> {
         self.0.index_for_name(path).is_some()
     }
 
+    /// Returns the parts whose paths have this ending in lower case.
+    pub(super) fn paths_ending_in(&self, ending: &str) -> Vec<String> {
+        let paths = self.0.file_names().flatten().map(String::from);
+        paths.filter(|path| path.to_ascii_lowercase().ends_with(ending)).collect()
+    }
+
     /// Passes each event of an XML part to `visit`. An empty element has a start and an end.
     pub(super) fn visit(
         &mut self,

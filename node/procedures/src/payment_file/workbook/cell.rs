@@ -18,7 +18,6 @@ const INEXACT: &str =
     "has more digits than a spreadsheet computes exactly. Round it with ROUND, or enter it as text";
 pub(super) const DISGUISED: &str =
     "has a format that shows other digits or text than it holds. Give it a plain format";
-pub(super) const STRUCK: &str = "is struck through. Delete the row if it is not to be paid";
 
 /// The content of a cell.
 #[derive(Clone, Default)]
@@ -26,6 +25,8 @@ pub(super) struct Cell {
     pub(super) text: String,
     /// It is `None` for plain text.
     pub(super) kind: Option<Kind>,
+    pub(super) is_struck: bool,
+    pub(super) has_formula: bool,
 }
 
 /// The way in which a cell shows its number.
@@ -41,7 +42,7 @@ pub(super) struct Appearance {
 
 impl Cell {
     pub(super) fn text(text: &str) -> Self {
-        Self { text: text.trim().to_owned(), kind: None }
+        Self { text: text.trim().to_owned(), ..Self::default() }
     }
 
     /// Creates the cell of a date, whose `text` starts with its ISO form, or of a time.
@@ -58,15 +59,18 @@ impl Cell {
     }
 
     pub(super) fn number(value: f64, appearance: &Appearance) -> Self {
-        let stored = format!("{value:.*e}", KEPT_DIGITS - 1).parse().unwrap_or(value);
+        if appearance.affixes.iter().any(|affix| affix.contains('%')) {
+            let text = format!("{}%", kept(value * 100.0));
+            return Self::text(&text).doubtful("is a percentage. Give it a plain format");
+        }
+        let stored = kept(value);
         let shown = appearance.decimals.map_or(stored, |decimals| round(stored, decimals));
         let noise = appearance.decimals.map_or(0.0, |decimals| NOISE / 10_f64.powf(decimals as f64));
         let is_rounded = (stored - shown).abs() > noise;
         // Rust writes the shortest decimal that has this binary value. Up to 15 digits, that is the one that was entered.
         let digits = if is_rounded { stored } else { shown }.to_string();
         let [before, after] = &appearance.affixes;
-        let cell =
-            Self { text: format!("{before}{digits}{after}").trim().to_owned(), kind: Some(Kind::Number) };
+        let cell = Self { kind: Some(Kind::Number), ..Self::text(&format!("{before}{digits}{after}")) };
         if appearance.is_disguised {
             cell.doubtful(DISGUISED)
         } else if is_rounded {
@@ -81,6 +85,11 @@ impl Cell {
     pub(super) fn doubtful(self, cause: &'static str) -> Self {
         Self { kind: Some(Kind::Doubtful(cause)), ..self }
     }
+}
+
+/// Rounds a number to the digits that a spreadsheet keeps.
+fn kept(value: f64) -> f64 {
+    format!("{value:.*e}", KEPT_DIGITS - 1).parse().unwrap_or(value)
 }
 
 fn round(value: f64, decimals: usize) -> f64 {
@@ -101,7 +110,7 @@ impl Appearance {
     pub(super) fn of_text(value: f64, text: &str) -> Self {
         let is_digit = |sign: char| sign.is_ascii_digit();
         let Some((first, last)) = text.find(is_digit).zip(text.rfind(is_digit)) else {
-            return Self { is_disguised: !text.is_empty(), ..Self::default() };
+            return Self { is_disguised: true, ..Self::default() };
         };
         let shown: String = text.chars().filter(|sign| is_digit(*sign)).collect();
         let whole_digits = format!("{:.0}", (value.abs() + NOISE).floor()).len();

@@ -5,8 +5,10 @@
 
 pub(super) mod archive;
 mod cell;
+mod merges;
 mod number_format;
 mod ods;
+mod ods_styles;
 mod sheets;
 mod xlsx;
 
@@ -19,7 +21,7 @@ pub(super) fn is_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04")
 }
 
-/// Returns the only sheet that has a header, or the reason why there is none.
+/// Returns the only sheet that has payments, or the reason why there is none.
 pub(super) fn read(bytes: &[u8]) -> Result<Sheet, String> {
     let mut archive = Archive::open(bytes)?;
     let mut sheets = Sheets::default();

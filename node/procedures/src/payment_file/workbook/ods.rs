@@ -4,20 +4,28 @@
 //! bound. So this module reads the XML events itself.
 
 use super::archive::{Archive, attribute, damaged};
-use super::cell::{Appearance, Cell, STRUCK};
+use super::cell::{Appearance, Cell};
+use super::ods_styles::Styles;
 use super::sheets::{NO_RESULT, Position, Sheets};
 use crate::payment_file::records::COLUMNS_MAX;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
-use std::collections::BTreeSet;
 
 /// The part that has the sheets.
 pub(super) const CONTENT: &str = "content.xml";
+/// The part that has the named styles.
+const STYLES: &str = "styles.xml";
 /// The number of spaces that one element can stand for. A longer run fits into no memo.
 const SPACES: usize = 300;
 
 pub(super) fn read(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
     let mut reader = Reader::default();
+    if archive.has(STYLES) {
+        archive.visit(STYLES, &mut |event| match event {
+            Event::Start(element) => reader.styles.read(&element),
+            _ => Ok(()),
+        })?;
+    }
     archive.visit(CONTENT, &mut |event| match event {
         Event::Start(element) => reader.start(&element, sheets),
         Event::End(element) => reader.end(element.local_name().as_ref(), sheets),
@@ -32,10 +40,9 @@ pub(super) fn read(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), Str
 
 #[derive(Default)]
 struct Reader {
-    /// The name of the style that is being read.
-    style: String,
-    hiding_styles: BTreeSet<String>,
-    striking_styles: BTreeSet<String>,
+    styles: Styles,
+    /// The runs of columns of the current sheet.
+    columns: Vec<Columns>,
     /// The number of rows of the current sheet above `row`.
     rows_above: usize,
     row: Row,
@@ -44,10 +51,19 @@ struct Reader {
     skipped_depth: usize,
 }
 
+/// A run of columns with one default style.
+struct Columns {
+    /// The first column after the run.
+    end: usize,
+    is_struck: bool,
+}
+
 #[derive(Default)]
 struct Row {
     repeats: usize,
     is_hidden: bool,
+    /// It is `None` if the row has no default style, so that those of the columns apply.
+    is_struck: Option<bool>,
     width: usize,
     /// The cells that are not empty, with their columns.
     cells: Vec<(usize, Cell)>,
@@ -58,7 +74,8 @@ struct OpenCell {
     element: BytesStart<'static>,
     shown: String,
     is_in_paragraph: bool,
-    is_struck: bool,
+    /// It is `None` if the style of the column decides.
+    is_struck: Option<bool>,
 }
 
 impl Reader {
@@ -67,32 +84,33 @@ impl Reader {
             return self.start_in_cell(element, sheets);
         }
         match element.local_name().as_ref() {
-            "style" => self.style = attribute(element, "name")?.unwrap_or_default(),
-            "table-properties" if attribute(element, "display")?.as_deref() == Some("false") => {
-                self.hiding_styles.insert(std::mem::take(&mut self.style));
-            }
-            "text-properties"
-                if attribute(element, "text-line-through-style")?.is_some_and(|line| line != "none") =>
-            {
-                self.striking_styles.insert(std::mem::take(&mut self.style));
-            }
             "table" => {
+                self.styles.inherit();
+                self.columns.clear();
                 self.rows_above = 0;
-                let is_hidden = has_style(element, &self.hiding_styles)?;
-                sheets.begin(attribute(element, "name")?.unwrap_or_default(), is_hidden)?;
+                sheets.begin(attribute(element, "name")?.unwrap_or_default(), self.styles.hides(element)?)?;
+            }
+            "table-column" => {
+                let start = self.columns.last().map_or(0, |columns| columns.end);
+                let end = start.saturating_add(count(element, "number-columns-repeated")?);
+                let is_struck = self.styles.strikes(element, "default-cell-style-name")? == Some(true);
+                self.columns.push(Columns { end, is_struck });
             }
             "table-row" => {
-                let is_hidden = attribute(element, "visibility")?.is_some_and(|state| state != "visible");
-                self.row =
-                    Row { repeats: count(element, "number-rows-repeated")?, is_hidden, ..Row::default() };
+                self.row = Row {
+                    repeats: count(element, "number-rows-repeated")?,
+                    is_hidden: attribute(element, "visibility")?.is_some_and(|state| state != "visible"),
+                    is_struck: self.styles.strikes(element, "default-cell-style-name")?,
+                    ..Row::default()
+                };
             }
             "table-cell" | "covered-table-cell" => {
-                let is_struck = has_style(element, &self.striking_styles)?;
+                let is_struck = self.styles.strikes(element, "style-name")?.or(self.row.is_struck);
                 let element = element.to_owned();
                 self.cell =
                     Some(OpenCell { element, shown: String::new(), is_in_paragraph: false, is_struck });
             }
-            _ => {}
+            _ => self.styles.read(element)?,
         }
         Ok(())
     }
@@ -108,7 +126,9 @@ impl Reader {
                 self.add_text("\n", sheets)
             }
             "span" => {
-                cell.is_struck |= has_style(element, &self.striking_styles)?;
+                if self.styles.strikes(element, "style-name")? == Some(true) {
+                    cell.is_struck = Some(true);
+                }
                 Ok(())
             }
             "s" => self.add_text(&" ".repeat(count(element, "c")?.min(SPACES)), sheets),
@@ -144,15 +164,21 @@ impl Reader {
         let first = self.row.width;
         let repeats = count(&open.element, "number-columns-repeated")?;
         self.row.width = first.saturating_add(repeats);
-        let cell = open.close()?;
+        let cell = open.content(sheets)?;
         if is_visible && !cell.text.is_empty() {
             // One cell beyond the limit is enough to mark the row as too wide.
             for column in (first..self.row.width).take(COLUMNS_MAX + 1) {
                 sheets.charge(size_of::<Cell>() + cell.text.len())?;
-                self.row.cells.push((column, cell.clone()));
+                let is_struck = open.is_struck.unwrap_or_else(|| self.is_column_struck(column));
+                self.row.cells.push((column, Cell { is_struck, ..cell.clone() }));
             }
         }
         Ok(())
+    }
+
+    fn is_column_struck(&self, column: usize) -> bool {
+        let index = self.columns.partition_point(|columns| columns.end <= column);
+        self.columns.get(index).is_some_and(|columns| columns.is_struck)
     }
 
     fn end_row(&mut self, sheets: &mut Sheets) -> Result<(), String> {
@@ -172,13 +198,20 @@ impl Reader {
 }
 
 impl OpenCell {
-    fn close(self) -> Result<Cell, String> {
+    fn content(&self, sheets: &mut Sheets) -> Result<Cell, String> {
         let value = |name| attribute(&self.element, name);
         let shown = self.shown.trim();
+        let formula = value("formula")?.inspect(|formula| sheets.add_formula(formula));
         let cell = match value("value-type")?.as_deref() {
             Some("float" | "currency" | "percentage") => {
                 let number = value("value")?.unwrap_or_default().parse().map_err(damaged)?;
-                Cell::number(number, &Appearance::of_text(number, shown))
+                // A program can omit the paragraph. An empty one belongs to a format that hides the number.
+                let appearance = if self.shown.is_empty() {
+                    Appearance::default()
+                } else {
+                    Appearance::of_text(number, shown)
+                };
+                Cell::number(number, &appearance)
             }
             Some("date") => Cell::date(&value("date-value")?.unwrap_or_default()),
             Some("time") => Cell::date(shown),
@@ -186,20 +219,16 @@ impl OpenCell {
             // LibreOffice stores an error as empty text, and shows it in the user's language.
             _ if !shown.is_empty() && value("string-value")?.as_deref() == Some("") => Cell::error(shown),
             Some("error") => Cell::error(shown),
-            None if value("formula")?.is_some() && self.shown.is_empty() => {
+            None if formula.is_some() && self.shown.is_empty() => {
                 return Err(format!("a formula {NO_RESULT}"));
             }
             _ if shown.is_empty() => Cell::text(&value("string-value")?.unwrap_or_default()),
             _ => Cell::text(shown),
         };
-        Ok(if self.is_struck { cell.doubtful(STRUCK) } else { cell })
+        Ok(Cell { has_formula: formula.is_some(), ..cell })
     }
 }
 
 fn count(element: &BytesStart, name: &str) -> Result<usize, String> {
     attribute(element, name)?.map_or(Ok(1), |text| text.parse()).map_err(damaged)
-}
-
-fn has_style(element: &BytesStart, styles: &BTreeSet<String>) -> Result<bool, String> {
-    Ok(!styles.is_empty() && attribute(element, "style-name")?.is_some_and(|name| styles.contains(&name)))
 }

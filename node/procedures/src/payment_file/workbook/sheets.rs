@@ -2,11 +2,14 @@
 
 use super::archive::{UNPACKED_BYTES_MAX, damaged, too_large};
 use super::cell::Cell;
-use crate::payment_file::column_names::find_header;
-use crate::payment_file::records::{COLUMNS_MAX, Record};
+use crate::payment_file::column_names::{Role, find_header};
+use crate::payment_file::records::{COLUMNS_MAX, Flag, Record};
+use crate::payment_file::sheet::{ROW_BYTES_MAX, is_payment};
 use crate::payment_file::text::excerpt;
 
 pub(super) const NO_RESULT: &str = "has no stored result. Open the workbook in a spreadsheet, and save it";
+/// The calls of the functions whose result changes whenever a spreadsheet calculates.
+const VOLATILE_CALLS: [&str; 5] = ["NOW(", "TODAY(", "RAND(", "RANDBETWEEN(", "RANDARRAY("];
 
 /// A sheet of a workbook.
 pub(in crate::payment_file) struct Sheet {
@@ -22,6 +25,8 @@ pub(super) struct Sheets {
     list: Vec<Sheet>,
     /// The memory that the cells take. Repeated rows and shared strings can make it far larger than the unpacked file.
     bytes: usize,
+    /// Whether a formula calls a volatile function. Any other formula can depend on that one.
+    is_volatile: bool,
 }
 
 /// The place of a cell in the current sheet.
@@ -35,6 +40,9 @@ pub(super) struct Position {
 
 impl Sheets {
     pub(super) fn begin(&mut self, name: String, is_hidden: bool) -> Result<(), String> {
+        if name.len() > ROW_BYTES_MAX {
+            return Err(damaged("the name of a sheet is too long"));
+        }
         self.charge(size_of::<Sheet>() + name.len())?;
         self.list.push(Sheet { name, records: Vec::new(), is_hidden });
         Ok(())
@@ -56,6 +64,8 @@ impl Sheets {
         record.width = position.column;
         record.push(&cell.text);
         record.kinds.extend(cell.kind.map(|kind| (position.column, kind)));
+        record.flags.extend(cell.is_struck.then_some((position.column, Flag::Struck)));
+        record.flags.extend(cell.has_formula.then_some((position.column, Flag::Volatile)));
         if position.is_row_hidden {
             record.damage = Some(
                 "the row is hidden or filtered out. Show it if it is to be paid, and otherwise delete it",
@@ -64,30 +74,81 @@ impl Sheets {
         self.charge(bytes)
     }
 
+    /// Takes note of the text of a formula in any sheet.
+    pub(super) fn add_formula(&mut self, formula: &str) {
+        let formula = formula.to_ascii_uppercase();
+        self.is_volatile |= VOLATILE_CALLS.iter().any(|call| formula.contains(call));
+    }
+
     pub(super) fn charge(&mut self, bytes: usize) -> Result<(), String> {
         self.bytes += bytes;
         if self.bytes > UNPACKED_BYTES_MAX { Err(too_large()) } else { Ok(()) }
     }
 
-    pub(super) fn into_payment_sheet(self) -> Result<Sheet, String> {
-        let has_header = |sheet: &Sheet| find_header(sheet.records.iter().cloned()).is_some();
-        let mut found = self.list.into_iter().filter(has_header);
-        let mut sheet = found.next().ok_or(
-            "no sheet has a header. Put a row with the names of the columns above the payments, such as: to, amount, \
-             reference, memo",
-        )?;
-        if let Some(other) = found.next() {
-            return Err(format!(
-                "the sheets {} and {} can both have the payments. Save the one to pay as a file of its own",
-                excerpt(&sheet.name),
-                excerpt(&other.name)
-            ));
-        }
+    pub(super) fn into_payment_sheet(mut self) -> Result<Sheet, String> {
+        let index = self.payment_sheet()?;
+        let mut sheet = self.list.remove(index);
         if sheet.is_hidden {
             return Err(format!("the sheet {} with the payments is hidden. Show it", excerpt(&sheet.name)));
         }
+        self.check_continuations(&sheet)?;
         let width = sheet.records.iter().map(|record| record.width).max().unwrap_or(0);
-        sheet.records.iter_mut().for_each(|record| record.width = width);
+        for record in &mut sheet.records {
+            record.width = width;
+            record.flags.retain(|(_, flag)| self.is_volatile || *flag != Flag::Volatile);
+        }
         Ok(sheet)
+    }
+
+    /// Returns the index of the only sheet with payees and amounts. Without one, a sheet with any header explains what is missing.
+    fn payment_sheet(&self) -> Result<usize, String> {
+        let mut found = self.list.iter().enumerate().filter(|(_, sheet)| sheet.payment_columns().is_some());
+        match (found.next(), found.next()) {
+            (Some((index, _)), None) => Ok(index),
+            (Some((_, first)), Some((_, second))) => Err(format!(
+                "the sheets {} and {} can both have the payments. Save the one to pay as a file of its own",
+                excerpt(&first.name),
+                excerpt(&second.name)
+            )),
+            (None, _) => self.list.iter().position(|sheet| sheet.header().is_some()).ok_or_else(|| {
+                "no sheet has a header. Put a row with the names of the columns above the payments, such as: to, amount, \
+                 reference, memo"
+                    .to_owned()
+            }),
+        }
+    }
+
+    /// Checks that no visible sheet continues the table of `paid` without a header.
+    fn check_continuations(&self, paid: &Sheet) -> Result<(), String> {
+        let Some((payees, amount)) = paid.payment_columns() else { return Ok(()) };
+        let has_payment = |record: &&Record| {
+            payees.iter().any(|payee| is_payment(record.cell(*payee), record.cell(amount)))
+        };
+        for sheet in self.list.iter().filter(|sheet| !sheet.is_hidden) {
+            if let Some(record) = sheet.records.iter().find(has_payment) {
+                return Err(format!(
+                    "row {} of the sheet {} looks like a payment, but only the sheet {} is paid. Move its payments there, \
+                     or hide or delete the sheet if it has none",
+                    record.number,
+                    excerpt(&sheet.name),
+                    excerpt(&paid.name)
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Sheet {
+    fn header(&self) -> Option<Record> {
+        find_header(self.records.iter().cloned()).map(|(_, header)| header)
+    }
+
+    /// Returns the columns whose names can mean the payee, and the column of the amount, if the header has both.
+    fn payment_columns(&self) -> Option<(Vec<usize>, usize)> {
+        let roles: Vec<_> = self.header()?.cells.iter().map(|name| Role::of(name)).collect();
+        let amount = roles.iter().position(|role| *role == Some(Role::Amount))?;
+        let payees: Vec<_> = (0..roles.len()).filter(|column| roles[*column] == Some(Role::Payee)).collect();
+        (!payees.is_empty()).then_some((payees, amount))
     }
 }

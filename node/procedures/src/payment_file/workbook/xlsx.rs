@@ -1,7 +1,8 @@
-//! Reads the cells of an `.xlsx` workbook with `calamine`, and the rows' visibility, which that library does not report.
+//! Reads the cells of an `.xlsx` workbook with `calamine`, and the rows' visibility, which that library does not report with them.
 
 use super::archive::{Archive, attribute, damaged};
-use super::cell::{Cell, DISGUISED, STRUCK};
+use super::cell::{Cell, DISGUISED};
+use super::merges::Merges;
 use super::number_format::NumberFormat;
 use super::sheets::{NO_RESULT, Position, Sheets};
 use crate::payment_file::text::excerpt;
@@ -13,8 +14,20 @@ use std::io::Cursor;
 /// The part that lists the sheets.
 pub(super) const WORKBOOK: &str = "xl/workbook.xml";
 const RELATIONSHIPS: &str = "xl/_rels/workbook.xml.rels";
+/// The memory that a shared string takes besides its text, in a list that doubles when it grows.
+const SHARED_STRING_BYTES: usize = 4 * size_of::<String>();
+
+/// The facts about a sheet that `calamine` does not report with its cells.
+#[derive(Default)]
+struct Outline {
+    hidden_rows: BTreeSet<usize>,
+    /// Whether each cell has a formula, in the order of the cells.
+    formulas: Vec<bool>,
+    has_merges: bool,
+}
 
 pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
+    charge_tables(archive, sheets)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let mut paths = sheet_paths(archive)?;
     let mut formats = BTreeMap::new();
@@ -22,25 +35,52 @@ pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> 
         workbook.sheets_metadata().to_vec().into_iter().filter(|sheet| sheet.typ == SheetType::WorkSheet)
     {
         let path = paths.remove(&sheet.name).ok_or_else(|| damaged("a sheet is missing"))?;
-        let hidden_rows = hidden_rows(archive, &path, &sheet.name)?;
+        let outline = outline(archive, &path, &sheet.name, sheets)?;
+        let mut formulas = outline.formulas.into_iter();
+        let ranges = outline.has_merges.then(|| workbook.merge_cells_by_sheet_name(&sheet.name));
+        let mut merges = Merges::new(ranges.transpose().map_err(damaged)?.unwrap_or_default());
         let mut reader = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
         sheets.begin(sheet.name, sheet.visible != SheetVisible::Visible)?;
         while let Some((found, style_id)) = reader.next_cell_with_style_id().map_err(damaged)? {
             let style = reader.styles().get(style_id);
             let format = formats.entry(style.map(|_| style_id)).or_insert_with(|| number_format(style));
             let mut cell = convert(found.get_value(), format);
-            if style.and_then(|style| style.font.as_ref()).is_some_and(|font| font.strikethrough) {
-                cell = cell.doubtful(STRUCK);
-            }
+            cell.is_struck =
+                style.and_then(|style| style.font.as_ref()).is_some_and(|font| font.strikethrough);
+            cell.has_formula = formulas.next() == Some(true);
             let (row_index, column) = found.get_position();
-            let row = row_index as usize + 1;
-            if !cell.text.is_empty() {
-                sheets.add(
-                    Position { row, column: column as usize, is_row_hidden: hidden_rows.contains(&row) },
-                    &cell,
-                )?;
+            if !cell.text.is_empty() && !merges.covers(row_index, column) {
+                let row = row_index as usize + 1;
+                let is_row_hidden = outline.hidden_rows.contains(&row);
+                sheets.add(Position { row, column: column as usize, is_row_hidden }, &cell)?;
             }
         }
+    }
+    Ok(())
+}
+
+/// Counts the memory of the styles and shared strings before `calamine` loads them.
+fn charge_tables(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
+    for path in archive.paths_ending_in("styles.xml") {
+        // Each cell style gets its own copy of a font's name, and two of a number format.
+        let mut longest = 0;
+        archive.visit(&path, &mut |event| {
+            let Event::Start(element) = event else { return Ok(()) };
+            match element.local_name().as_ref() {
+                "name" | "numFmt" => longest = longest.max(element.len()),
+                "xf" => sheets.charge(size_of::<Style>() + 3 * longest)?,
+                _ => {}
+            }
+            Ok(())
+        })?;
+    }
+    for path in archive.paths_ending_in("sharedstrings.xml") {
+        archive.visit(&path, &mut |event| match event {
+            Event::Start(element) if element.local_name().as_ref() == "si" => {
+                sheets.charge(SHARED_STRING_BYTES)
+            }
+            _ => Ok(()),
+        })?;
     }
     Ok(())
 }
@@ -99,11 +139,12 @@ fn pairs(
     Ok(pairs)
 }
 
-/// Returns the numbers of a sheet's hidden rows. Fails if a formula has no stored result, because its cell would seem empty.
-fn hidden_rows(archive: &mut Archive, path: &str, name: &str) -> Result<BTreeSet<usize>, String> {
-    let mut hidden = BTreeSet::new();
+/// Reads the outline of a sheet. Fails if a formula has no stored result, because its cell would seem empty.
+fn outline(archive: &mut Archive, path: &str, name: &str, sheets: &mut Sheets) -> Result<Outline, String> {
+    let mut outline = Outline::default();
     let mut row = 0_usize;
     let mut is_text = false;
+    let mut has_formula = false;
     let mut lacks_result = false;
     let mut is_in_value = false;
     archive.visit(path, &mut |event| {
@@ -115,10 +156,14 @@ fn hidden_rows(archive: &mut Archive, path: &str, name: &str) -> Result<BTreeSet
                         .map_err(damaged)?;
                     let is_hidden = matches!(attribute(&element, "hidden")?.as_deref(), Some("1" | "true"));
                     let is_flat = attribute(&element, "ht")?.is_some_and(|height| height.parse() == Ok(0.0));
-                    hidden.extend((is_hidden || is_flat).then_some(row));
+                    outline.hidden_rows.extend((is_hidden || is_flat).then_some(row));
                 }
                 "c" => is_text = attribute(&element, "t")?.as_deref() == Some("str"),
-                "f" => lacks_result = true,
+                "f" => {
+                    has_formula = true;
+                    lacks_result = true;
+                }
+                "mergeCell" => outline.has_merges = true,
                 "v" | "is" => {
                     is_in_value = true;
                     // Only text can be an empty result.
@@ -127,7 +172,9 @@ fn hidden_rows(archive: &mut Archive, path: &str, name: &str) -> Result<BTreeSet
                 _ => {}
             },
             Event::Text(_) if is_in_value => lacks_result = false,
+            Event::Text(formula) if lacks_result => sheets.add_formula(&formula.xml10_content()),
             Event::End(element) if element.local_name().as_ref() == "c" => {
+                outline.formulas.push(std::mem::take(&mut has_formula));
                 is_in_value = false;
                 if lacks_result {
                     return Err(format!("a formula in row {row} of the sheet {} {NO_RESULT}", excerpt(name)));
@@ -137,5 +184,5 @@ fn hidden_rows(archive: &mut Archive, path: &str, name: &str) -> Result<BTreeSet
         }
         Ok(())
     })?;
-    Ok(hidden)
+    Ok(outline)
 }
