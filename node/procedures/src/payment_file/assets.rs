@@ -1,5 +1,6 @@
 //! Decides which asset a row pays. The options, the header, the asset column and the amount must all agree.
 
+use super::currency_names::symbols_of;
 use super::text::excerpt;
 use crate::amounts::{AssetArg, Unit, Units};
 use crate::error::{Error, reject};
@@ -9,15 +10,8 @@ use std::collections::BTreeMap;
 
 /// The maximum number of different asset names in one file that are looked up.
 pub(super) const ASSET_NAMES_MAX: usize = 64;
-/// Currency signs, and the symbols for which each can stand.
-const SIGNS: [(&str, &[&str]); 6] = [
-    ("€", &["EUR"]),
-    ("£", &["GBP"]),
-    ("₹", &["INR"]),
-    ("Fr.", &["CHF"]),
-    ("$", &["USD", "AUD", "CAD", "HKD", "NZD", "SGD"]),
-    ("¥", &["JPY", "CNY"]),
-];
+/// The start of the error with which [`AssetArg::find`] reports an unused symbol.
+const UNUSED_SYMBOL: &str = "no asset has the symbol";
 
 /// An asset that a file pays.
 #[derive(Clone, Debug)]
@@ -42,23 +36,6 @@ impl Currency {
             || symbols_of(name).iter().any(|symbol| is_symbol(symbol))
             || name.parse() == Ok(self.id)
     }
-}
-
-fn symbols_of(sign: &str) -> &'static [&'static str] {
-    SIGNS.iter().find(|(known, _)| *known == sign).map_or(&[], |(_, symbols)| symbols)
-}
-
-/// Checks whether a text is the sign or the symbol of a usual currency, which spreadsheets recognise.
-pub(super) fn is_usual_currency(text: &str) -> bool {
-    SIGNS
-        .iter()
-        .any(|(sign, symbols)| *sign == text || symbols.iter().any(|one| one.eq_ignore_ascii_case(text)))
-}
-
-/// Checks whether a text is a usual currency, or has the form of a symbol such as `PLN` or `USDC`.
-pub(super) fn is_like_currency(text: &str) -> bool {
-    is_usual_currency(text)
-        || (matches!(text.len(), 3 | 4) && text.bytes().all(|byte| byte.is_ascii_uppercase()))
 }
 
 /// The assets that the rows of a file can name.
@@ -104,8 +81,13 @@ impl<'a> Currencies<'a> {
         })
     }
 
+    /// Checks whether the chain may have an asset with this symbol. It may also have several.
+    pub(super) fn may_exist(&mut self, symbol: &str) -> Result<bool, Error> {
+        Ok(!self.look_up(symbol)?.is_err_and(|problem| problem.starts_with(UNUSED_SYMBOL)))
+    }
+
     /// Returns the asset with this name, or the reason why there is none. It fails only if a lookup does.
-    pub(super) fn look_up(&mut self, name: &str) -> Result<Result<Currency, String>, Error> {
+    fn look_up(&mut self, name: &str) -> Result<Result<Currency, String>, Error> {
         if let Some(found) = self.found.get(name) {
             return Ok(found.clone());
         }

@@ -3,11 +3,12 @@
 //! A reference that changes between two runs would be paid twice. So a reference is rejected both if a spreadsheet has
 //! changed it, and if one would change it without a trace.
 
-use super::assets::is_usual_currency;
+use super::currency_names::is_usual_currency;
 use super::decoding::{is_garbled, survives_a_guess};
-use super::text::{excerpt, plain};
+use super::text::{excerpt, is_listed, plain};
 use crate::links::AccountArg;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::payees::Payee;
 use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::MEMO_BYTES_MAX;
@@ -31,12 +32,17 @@ const MONTHS: [&str; 12] = [
     "december decembre dezember",
 ];
 /// The words that a spreadsheet takes for truth values, and translates.
-const TRUTH_VALUES: [&str; 6] = ["true", "false", "wahr", "falsch", "vrai", "faux"];
+const TRUTH_VALUES: [(bool, &str); 2] = [(true, "true wahr vrai"), (false, "false falsch faux")];
 const NAME_THE_ENCODING: &str = "The file is not Unicode, so its letters are uncertain. Save it as CSV UTF-8, or name its \
                                  encoding, such as --encoding windows-1252";
 
 fn are_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Returns the truth value for which a word in lower case stands.
+pub(super) fn truth_value(word: &str) -> Option<bool> {
+    TRUTH_VALUES.iter().find(|(_, words)| is_listed(words, word)).map(|(value, _)| *value)
 }
 
 /// Checks whether a cell has a form such as `1.23E+11`.
@@ -110,14 +116,6 @@ pub(super) fn is_formula_error(cell: &str) -> bool {
         || cell.strip_prefix("Err:").is_some_and(are_digits)
 }
 
-/// The recipient of a payment.
-#[derive(Clone, Copy)]
-pub(super) struct Payee {
-    pub(super) account: AccountId,
-    /// Whether the address was written in a form that reveals typing errors.
-    pub(super) has_checksum: bool,
-}
-
 /// Checks whether a cell is an address, even a damaged one.
 pub(super) fn is_like_address(cell: &str) -> bool {
     cell.starts_with("0x") || cell.to_lowercase().starts_with("quorate1") || cell.parse::<AccountId>().is_ok()
@@ -126,13 +124,7 @@ pub(super) fn is_like_address(cell: &str) -> bool {
 pub(super) fn payee(cell: &str) -> Result<Payee, String> {
     let fail = |cause: &str| Err(format!("the address {} {cause}", excerpt(cell)));
     match cell.parse() {
-        Ok(AccountArg::Id(account)) => {
-            let has_checksum = match cell.strip_prefix("0x") {
-                Some(digits) => digits.contains(char::is_uppercase) && digits.contains(char::is_lowercase),
-                None => cell.len() != 64,
-            };
-            Ok(Payee { account, has_checksum })
-        }
+        Ok(AccountArg::Id(account)) => Ok(Payee::written(account, cell)),
         Ok(AccountArg::Reserved(_)) => fail("is an alias for contracts. Use the account's quorate1… address"),
         Err(_) if cell.is_empty() => Err("the address is missing".to_owned()),
         Err(_) if is_scientific(cell) || are_digits(cell) => fail(
@@ -155,7 +147,7 @@ fn spreadsheet_damage(cell: &str) -> Option<&'static str> {
         Some("is a long number, which a spreadsheet rounds")
     } else if is_date(cell) || is_time(cell) {
         Some("looks like a date or a time, which a spreadsheet rewrites")
-    } else if TRUTH_VALUES.iter().any(|word| word.eq_ignore_ascii_case(cell)) {
+    } else if truth_value(&cell.to_ascii_lowercase()).is_some() {
         Some("is a truth value, which a spreadsheet rewrites")
     } else if is_formatted_number(cell) {
         Some("is a formatted number, which a spreadsheet rewrites")

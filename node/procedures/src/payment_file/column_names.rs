@@ -2,6 +2,7 @@
 
 use super::records::Record;
 use super::text::{is_listed, plain};
+use super::words::Words;
 use std::cmp::Reverse;
 
 /// The number of rows with content in which the header is searched, and in which a column must have an address.
@@ -35,7 +36,7 @@ pub(super) const NAMES: [(Role, &str); 5] = [
     ),
     (
         Role::Asset,
-        "asset currency currencycode curr ccy symbol token wahrung waehrung wahrungscode whg devise monnaie",
+        "asset currency currencycode curr ccy symbol token wahrung waehrung wahrungscode whg devise monnaie moneda coin",
     ),
     (Role::Memo, "memo description purpose message verwendungszweck zweck beschreibung libelle motif objet"),
 ];
@@ -50,6 +51,11 @@ impl Role {
             Self::Asset => "asset",
             Self::Memo => "memo",
         }
+    }
+
+    /// Returns all names of the role's column, as a list for [`is_listed`].
+    pub(super) fn names(self) -> &'static str {
+        NAMES.iter().find(|(role, _)| *role == self).map_or("", |(_, names)| names)
     }
 
     fn named(name: &str) -> Option<Self> {
@@ -70,6 +76,14 @@ pub(super) fn currency_in(name: &str) -> Option<&str> {
         ["in ", "IN ", "In ", "en "].iter().find_map(|word| rest.strip_prefix(word)).unwrap_or(rest);
     (Role::named(first) == Some(Role::Amount) && !currency.is_empty() && !names_identifiers(name))
         .then_some(currency)
+}
+
+/// Checks whether a column's name is one such as `Pay Ccy` or `Zahlungswährung`.
+pub(super) fn names_assets(name: &str) -> bool {
+    let names = Role::Asset.names();
+    let whole = plain(name);
+    // A short name such as "curr" is also a part of unrelated words.
+    Words::new(name).has_any(names) || names.split(' ').any(|part| part.len() > 4 && whole.contains(part))
 }
 
 /// Checks whether a column's name is one such as `Employee No.` or `Value date`.

@@ -2,13 +2,21 @@
 
 use super::cells::month_number;
 use super::text::{excerpt, is_listed, plain};
+use super::words::Words;
+use quorate_platform::clock::now;
 use quorate_types::TimestampMs;
+use std::process::Command;
 
 /// The names of a date before which a payment must not be made. A due date and a value date permit an earlier payment.
-const EXECUTION_NAMES: &str = "executiondate execution executeon requestedexecutiondate reqdexctndt paymentdate paydate \
-    payday payon paymenton dateofpayment scheduled scheduleddate scheduledfor notbefore releasedate transferdate \
-    ausfuhrungsdatum ausfuehrungsdatum ausfuhrungstag ausfuhrungstermin ausfuhrung ausfuhrenam zahldatum zahlungsdatum \
-    zahltag auszahlungsdatum datedexecution datedepaiement";
+pub(super) const EXECUTION_LABELS: &str = "executiondate execdate dateofexecution executeon reqdexctndt paymentdate \
+    paydate payoutdate payday payon paymenton tobepaidon dateofpayment scheduleddate scheduledfor notbefore releasedate \
+    transferdate ausfuhrungsdatum ausfuehrungsdatum ausfuhrungstag ausfuhrungstermin ausfuhrenam ausfuhrungam zahldatum \
+    zahlungsdatum zahltag auszahlungsdatum datedexecution datedepaiement";
+/// The words that name an execution date only as a column's whole name, or before a date.
+pub(super) const VAGUE_EXECUTION_LABELS: &str = "execution scheduled ausfuhrung";
+/// The number of words after a label at which its date can start, as in `Pay date is on Friday, 2 April`.
+const DATE_DISTANCE: usize = 4;
+const IS_LATER: &str = "is in the future, but payments are made at once. Pay on that day";
 /// The words that ask for a payment at once.
 const AT_ONCE: &str = "now today asap immediate immediately sofort heute immediat aujourdhui";
 
@@ -17,6 +25,13 @@ const AT_ONCE: &str = "now today asap immediate immediately sofort heute immedia
 pub(super) struct Day(u32);
 
 impl Day {
+    /// Returns the local day. The standard library knows no time zones, so it asks the program `date`, and else takes UTC.
+    pub(super) fn today() -> Self {
+        let printed =
+            Command::new("date").arg("+%Y-%m-%d").output().map(|output| output.stdout).unwrap_or_default();
+        readings(&String::from_utf8_lossy(&printed)).first().copied().unwrap_or_else(|| Self::of(now()))
+    }
+
     /// Returns the day in UTC.
     pub(super) fn of(time: TimestampMs) -> Self {
         readings(&time.utc()).first().copied().unwrap_or(Self(0))
@@ -30,23 +45,60 @@ impl Day {
     }
 }
 
-/// Checks whether a name, in the form that [`plain`] returns, is that of an execution date.
-pub(super) fn names_execution_date(name: &str) -> bool {
-    is_listed(EXECUTION_NAMES, name)
+/// Checks whether a cell is a date that is in the future in each of its readings.
+pub(super) fn is_later(cell: &str, today: Day) -> bool {
+    readings(cell).into_iter().min().is_some_and(|day| day > today)
 }
 
-/// Returns the reason why an execution date does not permit a payment today.
+/// Returns the reason why the cell of an execution date does not permit a payment today.
 pub(super) fn objection(cell: &str, today: Day) -> Option<String> {
     let days = readings(cell);
-    let later = days.iter().filter(|day| **day > today).count();
-    let cause = match (days.len(), later) {
-        (0, _) if is_listed(AT_ONCE, &plain(cell)) || !cell.contains(char::is_alphanumeric) => return None,
-        (0, _) => "is not a date such as 2027-03-31",
-        (_, 0) => return None,
-        (2, 1) => "is in the future if its day and month are swapped. Write it as year-month-day",
-        _ => "is in the future (by UTC), but payments are made at once. Pay on that day",
+    if days.is_empty() && !is_listed(AT_ONCE, &plain(cell)) && cell.contains(char::is_alphanumeric) {
+        return Some(format!("the execution date {} is not a date such as 2027-03-31", excerpt(cell)));
+    }
+    objection_to(cell, &days, today)
+}
+
+/// Returns the objection to a date that follows a label such as `Execution date`. Other text after a label has no effect.
+pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
+    let is_label =
+        |phrase: &str| is_listed(EXECUTION_LABELS, phrase) || is_listed(VAGUE_EXECUTION_LABELS, phrase);
+    let date_at = |start: usize| {
+        let text = words.quote(start..start + 3);
+        let mut days = readings(text);
+        if days.is_empty() {
+            days.extend(day_without_year(words, start, today));
+        }
+        (!days.is_empty()).then_some((text, days))
     };
-    Some(format!("the execution date {} {cause}", excerpt(cell)))
+    words.phrases().filter(|(_, phrase)| is_label(phrase)).find_map(|(label, _)| {
+        let (text, days) = (label.end..label.end + DATE_DISTANCE).find_map(date_at)?;
+        objection_to(text, &days, today)
+    })
+}
+
+fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {
+    let later = days.iter().filter(|day| **day > today).count();
+    if later == 0 || days.contains(&today) {
+        return None;
+    }
+    let may_be_later = "is in the future if its day and month are swapped. Write it as year-month-day";
+    Some(format!(
+        "the execution date {} {}",
+        excerpt(text),
+        if later == days.len() { IS_LATER } else { may_be_later }
+    ))
+}
+
+/// Reads two words such as `31 March` or `March 31st` as a day within half a year of today.
+fn day_without_year(words: &Words, start: usize, today: Day) -> Option<Day> {
+    let read = |day: usize, month: usize| {
+        let day = words.plain(day).trim_end_matches(char::is_alphabetic).parse().ok()?;
+        let month = month_number(words.plain(month))?;
+        let half_a_year_ago = (today.0 / 10_000 * 12 + today.0 / 100 % 100).checked_sub(6)?;
+        Day::new(half_a_year_ago.checked_sub(month)? / 12 + 1, month, day)
+    };
+    read(start, start + 1).or_else(|| read(start + 1, start))
 }
 
 /// Returns the days that a text can mean. A time after the date is ignored.

@@ -52,6 +52,8 @@ pub(super) struct Row {
     pub(super) has_checksum: bool,
     /// An ignored column that marks the row as paid.
     pub(super) paid_mark: Option<usize>,
+    /// Whether an ignored column gives the row a value date or a due date in the future.
+    pub(super) has_later_value_date: bool,
     pub(super) outcome: Outcome,
 }
 

@@ -3,9 +3,10 @@
 //! No list of names covers every language and export format, so the content decides. A cell is doubtful if it could be an
 //! address, an amount or an asset, and differs from its row's payment.
 
-use super::assets::{Currency, is_like_currency, is_usual_currency};
+use super::assets::Currency;
 use super::cells;
-use super::column_names::{Role, names_identifiers};
+use super::column_names::{Role, names_assets, names_identifiers};
+use super::currency_names::{is_like_currency, is_usual_currency};
 use super::dates::Day;
 use super::file::{PaymentFile, Problem, Row};
 use super::header::{Header, column_letters};
@@ -13,11 +14,8 @@ use super::marks::{Mark, Meaning};
 use super::numbers::{Notation, Number};
 use super::records::Record;
 use super::sheet::Sheet;
-use super::text::{excerpt, plain};
+use super::text::excerpt;
 use quorate_sdk::requests::Payment;
-
-/// Parts of the names of columns that can have assets.
-const ASSET_WORDS: &str = "currenc ccy wahrung waehrung whg devise monnaie moneda asset token coin symbol";
 
 /// An ignored column, with the conclusions from its name and from its cells so far.
 struct Column {
@@ -27,6 +25,11 @@ struct Column {
     meaning: Meaning,
     names_assets: bool,
     names_identifiers: bool,
+    /// The row of the first payment, if the column is the first and has no name. Such a column can count the rows from 0.
+    index_start: Option<usize>,
+    /// Whether a status says that its row is to be paid, so that a row without a status may not be.
+    has_payable: bool,
+    rows_without_status: Vec<usize>,
     has_asset: bool,
     has_text: bool,
     /// The problem of the first cell that could replace a part of its payment.
@@ -49,15 +52,18 @@ enum Finding {
 impl Column {
     fn new(header: &Header, position: usize) -> Self {
         let name = header.record.cell(position);
-        let whole = plain(name);
+        let meaning = Meaning::of(name);
         Self {
             position,
             description: header.describe(position),
-            meaning: Meaning::of(name),
-            names_assets: ASSET_WORDS.split(' ').any(|word| whole.contains(word)),
+            meaning,
+            names_assets: names_assets(name),
             names_identifiers: names_identifiers(name),
+            index_start: (position == 0 && name.is_empty()).then_some(header.record.number + 1),
+            has_payable: false,
+            rows_without_status: Vec::new(),
             has_asset: false,
-            has_text: false,
+            has_text: meaning == Meaning::Label,
             doubt: None,
             code: None,
         }
@@ -66,20 +72,21 @@ impl Column {
     /// Takes note of the column's cell in a row. Returns a problem if the cell forbids the row's payment.
     fn read(&mut self, record: &Record, row: &mut Row, context: &Context) -> Option<Problem> {
         let cell = record.cell(self.position);
+        if self.meaning == Meaning::Status && !cell.contains(char::is_alphanumeric) {
+            self.rows_without_status.push(row.number);
+        }
         if cell.is_empty() && self.meaning != Meaning::Approval {
             return None;
         }
-        match self.meaning.mark(&self.description, cell, context.today) {
-            Some(Mark::Stop(cause)) => {
-                let letters = column_letters(self.position);
-                let message =
-                    format!("{cause}. If the column means something else, pass --ignore-column {letters}");
-                return Some(Problem::new(row.number, message));
-            }
+        match self.meaning.mark(&self.description, cell, &context.assets, context.today) {
+            Some(Mark::Stop(cause)) => return Some(self.stop(row.number, &cause)),
             Some(Mark::Paid) => row.paid_mark = Some(self.position),
+            Some(Mark::Payable) => self.has_payable = true,
+            Some(Mark::LaterValueDate) => row.has_later_value_date = true,
             None => {}
         }
-        if self.doubt.is_some() || self.meaning.is_understood() {
+        let is_index = self.index_start.is_some_and(|start| cell.parse() == Ok(row.number - start));
+        if self.doubt.is_some() || self.meaning.is_understood() || is_index {
             return None;
         }
         self.has_asset |= is_usual_currency(cell) || context.assets.iter().any(|asset| asset.has_name(cell));
@@ -91,6 +98,14 @@ impl Column {
             Finding::Agrees | Finding::Code => {}
         }
         None
+    }
+
+    fn stop(&self, row: usize, cause: &str) -> Problem {
+        let letters = column_letters(self.position);
+        Problem::new(
+            row,
+            format!("{cause}. If the column means something else, pass --ignore-column {letters}"),
+        )
     }
 
     fn problem(&self, row: &Row, cell: &str, role: Role) -> Problem {
@@ -105,8 +120,15 @@ impl Column {
         Problem::new(row.number, message)
     }
 
-    fn into_problem(self) -> Option<Problem> {
-        self.doubt.or(self.code.filter(|_| self.has_asset || !self.has_text))
+    fn into_problems(self) -> Vec<Problem> {
+        if self.has_payable {
+            let cause = format!(
+                "the column {} approves other rows, but not this one. Enter its status, or delete the row",
+                self.description
+            );
+            return self.rows_without_status.iter().map(|row| self.stop(*row, &cause)).collect();
+        }
+        Vec::from_iter(self.doubt.or(self.code.filter(|_| self.has_asset || !self.has_text)))
     }
 
     fn compare(&self, cell: &str, payment: &Payment, assets: &[Currency], notation: Notation) -> Finding {
@@ -122,6 +144,9 @@ impl Column {
         let number = has_digit.then(|| Number::parse(cell).ok()).flatten().filter(Number::is_like_money);
         match number {
             Some(_) if self.names_identifiers => Finding::Text,
+            Some(_) if self.meaning == Meaning::Label && cell.bytes().all(|byte| byte.is_ascii_digit()) => {
+                Finding::Text
+            }
             Some(number) => {
                 let has_same_asset =
                     number.currencies.iter().all(|name| name.is_empty() || paid.has_name(name));
@@ -162,7 +187,7 @@ impl PaymentFile {
             let row = &mut self.rows[index];
             self.problems.extend(columns.iter_mut().find_map(|column| column.read(&record, row, &context)));
         }
-        self.problems.extend(columns.into_iter().filter_map(Column::into_problem));
+        self.problems.extend(columns.into_iter().flat_map(Column::into_problems));
     }
 
     /// Adds a problem for each row to pay that the file marks as paid. Call this once the paid rows are known.

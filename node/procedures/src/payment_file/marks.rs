@@ -1,46 +1,55 @@
 //! Finds the cells of ignored columns that forbid their row's payment: a status, a direction, a unit or an execution date.
 
-use super::dates::{self, Day, names_execution_date};
+use super::assets::Currency;
+use super::cells::truth_value;
+use super::currency_names::{currency_at, is_announced};
+use super::dates::{self, Day, EXECUTION_LABELS, VAGUE_EXECUTION_LABELS};
 use super::numbers::Number;
+use super::signals::Signal;
 use super::text::{excerpt, is_listed, plain};
+use super::words::Words;
 
-/// The words that stop a payment in any column. A phrase is written without its spaces.
-const STOP_WORDS: &str = "cancelled canceled cancel void voided rejected declined reversed deleted blocked suspended \
-    onhold donotpay dontpay notapproved debit dbit directdebit directdebits creditnote storniert storno abgelehnt \
-    gesperrt nichtzahlen lastschrift lastschriften annule annulee rejete rejetee bloque nepaspayer prelevement";
-/// The words that say that a row has been paid.
-const PAID_WORDS: &str = "paid alreadypaid settled executed bezahlt ausgefuhrt regle";
-/// The words that give amounts another scale.
-pub(super) const SCALE_WORDS: &str = "cents centimes thousands millions billions tsd mio mrd millionen milliers 000s \
-    teur tchf tusd keur kchf kusd kgbp meur musd eurk eurm usdk usdm minorunits smallestunits";
-const YES: &str = "yes y true x 1 ja j wahr oui vrai";
-const NO: &str = "no n false 0 nein falsch non faux";
+/// The ways to say yes and no, besides the truth values of spreadsheets.
+const YES: &str = "yes y x 1 ja j oui";
+const NO: &str = "no n nein non";
 /// The statuses of a row that is to be paid.
-const PAYABLE: &str = "approved authorised authorized released confirmed accepted ok open due overdue ready readytopay pay \
-    topay payable new active valid unpaid outstanding freigegeben genehmigt offen fallig aktiv neu approuve valide apayer";
-/// The number of words of the longest phrase in the lists.
-pub(super) const PHRASE_WORDS: usize = 3;
+const PAYABLE: &str = "approved approvedforpayment authorised authorized released confirmed accepted ok open due overdue \
+    ready readytopay readyforpayment pay topay payable new active valid unpaid outstanding freigegeben genehmigt offen \
+    fallig aktiv neu approuve valide apayer aprobado approvato goedgekeurd aprovado";
 
-/// The names of the columns of each meaning.
+/// The whole names of columns, without a remark in brackets.
 const NAMES: [(Meaning, &str); 6] = [
     (
         Meaning::Status,
-        "status paymentstatus approvalstatus invoicestatus zahlungsstatus zahlstatus statut action",
+        "status paymentstatus approvalstatus invoicestatus zahlungsstatus zahlstatus statut action estado estatus stato \
+         betaalstatus toestand situacao",
     ),
     (
         Meaning::Approval,
-        "approved approval authorised authorized released include topay freigabe freigegeben approuve",
+        "approved isapproved approval authorised authorized released include pay topay tobepaid freigabe freigegeben approuve",
     ),
+    (Meaning::Direction, "dc cd direction sign sh sens"),
+    (Meaning::ExecutionDate, VAGUE_EXECUTION_LABELS),
+    (Meaning::Date, "date datum"),
     (
-        Meaning::Veto,
-        "cancelled canceled cancel void hold onhold blocked exclude skip storniert storno gesperrt zahlsperre annule",
+        Meaning::Label,
+        "employee supplier vendor company payee recipient beneficiary department dept costcenter costcentre country \
+         mitarbeiter lieferant firma abteilung kostenstelle land fournisseur pays",
     ),
-    (Meaning::Paid, "paid alreadypaid paidon datepaid paiddate bezahlt bezahltam"),
+];
+/// The words and phrases that give a column its meaning wherever its name has them.
+const NAME_PARTS: [(Meaning, &str); 5] = [
+    (Meaning::ExecutionDate, EXECUTION_LABELS),
+    (
+        Meaning::ValueDate,
+        "valuedate duedate valuta valutadatum wertstellung falligkeit falligam datedevaleur echeance",
+    ),
     (
         Meaning::Direction,
-        "dc cd drcr crdr debitcredit creditdebit cdtdbtind dcindicator direction sign sh sollhaben sollhabenkennzeichen sens",
+        "drcr crdr debitcredit creditdebit cdtdbtind dcindicator sollhaben sollhabenkennzeichen",
     ),
     (Meaning::Type, "type indicator typ art"),
+    (Meaning::Label, "name firstname lastname surname vorname nachname nom prenom"),
 ];
 
 /// The meaning of an ignored column, according to its name.
@@ -58,6 +67,12 @@ pub(super) enum Meaning {
     /// The column may tell credits from debits.
     Type,
     ExecutionDate,
+    /// The column may have execution dates.
+    Date,
+    /// The column has dates that permit an earlier payment.
+    ValueDate,
+    /// The column has the names or codes of people, companies, departments or countries.
+    Label,
     Other,
 }
 
@@ -67,13 +82,22 @@ pub(super) enum Mark {
     Stop(String),
     /// The row has been paid, which is harmless if the chain has that payment.
     Paid,
+    /// The row's status says that it is to be paid.
+    Payable,
+    LaterValueDate,
 }
 
 impl Meaning {
     pub(super) fn of(name: &str) -> Self {
-        let name = plain(name);
-        let listed = NAMES.iter().find(|(_, names)| is_listed(names, &name)).map(|(meaning, _)| *meaning);
-        listed.unwrap_or(if names_execution_date(&name) { Self::ExecutionDate } else { Self::Other })
+        let whole = plain(name.split(['(', '[']).next().unwrap_or(name));
+        let words = Words::new(name);
+        let named = NAMES.iter().find(|(_, names)| is_listed(names, &whole));
+        let listed = named.or_else(|| NAME_PARTS.iter().find(|(_, parts)| words.has_any(parts)));
+        match (listed.map_or(Self::Other, |(meaning, _)| *meaning), Signal::in_text(&words)) {
+            (Self::Type | Self::Label | Self::Other, Some(Signal::Stop)) => Self::Veto,
+            (Self::Type | Self::Other, Some(Signal::Paid)) => Self::Paid,
+            (meaning, _) => meaning,
+        }
     }
 
     /// Checks whether [`Self::mark`] accounts for every cell, so that `1` is no amount and `YES` no currency.
@@ -81,49 +105,52 @@ impl Meaning {
         matches!(self, Self::Status | Self::Approval | Self::Veto | Self::ExecutionDate)
     }
 
-    /// Returns the mark that a cell of this column puts on its row. `name` describes the column.
-    pub(super) fn mark(self, name: &str, cell: &str, today: Day) -> Option<Mark> {
-        if self == Self::ExecutionDate {
+    /// Returns the mark that a cell of this column puts on its row. `name` describes the column, and `paid` has the file's assets.
+    pub(super) fn mark(self, name: &str, cell: &str, paid: &[Currency], today: Day) -> Option<Mark> {
+        if self == Self::ExecutionDate || (self == Self::Date && dates::is_later(cell, today)) {
             return dates::objection(cell, today).map(Mark::Stop);
         }
         let stop =
             |cause: &str| Some(Mark::Stop(format!("the column {name} has {}, {cause}", excerpt(cell))));
+        let is_figure = cell.chars().all(|sign| sign.is_ascii_digit() || ".,-/: ".contains(sign));
+        let words = Words::new(if is_figure { "" } else { cell });
+        let signal =
+            if self == Self::Label { Signal::in_proper_name(&words) } else { Signal::in_text(&words) };
         let word = plain(cell);
         let is_one_of = |list| is_listed(list, &word);
-        let is_no = || word.is_empty() || is_one_of(NO);
-        let is_payable = || is_one_of(YES) || is_one_of(PAYABLE);
+        let is_no =
+            || word.bytes().all(|byte| byte == b'0') || is_one_of(NO) || truth_value(&word) == Some(false);
+        let is_payable = || is_one_of(YES) || is_one_of(PAYABLE) || truth_value(&word) == Some(true);
         let is_money = || Number::parse(cell).is_ok_and(|number| number.is_like_money());
         match self {
-            _ if starts_with_stop_word(cell) => stop("so the row is not to be paid. Delete the row"),
-            _ if is_listed(SCALE_WORDS, word.strip_prefix("in").unwrap_or(&word)) => {
+            _ if signal == Some(Signal::Stop) => stop("so the row is not to be paid. Delete the row"),
+            _ if signal == Some(Signal::Scale) => {
                 stop("but amounts count whole coins. Write them out in full")
-            }
-            Self::Status | Self::Other if is_one_of(PAID_WORDS) => Some(Mark::Paid),
-            Self::Paid if !is_no() && !is_money() => Some(Mark::Paid),
-            Self::Status if !word.is_empty() && !is_payable() => {
-                stop("which does not say that the row is to be paid. Delete the row")
             }
             Self::Approval if !is_payable() => stop("which does not approve the row. Delete the row"),
             Self::Veto if !is_no() => stop("so the row is not to be paid. Delete the row"),
+            _ if signal == Some(Signal::Paid) => Some(Mark::Paid),
+            Self::Paid if !is_no() && !is_money() => Some(Mark::Paid),
+            Self::Status if is_payable() => Some(Mark::Payable),
+            Self::Status if !word.is_empty() => {
+                stop("which does not say that the row is to be paid. Delete the row")
+            }
             Self::Direction if cell == "-" || is_one_of("d dr db s soll") => {
                 stop("so the row is a debit. Delete the row")
             }
             Self::Type if is_one_of("d dr") => stop("so the row may be a debit. Delete the row"),
+            Self::ValueDate if dates::is_later(cell, today) => Some(Mark::LaterValueDate),
+            Self::Other if names_other_currency(&words, paid) => {
+                stop("but the file does not pay that currency. Check the asset")
+            }
             _ => None,
         }
     }
 }
 
-/// Checks whether a word or a phrase, in the form that [`plain`] returns, stops a payment.
-pub(super) fn is_stop_word(word: &str) -> bool {
-    is_listed(STOP_WORDS, word)
-}
-
-/// Distinguishes `Cancelled by Ada` from `Refund of a cancelled flight`.
-fn starts_with_stop_word(cell: &str) -> bool {
-    let mut phrase = String::new();
-    cell.split_whitespace().take(PHRASE_WORDS).any(|word| {
-        phrase += &plain(word);
-        is_stop_word(&phrase)
-    })
+/// Checks whether a note has a phrase such as `in USD`, although the file pays no such asset.
+fn names_other_currency(words: &Words, paid: &[Currency]) -> bool {
+    let announced = words.indexes().skip(1).filter(|index| is_announced(words, *index));
+    let mut names = announced.filter_map(|index| currency_at(words, index));
+    names.any(|name| !paid.iter().any(|asset| asset.has_name(name)))
 }

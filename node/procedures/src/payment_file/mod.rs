@@ -2,9 +2,10 @@
 //!
 //! [`PaymentFile::read`] turns the bytes into rows (`table`, from `decoding` and `records` or from `workbook`), finds their columns
 //! (`header`, `sheet`) and reads the payments (`rows`, with `cells`, `numbers` and `assets`). The rest of the file must not
-//! contradict them (`titles`, `ignored_columns`, `marks`, `dates`). [`PaymentFile::check`] compares them with the chain
-//! (`checks`, `payees`, `history`). Both collect [`Problem`]s instead of stopping at the first. A file without problems is then
-//! paid (`paying`) or sent for approval (`requesting`), and `report` writes the outcomes.
+//! contradict them (`titles`, `ignored_columns`, `marks`). Its text is split into `words`, and searched for `signals`,
+//! `currency_names` and `dates`. [`PaymentFile::check`] compares the payments with the chain (`checks`, `payees`, `history`).
+//! Both collect [`Problem`]s instead of stopping at the first. A file without problems is then paid (`paying`) or sent for
+//! approval (`requesting`), and `report` writes the outcomes.
 //!
 //! No local state is kept. Each row's reference is its idempotency key, so the chain knows which rows are paid.
 
@@ -12,6 +13,7 @@ mod assets;
 mod cells;
 mod checks;
 mod column_names;
+mod currency_names;
 mod dates;
 mod decoding;
 mod file;
@@ -27,11 +29,13 @@ mod report;
 mod requesting;
 mod rows;
 mod sheet;
+mod signals;
 mod table;
 #[cfg(test)]
 mod tests;
 mod text;
 mod titles;
+mod words;
 mod workbook;
 
 pub use decoding::Encoding;

@@ -1,9 +1,9 @@
 //! Reads amounts in the notation of any locale, and decides between a decimal point and a decimal comma.
 //!
-//! A number is rewritten to the plain form, which the strict parser of `quorate_rpc_types::amount` then converts.
+//! A number is rewritten to the plain form, which `quorate_rpc_types::amount` then converts.
 
-use super::assets::is_like_currency;
 use super::cells::{is_formula_error, is_scientific};
+use super::currency_names::is_like_currency;
 use super::text::excerpt;
 use quorate_rpc_client::types::amount::{self, Unit};
 use quorate_types::Amount;

@@ -121,6 +121,13 @@ impl PaymentFile {
         if self.new_accounts > 0 {
             lines.push(("new accounts", self.new_accounts.to_string()));
         }
+        match self.rows.iter().filter(|row| row.is_to_pay() && row.has_later_value_date).count() {
+            0 => {}
+            1 => lines.push(("value dates", "1 row has a later value date, and is paid now".to_owned())),
+            rows => {
+                lines.push(("value dates", format!("{rows} rows have a later value date, and are paid now")))
+            }
+        }
         if !self.ignored_columns.is_empty() {
             lines.push(("ignored columns", self.ignored_columns.join(", ")));
         }

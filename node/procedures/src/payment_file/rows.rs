@@ -12,7 +12,6 @@ use crate::error::Error;
 use crate::references::folded;
 use crate::session::Session;
 use quorate_input::FileKind;
-use quorate_platform::clock::now;
 use quorate_platform::files::read_bytes;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::statement::Csv;
@@ -25,7 +24,7 @@ impl PaymentFile {
     /// Reads a file. The node is asked only for assets. Invalid content is not an error, but adds to [`Self::problems`].
     pub fn read(session: &Session, path: &Path, payer: AccountId, options: &Options) -> Result<Self, Error> {
         let bytes = read_bytes(path, FileKind::PAYMENTS)?;
-        Self::parse(&bytes, payer, options, Day::of(now()), &|name| Currency::find(session, name))
+        Self::parse(&bytes, payer, options, Day::today(), &|name| Currency::find(session, name))
     }
 
     pub(super) fn parse(
@@ -99,7 +98,7 @@ struct RowReader<'a, 'b> {
     sheet: &'a Sheet,
     notation: Notation,
     currencies: Currencies<'b>,
-    /// The first row of each reference. They are in lower case, because a spreadsheet may change the case.
+    /// The first row of each reference. They are folded, so that all spellings of a reference count as one.
     references: BTreeMap<String, usize>,
     file: &'a mut PaymentFile,
 }
@@ -115,6 +114,7 @@ impl RowReader<'_, '_> {
                 payment: Payment::new(reference, payee.account, asset, amount, memo),
                 has_checksum: payee.has_checksum,
                 paid_mark: None,
+                has_later_value_date: false,
                 outcome: Outcome::Unpaid,
             }),
             (payee, amount, reference, memo) => {

@@ -3,13 +3,14 @@
 use super::column_names::Role;
 use super::file::{Options, Problem};
 use super::header::Header;
-use super::marks::is_stop_word;
 use super::numbers::Number;
 use super::records::{Flag, Kind, Record};
 use super::report::is_result_header;
+use super::signals::Signal;
 use super::table::Table;
 use super::text::{excerpt, plain};
-use super::titles::Title;
+use super::titles::{Place, Title};
+use super::words::Words;
 use quorate_types::AccountId;
 use std::collections::BTreeSet;
 
@@ -17,8 +18,6 @@ use std::collections::BTreeSet;
 pub(super) const ROWS_MAX: usize = 100_000;
 /// The maximum size of the text in one row.
 pub(super) const ROW_BYTES_MAX: usize = 64 * 1024;
-/// The length above which a memo is a sentence, and no mark such as `DO NOT PAY`.
-const STOP_WORD_BYTES: usize = 12;
 /// The starts of the labels of a row that adds up the others.
 const TOTALS: [&str; 7] = ["total", "subtotal", "grandtotal", "sum", "gesamt", "zwischensumme", "somme"];
 
@@ -64,11 +63,11 @@ impl Sheet {
         let is_rectangle = ends.iter().all(|end| end.width == ends[0].width);
         let mut titles = Vec::new();
         if let Table::Workbook(sheet) = &table {
-            titles.push(Title { row: None, cells: vec![sheet.name.clone()] });
+            titles.push(Title::new(Place::SheetName, std::slice::from_ref(&sheet.name)));
         }
         let mut lines = Vec::new();
         let mut problems = Vec::new();
-        let mut ignored_columns = BTreeSet::new();
+        let mut filled_columns = BTreeSet::new();
         for record in table.records() {
             check_size(&record).map_err(|problem| vec![problem])?;
             if record.number < header.record.number {
@@ -76,7 +75,7 @@ impl Sheet {
                     problems
                         .push(Problem::new(record.number, "a payment is above the header. Move it below"));
                 } else {
-                    titles.push(Title { row: Some(record.number), cells: record.cells });
+                    titles.push(Title::new(Place::AboveHeader(record.number), &record.cells));
                 }
                 continue;
             }
@@ -84,17 +83,37 @@ impl Sheet {
                 problems.push(Problem::new(record.number, cause));
                 continue;
             }
-            let is_ignored = |column: &usize| !record.cell(*column).is_empty() && !header.is_used(*column);
-            ignored_columns.extend((0..record.cells.len()).filter(is_ignored));
             if record.number > header.record.number {
+                filled_columns.extend(filled(&record));
                 lines.push(Line::new(&header, &record));
             }
         }
+        let columns = filled(&header.record).chain(filled_columns.iter().copied());
+        let ignored_columns = columns.filter(|column| !header.is_used(*column)).collect();
+        titles.extend(header_notes(&header, &filled_columns));
         if table.has_open_end() {
             problems.extend(check_end(&header, &lines, &ends));
         }
         Ok(Self { table, titles, header, lines, ignored_columns, problems })
     }
+}
+
+/// Returns the columns in which a row has content.
+fn filled(record: &Record) -> impl Iterator<Item = usize> {
+    (0..record.cells.len()).filter(|column| !record.cell(*column).is_empty())
+}
+
+/// Returns the names of the ignored columns as titles. A cell above an empty column can be the label of the next one.
+fn header_notes(header: &Header, filled_columns: &BTreeSet<usize>) -> Vec<Title> {
+    let note = |column: usize| {
+        let label = column
+            .checked_sub(1)
+            .filter(|before| !filled_columns.contains(before) && !header.is_dismissed(*before));
+        let place = Place::Header { row: header.record.number, column };
+        Title::new(place, &header.record.cells[label.unwrap_or(column)..=column])
+    };
+    let is_ignored = |column: &usize| !header.is_used(*column) && !header.is_dismissed(*column);
+    filled(&header.record).filter(is_ignored).map(note).collect()
 }
 
 /// The end of a row below the header.
@@ -194,7 +213,7 @@ fn check_row(
         return Err("this is a total or a note, not a payment. Delete the row".to_owned());
     }
     let memo = header.cell(record, Role::Memo);
-    if memo.len() <= STOP_WORD_BYTES && is_stop_word(&plain(memo)) {
+    if matches!(Signal::in_text(&Words::new(memo)), Some(Signal::Stop | Signal::Paid)) {
         return Err(format!(
             "the memo is {}, so the row is not to be paid. Delete the row, or change the memo",
             excerpt(memo)

@@ -28,7 +28,8 @@ fn find(name: &AssetArg) -> Result<Currency, Error> {
         "EUR" => 2,
         "KWD" => 3,
         "GOLD" => 18,
-        _ => return reject("no such symbol"),
+        "TWIN" => return reject("several assets have the symbol"),
+        _ => return reject("no asset has the symbol"),
     };
     Ok(Currency { id: AssetId([decimals; 32]), unit: Unit::new(symbol, decimals) })
 }

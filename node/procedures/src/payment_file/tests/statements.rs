@@ -9,18 +9,25 @@ fn with_title(title: &str) -> String {
 #[test]
 fn a_title_that_contradicts_the_payments_is_a_problem() {
     let currencies = "Currency;USD;|Supplier payments in JPY|Payroll (chf)|Total: $5|in US dollars|Amounts in PLN|Währung: XYZ|\
-                      Payments in GOLD|Salaries in TRY|EUR and USD";
+                      Payments in GOLD|Salaries in TRY|EUR and USD|Currency: pln|Dollar payroll|in Swiss franc|in sterling|\
+                      in HRK|Payroll (GOLD)|Payments in TWIN";
     let scales = "Amounts in thousands|in TEUR|Beträge in Tsd. €|EUR '000|(€000s)|k€|in 1.000 EUR|EUR million|in cents|x1000|\
-                  Minor units";
+                  Minor units|Amounts in EUR x 1,000|Amounts x 1000|Amounts × 1.000|in 1,000s|('000)|Amounts (thousand)|\
+                  in Tausenden|in Mill. EUR|Thousands of euros";
+    let stops = "CANCELLED|Draft, do not pay|Direct debits for March|Already paid on 2 Jan|Superseded|\
+                 List of cancelled payments|Not to be paid";
+    let dates = "Execution date;11.03.2027|Payroll, payment date: 2027-03-31|To be paid on 2027-03-31|Pay on 31 March|\
+                 Execution date: 2027-03-31; Execution: batch|Date of execution=31.03.2027 (January salaries)";
     for (titles, cause) in [
         (currencies, "names the currency"),
         (scales, "gives a scale"),
-        ("CANCELLED|Draft, do not pay|Direct debits for March", "no payments to make"),
-        ("Execution date;11.03.2027|Payroll, payment date: 2027-03-31", "is in the future"),
+        (stops, "no payments to make"),
+        (dates, "is in the future"),
     ] {
         for title in titles.split('|') {
             let found = with_title(title);
             assert!(found.starts_with("row 1: the title") && found.contains(cause), "{title}: {found}");
+            assert!(found.ends_with("change or delete the title"), "{found}");
         }
     }
     let mixed = read("Payments in EUR\nto;amount;reference\n@;5 EUR;A\n@;5 KWD;B\n", &Options::default());
@@ -31,7 +38,11 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
 fn an_ordinary_title_needs_no_option() {
     let titles = "Payroll March 2027|ACME LTD, ALL STAFF|PAYMENTS IN MAY|Payroll in EUR|Currency;eur|Löhne in €|In euros|\
                   Total EUR 12,000.00|Total;EUR 1,000|Dollar Tree Inc.|Thousand Oaks office|Fr. Müller|Debit account;Main|\
-                  Execution date;10.03.2027|Value date;2027-03-31|Created 2027-03-09 by Mike Pence|Payment date;";
+                  Execution date;10.03.2027|Value date;2027-03-31|Created 2027-03-09 by Mike Pence|Payment date;|\
+                  Scheduled payments 2027|Payday January 2027|Payroll execution January 2027|Pay date: January 2027|\
+                  Void Studios Ltd payroll|Payroll without cancelled rows|Refunds for cancelled orders|Millions Ltd payroll|\
+                  Mio GmbH Lohn|CAD department payroll|To be paid on 10/03/2027|ASSET MANAGEMENT|Approved by: K. Smith|\
+                  Holiday pay - 100 per cent|Paid leave";
     for title in titles.split('|') {
         assert_eq!(with_title(title), "", "{title}");
     }
@@ -58,14 +69,75 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("Pay date", ["March 9, 2027", "1-Apr-27"]),
         ("Pay date", ["20270310", "20270401"]),
         ("Pay date", ["asap", "end of month"]),
+        ("Do not pay", ["", "x"]),
+        ("Rejected", ["no", "yes"]),
+        ("Deleted", ["no", "yes"]),
+        ("is_cancelled", ["false", "true"]),
+        ("Cancelled on", ["", "2027-01-02"]),
+        ("Pay?", ["yes", "no"]),
+        ("State", ["CA", "refused"]),
+        ("Payment block", ["", "A"]),
+        ("Debit", ["", "x"]),
+        ("Debit", ["0.00", "5"]),
+        ("Debit/Credit indicator", ["C", "D"]),
+        ("Transaction type", ["C", "D"]),
+        ("Estado", ["aprobado", "anulado"]),
+        ("Status", ["Approved for payment", ""]),
+        ("Note", ["Paid leave", "Payment cancelled"]),
+        ("Note", ["Void Studios Ltd", "Invoice void"]),
+        ("Name", ["Ada Void", "Ben (do not pay)"]),
+        ("", ["All amounts in EUR", "All amounts in USD"]),
+        ("", ["", "amounts in thousands"]),
+        ("Execution date (UTC)", ["", "2027-03-31"]),
+        ("Execution date (DD.MM.YYYY)", ["", "31.03.2027"]),
+        ("Date of execution", ["", "2027-03-31"]),
+        ("Planned payment date", ["", "2027-03-31"]),
+        ("Exec. date", ["10/03/2027", "2027-03-31"]),
+        ("Date", ["01/04/2027", "2027-03-31"]),
     ] {
         let found = problems(&with_column(name, cells, &[]));
         assert!(found.starts_with("row 3: ") && found.ends_with("--ignore-column D"), "{name}: {found}");
         assert_eq!(found.lines().count(), 1, "{found}");
         assert_eq!(problems(&with_column(name, cells, &["D"])), "", "{name}");
     }
-    let memo = read("to;amount;reference;memo\n@;5;A;Cancelled\n@;5;B;Cancelled flight\n", &paying("EUR"));
-    assert!(problems(&memo).starts_with("row 2: the memo is") && memo.rows.len() == 1);
+}
+
+#[test]
+fn a_memo_can_mark_its_row() {
+    let with_memo =
+        |memo| problems(&read(&format!("to;amount;reference;memo\n@;5;A;{memo}\n"), &paying("EUR")));
+    for memo in ["Cancelled", "DO NOT PAY - disputed", "Cancelled by Ada", "already paid by cheque"] {
+        assert!(with_memo(memo).starts_with("row 2: the memo is"), "{memo}");
+    }
+    for memo in
+        ["Refund of a cancelled flight", "Invoice 7 paid in full", "2 x 1000 screws", "Debit card fee"]
+    {
+        assert_eq!(with_memo(memo), "", "{memo}");
+    }
+}
+
+#[test]
+fn a_note_beside_the_header_counts_as_a_title() {
+    for note in
+        [";All amounts in USD thousands", "Currency:;USD", "Currency:;pln", "Execution date;2027-03-31"]
+    {
+        let text = format!("to;amount;reference;{note}\n@;5;A;;\n");
+        let found = problems(&read(&text, &paying("EUR")));
+        assert!(found.starts_with("row 1: ") && found.ends_with("--ignore-column E"), "{note}: {found}");
+        assert_eq!(
+            problems(&read(&text, &Options { ignored_columns: vec!["E".into()], ..paying("EUR") })),
+            ""
+        );
+    }
+}
+
+#[test]
+fn the_summary_counts_the_later_value_dates() {
+    let summary = |cells| with_column("Value date", cells, &[]).summary();
+    assert!(
+        summary(["2027-03-31", "01.04.2027"]).contains("2 rows have a later value date, and are paid now")
+    );
+    assert!(!summary(["2027-03-10", ""]).contains("later value date"));
 }
 
 #[test]
@@ -80,9 +152,24 @@ fn an_ordinary_column_needs_no_option() {
         ("D/C", ["C", "CR"]),
         ("Grade", ["C", "D"]),
         ("Name", ["Pence", "Voight"]),
+        ("First name", ["Mio", "Skip"]),
+        ("Supplier", ["Void Studios Ltd", "Millions"]),
+        ("Cost center", ["4711", "000"]),
+        ("Employee", ["1001", "1002"]),
+        ("Dept", ["FIN", "OPS"]),
+        ("Country", ["DEU", "FRA"]),
+        ("Sex", ["M", "F"]),
+        ("Date", ["March", "2027-03-10"]),
+        ("Approved by", ["Ann", ""]),
+        ("Debit account", ["Main", "Main"]),
+        ("Cancelled", ["", ""]),
+        ("Status", ["", ""]),
     ] {
         assert_eq!(problems(&with_column(name, cells, &[])), "", "{name}");
     }
+    assert_eq!(problems(&read(",to,amount,reference\n0,@,5,A\n1,@,5,B\n", &paying("EUR"))), "");
+    assert_ne!(problems(&read(",to,amount,reference\n1,@,5,A\n2,@,5,B\n", &paying("EUR"))), "");
+    assert_ne!(problems(&with_column("Employee", ["12.50", "7.25"], &[])), "");
 }
 
 #[test]
@@ -92,7 +179,12 @@ fn a_row_that_is_marked_as_paid_is_a_problem_unless_the_chain_has_paid_it() {
     file.rows[0].outcome = file::Outcome::Paid { height, transaction: None, is_earlier: true };
     file.check_paid_marks();
     assert!(problems(&file).starts_with("row 3: the column D marks the row as paid"));
-    for (column, cell) in [("Paid", "2026-12-30"), ("Paid", "yes on 30 Dec"), ("Paid on", "30.12.2026")] {
+    for (column, cell) in [
+        ("Note", "already paid by cheque"),
+        ("Paid", "2026-12-30"),
+        ("Paid", "yes on 30 Dec"),
+        ("Paid on", "30.12.2026"),
+    ] {
         let mut file = with_column(column, ["", cell], &[]);
         file.check_paid_marks();
         assert!(problems(&file).contains("row 3: the column D marks the row as paid"), "{cell}");

@@ -1,0 +1,117 @@
+//! Decides whether a title, a column's name, a memo or a note speaks against a payment.
+//!
+//! Many of the words also occur in ordinary names and sentences. So each has the [`Place`] in which it counts.
+
+use super::currency_names::is_known_currency;
+use super::text::is_listed;
+use super::words::Words;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::LazyLock;
+
+/// The words and phrases of each signal. A phrase is written without its spaces.
+const VOCABULARY: [(Signal, Place, &str); 9] = [
+    (
+        Signal::Stop,
+        Place::Anywhere,
+        "cancelled canceled voided rejected refused declined reversed deleted blocked suspended superseded onhold donotpay \
+         dontpay nottobepaid notapproved paymentblock cancellationdate dbit debits debitrun debitamount directdebit \
+         creditnote storniert storno abgelehnt gesperrt zahlsperre nichtzahlen lastschrift lastschriften annule annulee \
+         rejete rejetee bloque nepaspayer prelevement",
+    ),
+    (Signal::Stop, Place::Last, "cancel void"),
+    (Signal::Stop, Place::Alone, "debit hold skip exclude excluded duplicate"),
+    (
+        Signal::Paid,
+        Place::Anywhere,
+        "alreadypaid paidalready ispaid waspaid beenpaid datepaid paiddate bereitsbezahlt dejapaye",
+    ),
+    (Signal::Paid, Place::Alone, "paid settled executed bezahlt ausgefuhrt regle"),
+    (
+        Signal::Scale,
+        Place::Anywhere,
+        "tsd mrd 000s 1000s x1000 in1000 en1000 thousandsof millionsof milliers teur tchf tusd keur kchf kusd kgbp meur musd \
+         eurk eurm usdk usdm minorunits smallestunits",
+    ),
+    (Signal::Scale, Place::Last, "cents centimes thousands millions billions tausenden millionen mio"),
+    (Signal::Scale, Place::Alone, "cent pence rappen thousand tausend million billion 000"),
+    (Signal::Scale, Place::Unit, "k t m mn bn mill"),
+];
+/// The words after which a signal is about something else, as in `Refunds for cancelled orders`.
+const EXEMPTIONS: &str = "not non without excluding except for fora foran forthe refundof refundofa refundofan refundofthe \
+    refundsof nicht ohne fur sans pour";
+/// The words with which a signal can go on, as in `Paid by cheque`.
+const CONTINUATIONS: &str = "by on because due per via am von wegen le par";
+
+static PHRASES: LazyLock<BTreeMap<&str, (Signal, Place)>> = LazyLock::new(|| {
+    let entries = |(signal, place, list): (Signal, Place, &'static str)| {
+        list.split(' ').map(move |phrase| (phrase, (signal, place)))
+    };
+    VOCABULARY.into_iter().flat_map(entries).collect()
+});
+
+/// A statement against a payment. If a text has several, the greatest counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Signal {
+    /// The payment has been made.
+    Paid,
+    /// The amounts do not count whole coins.
+    Scale,
+    /// The payment is not to be made.
+    Stop,
+}
+
+/// The place in which a word counts. A scale also counts in the place of a [`Place::Unit`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Place {
+    Anywhere,
+    /// The word describes no following one. `Invoice void` counts, and `Void Studios` does not.
+    Last,
+    /// The word is also the first of its clause. `Paid by cheque` counts, and `Tax paid` does not.
+    Alone,
+    /// The word follows `in`, or is next to a currency.
+    Unit,
+}
+
+impl Signal {
+    pub(super) fn in_text(words: &Words) -> Option<Self> {
+        Self::all(words).map(|(signal, _)| signal).max()
+    }
+
+    /// Returns the signal in the name of a person or a company, where `Void` and `Mio` are none.
+    pub(super) fn in_proper_name(words: &Words) -> Option<Self> {
+        Self::all(words).filter(|(_, place)| *place == Place::Anywhere).map(|(signal, _)| signal).max()
+    }
+
+    fn all(words: &Words) -> impl Iterator<Item = (Self, Place)> {
+        words.phrases().filter_map(|(run, phrase)| {
+            PHRASES.get(phrase).copied().filter(|(signal, place)| signal.counts(*place, words, &run))
+        })
+    }
+
+    fn counts(self, place: Place, words: &Words, run: &Range<usize>) -> bool {
+        let is_first = words.is_boundary(run.start);
+        let next = words.plain(run.end);
+        let is_last = words.is_boundary(run.end)
+            || next.starts_with(char::is_numeric)
+            || is_listed(CONTINUATIONS, next);
+        let is_in_place = match place {
+            Place::Anywhere => true,
+            Place::Last => is_last,
+            Place::Alone => is_first && is_last,
+            Place::Unit => false,
+        };
+        if self == Self::Scale {
+            is_in_place || is_unit(words, run)
+        } else {
+            is_in_place && (is_first || !words.follows(run.start, EXEMPTIONS))
+        }
+    }
+}
+
+fn is_unit(words: &Words, run: &Range<usize>) -> bool {
+    let before = run.start.checked_sub(1).map_or("", |index| words.written(index));
+    words.follows(run.start, "in en")
+        || is_known_currency(before)
+        || is_known_currency(words.written(run.end))
+}
