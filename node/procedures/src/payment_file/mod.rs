@@ -2,7 +2,7 @@
 //!
 //! [`PaymentFile::read`] turns the bytes into rows (`table`, from `decoding` and `records` or from `workbook`), finds their columns
 //! (`header`, `sheet`) and reads the payments (`rows`, with `cells`, `numbers` and `assets`). The rest of the file must not
-//! contradict them (`titles`, `ignored_columns`, `marks`). Its text is split into `words`, and searched for `signals`,
+//! contradict them (`titles`, `ignored_columns`, `marks`, `totals`). Its text is split into `words`, and searched for `signals`,
 //! `currency_names` and `dates`. [`PaymentFile::check`] compares the payments with the chain (`checks`, `payees`, `history`).
 //! Both collect [`Problem`]s instead of stopping at the first. A file without problems is then paid (`paying`) or sent for
 //! approval (`requesting`), and `report` writes the outcomes.
@@ -35,6 +35,7 @@ mod table;
 mod tests;
 mod text;
 mod titles;
+mod totals;
 mod words;
 mod workbook;
 

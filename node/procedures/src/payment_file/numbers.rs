@@ -149,6 +149,13 @@ impl Notation {
         Self { mark, is_given: given.is_some(), has_grouping }
     }
 
+    /// Checks whether no digit can be missing at a number's end, because it has all its decimals or its currency follows.
+    pub(super) fn is_complete(self, number: &Number, unit: &Unit) -> bool {
+        let fraction = self.mark.and_then(|mark| number.digits.split_once(mark.sign()));
+        let has_all_decimals = fraction.is_some_and(|(_, digits)| digits.len() >= usize::from(unit.decimals));
+        has_all_decimals || !number.currencies[1].is_empty()
+    }
+
     /// Converts a number to the smallest units of an asset. It is never rounded.
     pub(super) fn read(self, number: &Number, unit: &Unit) -> Result<Amount, String> {
         let (mark, digits) = (self.mark.unwrap_or(DecimalMark::Point), excerpt(number.digits));

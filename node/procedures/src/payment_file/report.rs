@@ -41,7 +41,7 @@ pub(super) struct Total<'a> {
     pub(super) asset: AssetId,
     pub(super) unit: &'a Unit,
     rows: usize,
-    all: Amount,
+    pub(super) all: Amount,
     /// The sum of the rows that this run may pay.
     pub(super) due: Amount,
 }

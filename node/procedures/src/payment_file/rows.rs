@@ -5,7 +5,7 @@ use super::cells;
 use super::dates::Day;
 use super::file::{Options, Outcome, PaymentFile, Problem, Row};
 use super::numbers::{DecimalMark, Notation, Number};
-use super::sheet::{Line, Sheet};
+use super::sheet::{Line, Sheet, cut_off};
 use super::text::excerpt;
 use crate::amounts::AssetArg;
 use crate::error::Error;
@@ -68,6 +68,12 @@ impl PaymentFile {
             RowReader { sheet: &sheet, notation, currencies, references: BTreeMap::new(), file: self };
         sheet.lines.iter().try_for_each(|line| reader.read(line))?;
         let mut currencies = reader.currencies;
+        if let Some(total) = &sheet.total
+            && self.problems.is_empty()
+            && sheet.problems.is_empty()
+        {
+            self.check_total(total, total.notation(notation));
+        }
         self.check_titles(&sheet.titles, &mut currencies, today)?;
         self.check_ignored_columns(&sheet, notation, today);
         if let Some(line) =
@@ -136,8 +142,11 @@ impl RowReader<'_, '_> {
             vec![line.asset.as_str(), self.sheet.header.currency().unwrap_or_default(), before, after];
         names.retain(|name| !name.is_empty());
         Ok(self.currencies.of_row(&names)?.and_then(|currency| {
-            let notation = if line.is_amount_exact { Notation::EXACT } else { self.notation };
+            let notation = line.notation(self.notation);
             let amount = notation.read(&number, &currency.unit)?;
+            if line.is_amount_open && !notation.is_complete(&number, &currency.unit) {
+                return Err(cut_off("it ends in an amount that could have more digits"));
+            }
             self.file.units.insert(currency.id, currency.unit);
             Ok((currency.id, amount))
         }))

@@ -3,13 +3,14 @@
 use super::column_names::Role;
 use super::file::{Options, Problem};
 use super::header::Header;
-use super::numbers::Number;
+use super::numbers::{Notation, Number};
 use super::records::{Flag, Kind, Record};
 use super::report::is_result_header;
 use super::signals::Signal;
 use super::table::Table;
-use super::text::{excerpt, plain};
+use super::text::excerpt;
 use super::titles::{Place, Title};
+use super::totals::{is_like_total, is_total};
 use super::words::Words;
 use quorate_types::AccountId;
 use std::collections::BTreeSet;
@@ -18,8 +19,6 @@ use std::collections::BTreeSet;
 pub(super) const ROWS_MAX: usize = 100_000;
 /// The maximum size of the text in one row.
 pub(super) const ROW_BYTES_MAX: usize = 64 * 1024;
-/// The starts of the labels of a row that adds up the others.
-const TOTALS: [&str; 7] = ["total", "subtotal", "grandtotal", "sum", "gesamt", "zwischensumme", "somme"];
 
 /// The cells of one payment, as they are written.
 pub(super) struct Line {
@@ -28,6 +27,8 @@ pub(super) struct Line {
     pub(super) amount: String,
     /// Whether the amount is a workbook's number, whose notation is known.
     pub(super) is_amount_exact: bool,
+    /// Whether the file ends in the amount without a line break, so that digits may be missing.
+    pub(super) is_amount_open: bool,
     pub(super) reference: String,
     pub(super) asset: String,
     pub(super) memo: String,
@@ -39,6 +40,8 @@ pub(super) struct Sheet {
     pub(super) titles: Vec<Title>,
     pub(super) header: Header,
     pub(super) lines: Vec<Line>,
+    /// The last row, if it adds up the others.
+    pub(super) total: Option<Line>,
     pub(super) ignored_columns: BTreeSet<usize>,
     pub(super) problems: Vec<Problem>,
 }
@@ -66,6 +69,7 @@ impl Sheet {
             titles.push(Title::new(Place::SheetName, std::slice::from_ref(&sheet.name)));
         }
         let mut lines = Vec::new();
+        let mut total = None;
         let mut problems = Vec::new();
         let mut filled_columns = BTreeSet::new();
         for record in table.records() {
@@ -77,6 +81,11 @@ impl Sheet {
                 } else {
                     titles.push(Title::new(Place::AboveHeader(record.number), &record.cells));
                 }
+                continue;
+            }
+            if record.number == ends[ends.len() - 1].number && ends.len() > 1 && is_total(&header, &record) {
+                titles.push(Title::new(Place::Total(record.number), &record.cells));
+                total = Some(Line::new(&header, &record));
                 continue;
             }
             if let Err(cause) = check_row(&header, &record, table.separator(), is_rectangle) {
@@ -92,9 +101,9 @@ impl Sheet {
         let ignored_columns = columns.filter(|column| !header.is_used(*column)).collect();
         titles.extend(header_notes(&header, &filled_columns));
         if table.has_open_end() {
-            problems.extend(check_end(&header, &lines, &ends));
+            problems.extend(check_end(&header, &mut lines, &ends));
         }
-        Ok(Self { table, titles, header, lines, ignored_columns, problems })
+        Ok(Self { table, titles, header, lines, total, ignored_columns, problems })
     }
 }
 
@@ -131,32 +140,37 @@ impl RowEnd {
     }
 }
 
-/// Looks for signs that a file without a final line break ends in the middle of a cell.
-fn check_end(header: &Header, lines: &[Line], ends: &[RowEnd]) -> Option<Problem> {
-    let (end, other_ends) = ends.split_last()?;
-    let (last, others) =
-        lines.split_last().filter(|(last, others)| last.number == end.number && !others.is_empty())?;
+/// Looks for signs that a file without a final line break ends in the middle of a cell. An open amount is only marked,
+/// because its check needs the asset.
+fn check_end(header: &Header, lines: &mut [Line], ends: &[RowEnd]) -> Option<Problem> {
+    let (end, others) = ends.split_last()?;
+    let last = lines.last_mut().filter(|last| last.number == end.number)?;
     let column = end.width - 1;
-    let has_cents =
-        |line: &Line| matches!(line.amount.as_bytes(), [.., b'.' | b',', b'0'..=b'9', b'0'..=b'9']);
-    let ends_with_amount = header.column(Role::Amount) == Some(column);
-    let cause = if header.is_dismissed(column) {
-        return None;
-    } else if other_ends.iter().all(|other| other.length > end.length) {
-        "its last cell is shorter than all others in that column"
-    } else if ends_with_amount && others.len() > 1 && others.iter().all(has_cents) && !has_cents(last) {
-        "it ends in the only amount without two decimals"
-    } else {
-        return None;
-    };
-    let message = format!(
-        "the file seems to be cut off, because it has no final line break and {cause}. Copy it again, or add the line \
-         break if the row is complete"
-    );
-    Some(Problem::new(last.number, message))
+    let is_shortest = !others.is_empty() && others.iter().all(|other| other.length > end.length);
+    if is_shortest && !header.is_dismissed(column) {
+        return Some(Problem::new(
+            last.number,
+            cut_off("its last cell is shorter than all others in that column"),
+        ));
+    }
+    last.is_amount_open = header.column(Role::Amount) == Some(column);
+    None
+}
+
+/// Describes a file that may have lost its end.
+pub(super) fn cut_off(sign: &str) -> String {
+    format!(
+        "the file seems to be cut off, because it has no final line break and {sign}. Copy it again, or add the line break if \
+         the row is complete"
+    )
 }
 
 impl Line {
+    /// Returns the notation of the amount, in a file whose text has `of_text`.
+    pub(super) const fn notation(&self, of_text: Notation) -> Notation {
+        if self.is_amount_exact { Notation::EXACT } else { of_text }
+    }
+
     fn new(header: &Header, record: &Record) -> Self {
         let cell = |role| header.cell(record, role).to_owned();
         Self {
@@ -164,6 +178,7 @@ impl Line {
             payee: cell(Role::Payee),
             amount: cell(Role::Amount),
             is_amount_exact: header.column(Role::Amount).and_then(|column| record.kind(column)).is_some(),
+            is_amount_open: false,
             reference: cell(Role::Reference),
             asset: cell(Role::Asset),
             memo: cell(Role::Memo),
@@ -184,7 +199,7 @@ pub(super) fn is_payment(payee: &str, amount: &str) -> bool {
     amount.contains(|sign: char| sign.is_ascii_digit()) && payee.parse::<AccountId>().is_ok()
 }
 
-fn has_payment(header: &Header, record: &Record) -> bool {
+pub(super) fn has_payment(header: &Header, record: &Record) -> bool {
     is_payment(header.cell(record, Role::Payee), header.cell(record, Role::Amount))
 }
 
@@ -209,8 +224,11 @@ fn check_row(
     if holds_rows(record, separator) {
         return Err("a quoted cell contains other rows. Remove the stray quote".to_owned());
     }
-    if record.number > header.record.number && is_total(header, record) {
-        return Err("this is a total or a note, not a payment. Delete the row".to_owned());
+    if record.number > header.record.number && is_like_total(header, record) {
+        return Err(
+            "this is a total or a note, not a payment. Delete the row. Only the last row can be a total"
+                .to_owned(),
+        );
     }
     let memo = header.cell(record, Role::Memo);
     if matches!(Signal::in_text(&Words::new(memo)), Some(Signal::Stop | Signal::Paid)) {
@@ -300,16 +318,4 @@ fn split_amount(header: &Header, record: &Record, separator: char) -> Option<Str
     let whole = format!("{}{separator}{rest}", record.cell(column));
     let is_short = rest.bytes().take_while(u8::is_ascii_digit).count() <= 3;
     (is_short && Number::parse(&whole).is_ok_and(|number| number.is_like_money())).then_some(whole)
-}
-
-fn is_total(header: &Header, record: &Record) -> bool {
-    let is_label = |cell: &String| TOTALS.iter().any(|start| plain(cell).starts_with(start));
-    let is_empty = |role| header.cell(record, role).is_empty();
-    let has_label = || record.cells.iter().any(is_label);
-    match (is_empty(Role::Payee), is_empty(Role::Reference)) {
-        (true, true) => !is_empty(Role::Amount),
-        (true, false) => has_label(),
-        (false, true) => !has_payment(header, record) && has_label(),
-        (false, false) => false,
-    }
 }

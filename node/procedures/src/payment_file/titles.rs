@@ -29,6 +29,7 @@ pub(super) enum Place {
         row: usize,
         column: usize,
     },
+    Total(usize),
 }
 
 impl PaymentFile {
@@ -98,6 +99,7 @@ impl Title {
                 row,
                 message("header", &format!("pass --ignore-column {}", column_letters(column))),
             ),
+            Place::Total(row) => Problem::new(row, message("total", "delete the total")),
         }
     }
 }

@@ -141,6 +141,23 @@ fn the_summary_counts_the_later_value_dates() {
 }
 
 #[test]
+fn a_final_total_must_be_the_sum() {
+    for (rest, problem) in [
+        ("Total,30.50,\n", ""),
+        (",30.5 €,", ""),
+        ("Total,30,\n", "row 4: the total is \"30\", but the rows add up to 30.50 EUR"),
+        ("Total,30.50 USD,\n", "row 4: the total \"Total: 30.50 USD\" names the currency"),
+        ("Total,30.50,\n@,1,C\n", "row 4: this is a total"),
+        (",30.50,,Ben\n", "row 4: this is a total"),
+    ] {
+        let name = if rest.contains("Ben") { "," } else { "" };
+        let text = format!("to,amount,reference{name}\n@,10.50,A{name}\n@,20,B{name}\n{rest}");
+        let found = problems(&read(&text, &paying("EUR")));
+        assert!(found.starts_with(problem) && found.is_empty() == problem.is_empty(), "{rest}: {found}");
+    }
+}
+
+#[test]
 fn an_ordinary_column_needs_no_option() {
     for (name, cells) in [
         ("Value date", ["2027-03-01", "31.03.2027"]),
@@ -192,7 +209,7 @@ fn a_row_that_is_marked_as_paid_is_a_problem_unless_the_chain_has_paid_it() {
 }
 
 #[test]
-fn a_file_without_a_final_line_break_must_not_end_in_the_shortest_cell() {
+fn a_file_without_a_final_line_break_must_end_in_a_cell_that_looks_complete() {
     for (text, is_cut) in [
         ("to,reference,amount\n@,A,2500\n@,B,25", true),
         ("to,amount,reference\n@,5,INV-101\n@,5,INV-102\n@,5,INV-10", true),
@@ -200,9 +217,13 @@ fn a_file_without_a_final_line_break_must_not_end_in_the_shortest_cell() {
         ("to,amount,reference,Note\n@,5,A,checked\n@,5,B,canc", true),
         ("to,reference,amount\n@,A,2500\n@,B,25\n", false),
         ("to,reference,amount\n@,A,2500\n@,B,\"25\"", false),
-        ("to,reference,amount\n@,A,2500\n@,B,90\n@,C,25", false),
+        ("to,reference,amount\n@,A,2500\n@,B,90\n@,C,25", true),
+        ("to,reference,amount\n@,A,2850\n@,B,950\n@,C,310", true),
+        ("to,reference,amount\n@,A,25.0", true),
+        ("to,reference,amount\n@,A,25.00", false),
+        ("to,reference,amount\n@,A,25 €", false),
         ("to,amount,reference,memo\n@,5,A,\n@,5,B,", false),
-        ("to,reference,amount\n@,A,25", false),
+        ("to,reference,amount\n@,A,25", true),
     ] {
         let file = read(text, &paying("EUR"));
         assert_eq!(problems(&file).contains("seems to be cut off"), is_cut, "{text}");

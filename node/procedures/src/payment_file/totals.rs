@@ -1,0 +1,54 @@
+//! Recognises a row that adds up the payments, and compares it with their sum.
+
+use super::column_names::Role;
+use super::file::{PaymentFile, Problem};
+use super::header::Header;
+use super::numbers::{Notation, Number};
+use super::records::Record;
+use super::sheet::{Line, has_payment};
+use super::text::{excerpt, plain};
+
+/// The starts of the labels of a row that adds up the others.
+const TOTALS: [&str; 7] = ["total", "subtotal", "grandtotal", "sum", "gesamt", "zwischensumme", "somme"];
+
+fn has_label(record: &Record) -> bool {
+    record.cells.iter().any(|cell| TOTALS.iter().any(|start| plain(cell).starts_with(start)))
+}
+
+/// Checks whether a row is more likely a total than an incomplete payment.
+pub(super) fn is_like_total(header: &Header, record: &Record) -> bool {
+    let is_empty = |role| header.cell(record, role).is_empty();
+    match (is_empty(Role::Payee), is_empty(Role::Reference)) {
+        (true, true) => !is_empty(Role::Amount),
+        (true, false) => has_label(record),
+        (false, true) => !has_payment(header, record) && has_label(record),
+        (false, false) => false,
+    }
+}
+
+/// Checks whether a row is certainly a total, because it has a label or nothing but an amount.
+pub(super) fn is_total(header: &Header, record: &Record) -> bool {
+    let is_bare = record.cells.iter().filter(|cell| !cell.is_empty()).count() == 1;
+    record.damage.is_none() && is_like_total(header, record) && (is_bare || has_label(record))
+}
+
+impl PaymentFile {
+    /// Adds a problem unless the total is the sum of the rows. Call this only if all of them could be read.
+    pub(super) fn check_total(&mut self, line: &Line, notation: Notation) {
+        let message = match &self.totals()[..] {
+            [sum] => {
+                let total = Number::parse(&line.amount).and_then(|number| notation.read(&number, sum.unit));
+                if total == Ok(sum.all) {
+                    return;
+                }
+                format!(
+                    "the total is {}, but the rows add up to {}. Look for missing or changed rows, or delete the total",
+                    excerpt(&line.amount),
+                    sum.unit.count(sum.all)
+                )
+            }
+            _ => "this is one total for several assets. Delete the row".to_owned(),
+        };
+        self.problems.push(Problem::new(line.number, message));
+    }
+}
