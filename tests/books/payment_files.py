@@ -19,6 +19,7 @@ import sys
 import tempfile
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
@@ -112,8 +113,8 @@ def all_problems_are_listed_and_nothing_is_paid(office: Office) -> None:
         (f"{'01' + '00' * 31},1,A9", "no key"),
         (f"{closed},1,A6", "closed"),
         (f"{frozen},1,A7", "frozen"),
-        ("@,1 USD,A8", "USD"),
         ("Total,5,", "total"),
+        ("@,1 USD,A8", "USD"),
     ]
     file, before = office.write("wrong", "Payroll\nto,amount,reference\n" + "".join(f"{row}\n" for row, _ in rows)), office.nonce()
     problems = office.pay(file, "--asset", "EUR", "--yes", status=1)["problems"]
@@ -157,7 +158,8 @@ def no_column_or_cell_is_chosen_silently(office: Office) -> None:
     """Checks files that have two readings, and the option that settles them."""
     for text, words in [
         ("To,Amount,Currency Code,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", 'marked "JPY"'),
-        ("To,Amount,Moneda,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", "--ignore-column C"),
+        ("To,Amount,Pay Ccy,Reference\n@,100,EUR,G1\n@,9000,JPY,G2", "--ignore-column C"),
+        ("Payroll (UNIT)\nTo,Amount,Reference\n@,100,G1", "names the currency UNIT"),
         ("To,Amount,Cur,Reference\n@,100,EUR,G1\n@,9000,JPY,G2\n@,1,see note,G3", "--ignore-column C"),
         (f"Account,Beneficiary Account,Amount,Reference\n@,{office.accounts[2]},1,G1", 'can both mean "to"'),
         (f"Account,Creditor,Amount,Reference\n@,{office.accounts[2]},1,G1", "--ignore-column B"),
@@ -179,6 +181,16 @@ def no_column_or_cell_is_chosen_silently(office: Office) -> None:
     assert done.returncode == 1 and "has only" in done.stdout, done
 
 
+def an_ordinary_file_needs_no_option_and_says_if_it_is_unverified(office: Office) -> None:
+    """Checks a file whose title has a word like a symbol, and whose execution date is today in a time zone far to the east."""
+    today = datetime.now(timezone(timedelta(hours=14))).date()
+    file = office.write("ordinary", f"PAYMENTS IN MAY\nto,amount,reference,Execution date\n@,€1,K1,{today}\nTotal,1,,\n")
+    command = [office.net.program, "pay", file, "--key", office.keys[0], "--rpc", office.net.url, "--check"]
+    for options, words in [([], "no problems (unverified)."), (["--genesis", office.net.genesis], "no problems.")]:
+        done = subprocess.run([*command, *options], capture_output=True, text=True, check=False, env={**ENVIRONMENT, "TZ": "EAST-14"})
+        assert done.returncode == 0 and words in done.stdout, done
+
+
 def new_accounts_need_options(office: Office) -> None:
     """Pays an address with a checksum and one without."""
     unchecked = Key(b"hex").public
@@ -194,7 +206,7 @@ def a_row_that_fails_after_the_question_is_paid_by_a_repetition(office: Office) 
     file = office.write("asked", f"to,amount,reference\n{frozen},€1,D1\n@,€2,D2\n")
     freeze = ["freeze-holder", "--asset", "EUR", "--holder", frozen]
     status, shown, rest = office.pay_when_asked(file, "--key", office.keys[0], meanwhile=lambda: office.send(*freeze))
-    assert status == 1 and "3.00 EUR" in shown and "row 2: " in rest, shown + rest
+    assert status == 1 and "3.00 EUR" in shown and "row 2: " in rest and "(unverified)" in rest, shown + rest
     assert [row["outcome"] for row in results(file)] == ["failed", "paid"]
     office.send("freeze-holder", "--asset", "EUR", "--holder", frozen, "--thaw")
     assert outcomes(office.pay(file, "--yes")) == ["paid", "paid"]
@@ -314,6 +326,7 @@ def main() -> int:
             all_problems_are_listed_and_nothing_is_paid,
             a_file_is_paid_once_and_a_changed_one_is_a_conflict,
             no_column_or_cell_is_chosen_silently,
+            an_ordinary_file_needs_no_option_and_says_if_it_is_unverified,
             new_accounts_need_options,
             a_row_that_fails_after_the_question_is_paid_by_a_repetition,
             an_interrupted_run_writes_its_result,

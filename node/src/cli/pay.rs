@@ -14,6 +14,7 @@ use quorate_procedures::Session;
 use quorate_procedures::amounts::AssetArg;
 use quorate_procedures::inbox::Reviewed;
 use quorate_procedures::payment_file::{DecimalMark, Encoding, Options, PaymentFile, Requests};
+use quorate_procedures::tx::unless_verified;
 use quorate_types::AccountId;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -118,7 +119,8 @@ pub(crate) fn run(args: &PayArgs, output: Output) -> Result<(), CliError> {
     if args.check {
         run.file.find_transactions(&session);
         output.text(&run.file.summary())?;
-        return run.report("The file has no problems. Nothing was paid.", None);
+        let caveat = unless_verified(run.is_verified());
+        return run.report(&format!("The file has no problems{caveat}. Nothing was paid."), None);
     }
     let result = args.out.clone().unwrap_or_else(|| args.file.with_extension("result.csv"));
     PaymentFile::check_result_path(&result)?;
@@ -175,7 +177,8 @@ impl<'a> Run<'a> {
         let written = self.file.write_result(result);
         let mut lines = self.file.failures();
         let place = written.as_ref().map(|()| format!(" The result file is {}.", quoted(result)));
-        lines.push(format!("{}.{}", self.file.counts(), place.unwrap_or_default()));
+        let caveat = unless_verified(self.is_verified());
+        lines.push(format!("{}{caveat}.{}", self.file.counts(), place.unwrap_or_default()));
         self.report(&lines.join("\n"), written.is_ok().then_some(result))?;
         sent.and(written)?;
         match self.file.not_paid() {
@@ -187,6 +190,11 @@ impl<'a> Run<'a> {
                 "not every row is paid. The result file gives the causes. It is safe to repeat the command",
             ),
         }
+    }
+
+    /// Checks whether the assets, the balance and the outcomes are proven against a genesis document.
+    const fn is_verified(&self) -> bool {
+        self.session.trust.is_some()
     }
 
     fn reviewed(&self) -> impl Iterator<Item = &Reviewed> {
@@ -213,6 +221,7 @@ impl<'a> Run<'a> {
             |reviewed: &Reviewed| json!({ "id": reviewed.review.id, "state": reviewed.review.state });
         let mut json = self.file.to_json();
         json["requests"] = self.reviewed().map(request).collect();
+        json["verified"] = self.is_verified().into();
         json["result_file"] = json!(result.map(Path::to_string_lossy));
         json
     }
