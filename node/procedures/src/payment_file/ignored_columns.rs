@@ -16,6 +16,10 @@ use super::records::Record;
 use super::sheet::Sheet;
 use super::text::excerpt;
 use quorate_sdk::requests::Payment;
+use std::collections::BTreeMap;
+
+/// The number of different cells of a column whose marks are remembered. A column with more seldom repeats one.
+const CACHED_CELLS: usize = 64;
 
 /// An ignored column, with the conclusions from its name and from its cells so far.
 struct Column {
@@ -23,6 +27,7 @@ struct Column {
     /// The column's letters and name.
     description: String,
     meaning: Meaning,
+    marks: BTreeMap<String, Option<Mark>>,
     names_assets: bool,
     names_identifiers: bool,
     /// The row of the first payment, if the column is the first and has no name. Such a column can count the rows from 0.
@@ -57,6 +62,7 @@ impl Column {
             position,
             description: header.describe(position),
             meaning,
+            marks: BTreeMap::new(),
             names_assets: names_assets(name),
             names_identifiers: names_identifiers(name),
             index_start: (position == 0 && name.is_empty()).then_some(header.record.number + 1),
@@ -78,7 +84,7 @@ impl Column {
         if cell.is_empty() && self.meaning != Meaning::Approval {
             return None;
         }
-        match self.meaning.mark(&self.description, cell, &context.assets, context.today) {
+        match self.mark(cell, context) {
             Some(Mark::Stop(cause)) => return Some(self.stop(row.number, &cause)),
             Some(Mark::Paid) => row.paid_mark = Some(self.position),
             Some(Mark::Payable) => self.has_payable = true,
@@ -98,6 +104,17 @@ impl Column {
             Finding::Agrees | Finding::Code => {}
         }
         None
+    }
+
+    fn mark(&mut self, cell: &str, context: &Context) -> Option<Mark> {
+        if let Some(known) = self.marks.get(cell) {
+            return known.clone();
+        }
+        let mark = self.meaning.mark(&self.description, cell, &context.assets, context.today);
+        if self.marks.len() < CACHED_CELLS {
+            self.marks.insert(cell.to_owned(), mark.clone());
+        }
+        mark
     }
 
     fn stop(&self, row: usize, cause: &str) -> Problem {

@@ -77,6 +77,7 @@ pub(super) enum Meaning {
 }
 
 /// The statement of a cell about its row.
+#[derive(Clone)]
 pub(super) enum Mark {
     /// The row must not be paid now, for this reason.
     Stop(String),

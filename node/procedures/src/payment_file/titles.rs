@@ -81,7 +81,8 @@ impl PaymentFile {
 
 impl Title {
     pub(super) fn new(place: Place, cells: &[String]) -> Self {
-        let filled: Vec<_> = cells.iter().map(String::as_str).filter(|cell| !cell.is_empty()).collect();
+        let filled: Vec<_> =
+            cells.iter().map(|cell| cell.trim_end_matches(':')).filter(|cell| !cell.is_empty()).collect();
         Self { place, text: filled.join(": ") }
     }
 
