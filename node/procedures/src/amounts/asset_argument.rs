@@ -16,6 +16,9 @@ use quorate_types::instruction::SYMBOL_BYTES_MAX;
 use quorate_types::{AccountId, Address, AssetId};
 use std::str::FromStr;
 
+/// The start of the error with which [`AssetArg::find`] reports an unused symbol.
+pub(crate) const UNUSED_SYMBOL: &str = "no asset has the symbol";
+
 /// An asset as the user names it.
 #[derive(Clone, Debug)]
 pub enum AssetArg {
@@ -86,9 +89,7 @@ impl AssetArg {
         };
         match &page.items[..] {
             [asset] if page.next.is_none() => Ok(asset.id),
-            [] => reject(format!(
-                "no asset has the symbol {symbol:?}. List the assets with: quorate query assets"
-            )),
+            [] => reject(format!("{UNUSED_SYMBOL} {symbol:?}. List the assets with: quorate query assets")),
             assets => reject(format!(
                 "several assets have the symbol {symbol:?}. Give the id of one, for a payment with --asset:\n{}{}",
                 assets.iter().map(choice).collect::<Vec<_>>().join("\n"),

@@ -2,16 +2,14 @@
 
 use super::currency_names::symbols_of;
 use super::text::excerpt;
-use crate::amounts::{AssetArg, Unit, Units};
+use crate::amounts::{AssetArg, UNUSED_SYMBOL, Unit, Units};
 use crate::error::{Error, reject};
 use crate::session::Session;
-use quorate_types::AssetId;
+use quorate_types::{AccountId, AssetId};
 use std::collections::BTreeMap;
 
 /// The maximum number of different asset names in one file that are looked up.
 pub(super) const ASSET_NAMES_MAX: usize = 64;
-/// The start of the error with which [`AssetArg::find`] reports an unused symbol.
-const UNUSED_SYMBOL: &str = "no asset has the symbol";
 
 /// An asset that a file pays.
 #[derive(Clone, Debug)]
@@ -22,9 +20,10 @@ pub(super) struct Currency {
 
 impl Currency {
     /// Looks up an asset. An [`Error::Usage`] says why the name does not select one.
-    pub(super) fn find(session: &Session, name: &AssetArg) -> Result<Self, Error> {
-        let id = name.find_verified(session)?;
-        match Units::of(session)?.unit(id)? {
+    pub(super) fn find(session: &Session, name: &AssetArg, payer: AccountId) -> Result<Self, Error> {
+        let units = Units::of(session)?;
+        let id = units.paid_asset(name, payer)?;
+        match units.unit(id)? {
             Some(unit) => Ok(Self { id, unit }),
             None => reject(format!("there is no asset {id}. List the assets with: quorate query assets")),
         }

@@ -3,9 +3,7 @@
 use super::cells::month_number;
 use super::text::{excerpt, is_listed, plain};
 use super::words::Words;
-use quorate_platform::clock::now;
-use quorate_types::TimestampMs;
-use std::process::Command;
+use chrono::Datelike;
 
 /// The names of a date before which a payment must not be made. A due date and a value date permit an earlier payment.
 pub(super) const EXECUTION_LABELS: &str = "executiondate execdate dateofexecution executeon reqdexctndt paymentdate \
@@ -22,19 +20,13 @@ const AT_ONCE: &str = "now today asap immediate immediately sofort heute immedia
 
 /// A day as the number `YYYYMMDD`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Day(u32);
+pub(super) struct Day(pub(super) u32);
 
 impl Day {
-    /// Returns the local day. The standard library knows no time zones, so it asks the program `date`, and else takes UTC.
+    /// Returns the local day.
     pub(super) fn today() -> Self {
-        let printed =
-            Command::new("date").arg("+%Y-%m-%d").output().map(|output| output.stdout).unwrap_or_default();
-        readings(&String::from_utf8_lossy(&printed)).first().copied().unwrap_or_else(|| Self::of(now()))
-    }
-
-    /// Returns the day in UTC.
-    pub(super) fn of(time: TimestampMs) -> Self {
-        readings(&time.utc()).first().copied().unwrap_or(Self(0))
+        let now = chrono::Local::now();
+        Self(now.year().unsigned_abs() * 10_000 + now.month() * 100 + now.day())
     }
 
     fn new(year: u32, month: u32, day: u32) -> Option<Self> {

@@ -24,7 +24,7 @@ impl PaymentFile {
     /// Reads a file. The node is asked only for assets. Invalid content is not an error, but adds to [`Self::problems`].
     pub fn read(session: &Session, path: &Path, payer: AccountId, options: &Options) -> Result<Self, Error> {
         let bytes = read_bytes(path, FileKind::PAYMENTS)?;
-        Self::parse(&bytes, payer, options, Day::today(), &|name| Currency::find(session, name))
+        Self::parse(&bytes, payer, options, Day::today(), &|name| Currency::find(session, name, payer))
     }
 
     pub(super) fn parse(

@@ -11,20 +11,18 @@ use super::sheet::{ROW_BYTES_MAX, ROWS_MAX};
 use super::*;
 use crate::amounts::{AssetArg, Unit};
 use crate::error::{Error, reject};
-use quorate_types::{AccountId, AssetId, TimestampMs};
+use quorate_types::{AccountId, AssetId};
 use std::cell::Cell;
 
 const PAYER: AccountId = AccountId([1; 32]);
 const PAYEE: AccountId = AccountId([0xab; 32]);
 
-/// Returns 10 March 2027.
-fn today() -> Day {
-    Day::of(TimestampMs(1_804_680_000_000))
-}
+const TODAY: Day = Day(20_270_310);
 
 fn find(name: &AssetArg) -> Result<Currency, Error> {
     let AssetArg::Symbol(symbol) = name else { return reject("no such id") };
     let decimals = match symbol.as_str() {
+        "UNIT" => 0,
         "EUR" => 2,
         "KWD" => 3,
         "GOLD" => 18,
@@ -39,7 +37,7 @@ fn paying(symbol: &str) -> Options {
 }
 
 fn read_bytes(bytes: &[u8], options: &Options) -> PaymentFile {
-    PaymentFile::parse(bytes, PAYER, options, today(), &find).unwrap()
+    PaymentFile::parse(bytes, PAYER, options, TODAY, &find).unwrap()
 }
 
 /// Reads a text in which `@` stands for an address.
@@ -420,7 +418,7 @@ fn rows_columns_and_assets_are_limited() {
         find(name)
     };
     let text = format!("to,amount,reference,asset\n{}", rows.concat());
-    PaymentFile::parse(text.as_bytes(), PAYER, &Options::default(), today(), &counting).unwrap();
+    PaymentFile::parse(text.as_bytes(), PAYER, &Options::default(), TODAY, &counting).unwrap();
     assert_eq!(lookups.get(), ASSET_NAMES_MAX);
 }
 
