@@ -74,7 +74,7 @@ def only_own_terms_are_reused(office: Office) -> None:
     assert len({long, short, other}) == 3
     assert [office.inbox(1, "show", request)["weight"] for request in (long, short, other)] == [0, 0, 1]
     assert office.inbox(0, *payment, "--expires", "1h")["id"] == short
-    rival = office.request("terms-1", "9 EUR")
+    rival = office.post_request("terms-1", "9 EUR")
     assert len([warning for warning in office.inbox(1, "show", rival["id"])["warnings"] if "TERMS-1" in warning]) == 3
     assert rival["short_id"] in office.command(1, "inbox", "approve", long, "--key", office.approvers[1], check=False).stderr
 
@@ -87,7 +87,7 @@ def another_spelling_is_not_paid_again(office: Office) -> None:
     assert checked.returncode == 1 and "is in the request" in checked.stdout + checked.stderr, checked
     keys = repeated("--key", office.approvers[:2])
     assert "author's key first" in office.refusal(0, "cancel", request, *keys, "--key", office.clerk)
-    rival = office.request("spelling-1", "1 EUR", to=office.signers[0])["id"]
+    rival = office.post_request("spelling-1", "1 EUR", to=office.signers[0])["id"]
     assert office.inbox(0, "approve", rival, *keys, "--yes", "--no-submit")["state"] == "approved"
     assert office.inbox(0, "approve", request, *keys, "--yes")["state"] == "paid"
     assert 'already used as "SPELLING-1"' in office.inbox(0, "show", rival)["warnings"][0]
@@ -98,15 +98,15 @@ def another_spelling_is_not_paid_again(office: Office) -> None:
 
 
 def a_spelling_that_was_used_after_the_request_is_refused(office: Office) -> None:
-    requests = [office.request(reference, "1 EUR")["id"] for reference in ("CASE-1", "case-1")]
+    requests = [office.post_request(reference, "1 EUR")["id"] for reference in ("CASE-1", "case-1")]
     keys = repeated("--key", office.approvers[:2])
     both = office.command(0, "inbox", "approve", *requests, *keys, "--yes", check=False)
     assert both.returncode == 1 and 'already used as "CASE-1"' in both.stderr, both
     assert [office.inbox(0, "show", request)["state"] for request in requests] == ["paid", "waiting"]
-    first, second = (office.request(reference, "1 EUR")["id"] for reference in ("CASE-2", "case-2"))
+    first, second = (office.post_request(reference, "1 EUR")["id"] for reference in ("CASE-2", "case-2"))
     office.inbox(0, "approve", second, *keys, "--yes", "--no-submit")
     office.inbox(0, "approve", first, *keys, "--yes")
-    assert 'already used as "CASE-2"' in office.refusal(0, "submit", second, "--yes")
+    assert 'already used as "CASE-2"' in office.refusal(0, "submit", second)
 
 
 CHECKS = [

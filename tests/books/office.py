@@ -84,6 +84,11 @@ class Office:
         """Lets the clerk request a payment."""
         return self.inbox(0, *self.payment(reference, amount, to), "--expires", expires, *(["--memo", memo] if memo else []))
 
+    def post_request(self, reference: str, amount: str, to: str | None = None) -> Any:
+        """Creates a request without the board, which would refuse another spelling, and then posts it."""
+        self.inbox(0, *self.payment(reference, amount, to), "--out", file := f"{reference}.request", QUORATE_BOARD="")
+        return self.inbox(0, "post", file)
+
     def request_file(self, rows: Sequence[tuple[str, str, str]]) -> Any:
         """Lets the clerk request a CSV file whose rows have a recipient, an amount such as `1.25` and a reference."""
         lines = [("to", "amount", "reference"), *rows]

@@ -23,7 +23,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
-from devnet import ENVIRONMENT, FIRST_PORT, Devnet, free_ports, started, until
+from devnet import ENVIRONMENT, FIRST_PORT, Devnet, free_ports, run, started, until
 from payroll import address, new_address
 from signing import Key
 
@@ -63,17 +63,17 @@ class Office:
         """Answers the command's question on a terminal. Returns the exit status, and the output before and after the answer."""
         keyboard, terminal = pty.openpty()
         command = [str(part) for part in (self.net.program, "pay", file, "--rpc", self.net.url, *options)]
-        with subprocess.Popen(command, stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=ENVIRONMENT) as run:
-            assert run.stdout
+        with subprocess.Popen(command, stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=ENVIRONMENT) as process:
+            assert process.stdout
             shown = ""
-            while "Type yes" not in shown and (line := run.stdout.readline()):
+            while "Type yes" not in shown and (line := process.stdout.readline()):
                 shown += line
             meanwhile()
             os.write(keyboard, b"yes\n")
-            rest = run.stdout.read()
+            rest = process.stdout.read()
         os.close(keyboard)
         os.close(terminal)
-        return run.returncode, shown, rest
+        return process.returncode, shown, rest
 
     def cents(self, account: str) -> int:
         """Returns an account's balance of euros."""
@@ -187,7 +187,7 @@ def an_ordinary_file_needs_no_option_and_says_if_it_is_unverified(office: Office
     file = office.write("ordinary", f"PAYMENTS IN MAY\nto,amount,reference,Execution date\n@,€1,K1,{today}\nTotal,1,,\n")
     command = [office.net.program, "pay", file, "--key", office.keys[0], "--rpc", office.net.url, "--check"]
     for options, words in [([], "no problems (unverified)."), (["--genesis", office.net.genesis], "no problems.")]:
-        done = subprocess.run([*command, *options], capture_output=True, text=True, check=False, env={**ENVIRONMENT, "TZ": "EAST-14"})
+        done = run(*command, *options, check=False, env={**ENVIRONMENT, "TZ": "EAST-14"})
         assert done.returncode == 0 and words in done.stdout, done
 
 

@@ -53,9 +53,8 @@ def test_two_spellings_of_a_reference_are_not_requested_side_by_side(devnet, key
     assert "Another request" in devnet.cli(*request, "req-1", "--key", devnet.keys[1]).stderr, "a stranger blocks nothing"
 
 
-def test_a_typed_amount_or_payee_has_one_meaning(devnet, client, key, tmp_path):
-    me = client.account(Signer.from_file(key))
-    client.account(devnet.admin).send([steps.set_account_roles(me, ["member", "issuer"])])
+def test_a_typed_amount_or_payee_has_one_meaning(devnet, client, tmp_path):
+    me = client.account(Signer.from_file(key := devnet.keys[0]))
     me.send([steps.create_asset("TYPED", 2, 10**6)])
     asset = client.asset("TYPED", issuer=me)
     devnet.cli("tx", "link-address", "--asset", "TYPED", "--key", key, "--yes")
@@ -68,7 +67,7 @@ def test_a_typed_amount_or_payee_has_one_meaning(devnet, client, key, tmp_path):
         assert "without a checksum" in refused(devnet, *call, unknown, "2500 units")
     devnet.cli(*call, Address(wallet).evm, "25.00 TYPED")
     assert client.balance(me, asset) == asset("9950.00")
-    assert "locks them for ever" in refused(devnet, "tx", "set-status", "--key", devnet.keys[0], "--address", wallet, "--status", "closed")
+    assert "locks them for ever" in refused(devnet, "tx", "set-status", "--key", key, "--address", wallet, "--status", "closed")
 
     devnet.cli(*transfer(devnet, key, "1.00 TYPED", "--out", file := tmp_path / "payment.tx"))
     assert "1.00 TYPED" in devnet.cli("tx", "sign", file, "--online").stdout

@@ -232,7 +232,7 @@ def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_br
 
 
 def test_requests_that_share_a_reference_warn_of_each_other(office, page):
-    requests = [office.request("RIVAL-1", "1 EUR"), office.request("rival-1", "9 EUR"), office.request("RIVAL-2", "1 EUR")]
+    requests = [office.request("RIVAL-1", "1 EUR"), office.post_request("rival-1", "9 EUR"), office.request("RIVAL-2", "1 EUR")]
     page.refresh()
     assert ["Another open request also has" in page.text(card(one)) for one in requests] == [True, True, False]
     for request in requests:

@@ -2,6 +2,7 @@
 //! read has failed.
 
 use crate::error::{Error, reject};
+use crate::sdk::explain_stale;
 use crate::session::Session;
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::account_names::{AccountName, AccountNameView};
@@ -118,19 +119,6 @@ pub fn verified_json<T: Serialize>(found: &Verified<T>) -> Value {
 pub fn check_current(session: &Session, checked: Result<(), RpcError>) -> Result<(), Error> {
     let refusal = checked.err().filter(|_| !session.risks.stale);
     refusal.map_or(Ok(()), |refusal| Err(explain_stale(Error::Refused(refusal))))
-}
-
-/// Adds the option that accepts a stale state to its refusal.
-pub(crate) fn explain_stale(error: Error) -> Error {
-    match error {
-        Error::Refused(mut refusal) | Error::Client(ClientError::Rpc(mut refusal))
-            if refusal.stale().is_some() =>
-        {
-            refusal.message += " with --allow-stale";
-            ClientError::Rpc(refusal).into()
-        }
-        error => error,
-    }
 }
 
 /// Reads all validators, fetching as many API pages of 100 as needed.

@@ -1,7 +1,6 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
-use crate::query::explain_stale;
 use quorate_keys::OpenKey;
 use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
 use quorate_sdk::{
@@ -101,6 +100,19 @@ pub(crate) fn explain_refusal(error: Error) -> Error {
     // The SDK's own notes are for programmers.
     let cause = refusal.rpc().map_or_else(|| refusal.to_string(), |rpc| rpc.message.clone());
     Error::Usage(format!("nothing was sent, because {cause}{option}"))
+}
+
+/// Adds the option that accepts a stale state to its refusal.
+pub(crate) fn explain_stale(error: Error) -> Error {
+    match error {
+        Error::Refused(mut refusal) | Error::Client(ClientError::Rpc(mut refusal))
+            if refusal.stale().is_some() =>
+        {
+            refusal.message += " with --allow-stale";
+            ClientError::Rpc(refusal).into()
+        }
+        error => error,
+    }
 }
 
 /// Completes a call of a session's SDK client. An error of the node or the connection is returned as it occurred.

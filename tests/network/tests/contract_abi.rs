@@ -301,7 +301,7 @@ fn mistakes_with_an_asset_are_explained(session: &Session, asset: &str, token: A
     let transfer = run(&session.arguments(&format!("tx transfer --to {token} --amount 1 SIGNED")));
     assert_says(&text(&transfer), &["error: ", "not an account"]);
 
-    let other = session.json("keys account --out @other")["address"].as_str().unwrap().to_owned();
+    let other = session.json("keys account --out @other")["bech32m"].as_str().unwrap().to_owned();
     session.fails(
         &format!("contract call {token} transfer {other} 1units SIGNED"),
         &["ERC20InvalidReceiver", "tx link-address --address"],

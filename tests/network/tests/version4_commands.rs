@@ -94,7 +94,7 @@ fn powers_are_delegated_handed_over_and_renounced() {
     shell.tx("root", &offer);
     shell.tx("heir", &format!("accept-office --asset {bond}"));
     shell.tx("heir", &mint);
-    shell.fails("heir", "set-status --status closed", "offer-office");
+    shell.fails("heir", "set-status --status closed --yes", "offer-office");
     shell.tx("heir", &format!("pause --asset {bond}"));
     shell.fails("heir", &mint, "The asset is paused");
     shell.fails("agent", &format!("pay-hold {hold}"), "the asset is paused");
@@ -160,7 +160,7 @@ fn holds_are_created_decided_and_paid() {
     shell.shows(&format!("query account {bob}"), &["holds      1"]);
     shell.shows(&format!("query holds {bob} --genesis @genesis"), &[&hold, "2.50 EUR", "1 of 1 holds"]);
     shell.proves("holds", &format!("address={bob} offset=1"), &["0 of 1 holds"]);
-    shell.fails("bob", "set-status --status closed", "query holds");
+    shell.fails("bob", "set-status --status closed --yes", "query holds");
     shell.fails("bob", &format!("release-hold {hold}"), "Only the arbiter");
     shell.fails("root", &format!("refund-hold {hold}"), "has not come yet");
     assert_says(&shell.tx("carol", &format!("release-hold {hold}")), &[&format!("pay-hold {hold}")]);

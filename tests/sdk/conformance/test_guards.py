@@ -61,13 +61,13 @@ def test_a_payee_must_be_able_to_spend(tool, devnet, payer, key, euro):
     assert tool.balance(address=payer) == "995"
 
 
-def test_a_hold_needs_a_beneficiary_who_can_spend(tool, devnet, client, key):
+def test_a_hold_needs_a_beneficiary_who_can_spend(tool, devnet, client):
     tool.use(devnet)
     wallet = "0x" + Signer.generate().address.hex[:40]
 
     def hold(beneficiary):
         step = steps.create_hold(client.native(1), beneficiary, 2**42, digest=b"d" * 32)
-        return {"key": key, "payment": {"steps": [step]}}
+        return {"key": devnet.keys[0], "payment": {"steps": [step]}}
 
     for beneficiary in (wallet, FACTORY):
         assert refusal(tool.send, **hold(beneficiary))["reason"] == "unchecked_payee"

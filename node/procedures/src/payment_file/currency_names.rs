@@ -28,13 +28,9 @@ pub(super) fn symbols_of(sign: &str) -> &'static [&'static str] {
     USUAL.iter().find(|(known, ..)| *known == sign).map_or(&[], |(_, symbols, _)| symbols)
 }
 
-pub(super) fn is_sign(text: &str) -> bool {
-    !symbols_of(text).is_empty()
-}
-
 /// Checks whether a text is the sign or the symbol of a usual currency, which spreadsheets recognise.
 pub(super) fn is_usual_currency(text: &str) -> bool {
-    is_sign(text)
+    !symbols_of(text).is_empty()
         || USUAL.iter().flat_map(|(_, symbols, _)| *symbols).any(|one| one.eq_ignore_ascii_case(text))
 }
 

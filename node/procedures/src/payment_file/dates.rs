@@ -90,7 +90,7 @@ fn day_without_year(words: &Words, start: usize, today: Day) -> Option<Day> {
         let half_a_year_ago = (today.0 / 10_000 * 12 + today.0 / 100 % 100).checked_sub(6)?;
         Day::new(half_a_year_ago.checked_sub(month)? / 12 + 1, month, day)
     };
-    read(start, start + 1).or_else(|| read(start + 1, start))
+    read(start, start + 1 + usize::from(words.plain(start + 1) == "of")).or_else(|| read(start + 1, start))
 }
 
 /// Returns the days that a text can mean. A time after the date is ignored.
@@ -100,6 +100,9 @@ fn readings(text: &str) -> Vec<Day> {
     let month =
         text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number);
     let days = match (month, &numbers[..]) {
+        (Some(month), &[year @ 100..=9_999]) => [Day::new(year, month, 1), None],
+        // The last number in `31 March, 14 payments` or `31 March 10:00` is no year.
+        (Some(_), &[..100, ..100, ..]) if !text.contains('-') && text.contains([',', ':']) => [None, None],
         (Some(month), &[year @ 100..=9_999, day, ..] | &[day, year, ..]) => {
             [Day::new(year, month, day), None]
         }

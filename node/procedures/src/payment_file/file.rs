@@ -38,6 +38,10 @@ pub struct PaymentFile {
     pub(super) problems: Vec<Problem>,
     pub(super) warnings: Vec<String>,
     pub(super) ignored_columns: Vec<String>,
+    /// The name of the sheet with the payments, in a workbook.
+    pub(super) sheet: Option<String>,
+    /// The number of the row that adds up the others.
+    pub(super) total_row: Option<usize>,
     /// The number of accounts that the payments would create.
     pub(super) new_accounts: usize,
     /// The form of the result file, which follows that of the input.

@@ -2,6 +2,7 @@
 
 use super::column_names::{NAMES, Role, SEARCHED_ROWS, currency_in, find_header};
 use super::file::Problem;
+use super::numbers::is_payment;
 use super::records::{COLUMNS_MAX, Record};
 use super::table::Table;
 use super::text::excerpt;
@@ -117,6 +118,10 @@ impl Header {
     /// Returns each role that the file has, with its column.
     pub(super) fn columns(&self) -> &[(Role, usize)] {
         &self.columns
+    }
+
+    pub(super) fn has_payment(&self, record: &Record) -> bool {
+        is_payment(self.cell(record, Role::Payee), self.cell(record, Role::Amount))
     }
 
     pub(super) fn is_used(&self, column: usize) -> bool {

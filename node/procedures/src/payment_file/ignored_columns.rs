@@ -14,7 +14,9 @@ use super::marks::{Mark, Meaning};
 use super::numbers::{Notation, Number};
 use super::records::Record;
 use super::sheet::Sheet;
+use super::signals::Signal;
 use super::text::excerpt;
+use super::words::Words;
 use quorate_sdk::requests::Payment;
 use std::collections::BTreeMap;
 
@@ -207,9 +209,17 @@ impl PaymentFile {
         self.problems.extend(columns.into_iter().flat_map(Column::into_problems));
     }
 
-    /// Adds a problem for each row to pay that the file marks as paid. Call this once the paid rows are known.
+    /// Adds a problem for each row to pay that the file marks as paid, or whose memo is a mark. Call this once the paid rows are known.
     pub(super) fn check_paid_marks(&mut self) {
         for row in self.rows.iter().filter(|row| row.is_to_pay()) {
+            let memo = String::from_utf8_lossy(&row.payment.memo);
+            if Signal::is_memo(&Words::new(&memo)) {
+                let message = format!(
+                    "the memo is {}, so the row is not to be paid. Delete the row, or change the memo",
+                    excerpt(&memo)
+                );
+                self.problems.push(Problem::new(row.number, message));
+            }
             let Some(letters) = row.paid_mark.map(column_letters) else { continue };
             let message = format!(
                 "the column {letters} marks the row as paid, but this account has not paid its reference. Delete the row if it \

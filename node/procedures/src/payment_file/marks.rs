@@ -4,7 +4,6 @@ use super::assets::Currency;
 use super::cells::truth_value;
 use super::currency_names::{currency_at, is_announced};
 use super::dates::{self, Day, EXECUTION_LABELS, VAGUE_EXECUTION_LABELS};
-use super::numbers::Number;
 use super::signals::Signal;
 use super::text::{excerpt, is_listed, plain};
 use super::words::Words;
@@ -60,7 +59,7 @@ pub(super) enum Meaning {
     Approval,
     /// A row is to be paid only if its cell is empty or says no.
     Veto,
-    /// A row has been paid if its cell says anything but no. An amount there is treated as in any other column.
+    /// A row has been paid if its cell says anything but no.
     Paid,
     /// The column tells credits from debits.
     Direction,
@@ -115,14 +114,13 @@ impl Meaning {
             |cause: &str| Some(Mark::Stop(format!("the column {name} has {}, {cause}", excerpt(cell))));
         let is_figure = cell.chars().all(|sign| sign.is_ascii_digit() || ".,-/: ".contains(sign));
         let words = Words::new(if is_figure { "" } else { cell });
-        let signal =
-            if self == Self::Label { Signal::in_proper_name(&words) } else { Signal::in_text(&words) };
         let word = plain(cell);
         let is_one_of = |list| is_listed(list, &word);
+        let is_name = self == Self::Label && !is_one_of("void paid");
+        let signal = if is_name { Signal::in_proper_name(&words) } else { Signal::in_text(&words) };
         let is_no =
             || word.bytes().all(|byte| byte == b'0') || is_one_of(NO) || truth_value(&word) == Some(false);
         let is_payable = || is_one_of(YES) || is_one_of(PAYABLE) || truth_value(&word) == Some(true);
-        let is_money = || Number::parse(cell).is_ok_and(|number| number.is_like_money());
         match self {
             _ if signal == Some(Signal::Stop) => stop("so the row is not to be paid. Delete the row"),
             _ if signal == Some(Signal::Scale) => {
@@ -131,7 +129,7 @@ impl Meaning {
             Self::Approval if !is_payable() => stop("which does not approve the row. Delete the row"),
             Self::Veto if !is_no() => stop("so the row is not to be paid. Delete the row"),
             _ if signal == Some(Signal::Paid) => Some(Mark::Paid),
-            Self::Paid if !is_no() && !is_money() => Some(Mark::Paid),
+            Self::Paid if !is_no() => Some(Mark::Paid),
             Self::Status if is_payable() => Some(Mark::Payable),
             Self::Status if !word.is_empty() => {
                 stop("which does not say that the row is to be paid. Delete the row")
@@ -139,7 +137,9 @@ impl Meaning {
             Self::Direction if cell == "-" || is_one_of("d dr db s soll") => {
                 stop("so the row is a debit. Delete the row")
             }
-            Self::Type if is_one_of("d dr") => stop("so the row may be a debit. Delete the row"),
+            Self::Direction | Self::Type if is_one_of("d dr") || words.has_any("debit") => {
+                stop("so the row may be a debit. Delete the row")
+            }
             Self::ValueDate if dates::is_later(cell, today) => Some(Mark::LaterValueDate),
             Self::Other if names_other_currency(&words, paid) => {
                 stop("but the file does not pay that currency. Check the asset")

@@ -6,7 +6,7 @@ use super::cells::{is_formula_error, is_scientific};
 use super::currency_names::is_like_currency;
 use super::text::excerpt;
 use quorate_rpc_client::types::amount::{self, Unit};
-use quorate_types::Amount;
+use quorate_types::{AccountId, Amount};
 use std::str::FromStr;
 
 /// The signs that can separate groups of three digits.
@@ -183,4 +183,9 @@ impl Notation {
             units => Ok(units),
         }
     }
+}
+
+/// Distinguishes the cells of a payment from those of a title, which may have the payer's address.
+pub(super) fn is_payment(payee: &str, amount: &str) -> bool {
+    payee.parse::<AccountId>().is_ok() && Number::parse(amount).is_ok_and(|number| number.is_like_money())
 }

@@ -5,6 +5,8 @@
 
 /// The number of cells of a row that can have content.
 pub(super) const COLUMNS_MAX: usize = 1_024;
+/// The maximum size of the text in one row.
+pub(super) const ROW_BYTES_MAX: usize = 64 * 1024;
 
 /// The kind of a workbook's cell that is not plain text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -128,6 +128,8 @@ impl PaymentFile {
                 lines.push(("value dates", format!("{rows} rows have a later value date, and are paid now")))
             }
         }
+        lines.extend(self.sheet.clone().map(|name| ("sheet", name)));
+        lines.extend(self.total_row.map(|number| ("total row", number.to_string())));
         if !self.ignored_columns.is_empty() {
             lines.push(("ignored columns", self.ignored_columns.join(", ")));
         }

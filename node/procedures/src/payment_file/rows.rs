@@ -6,6 +6,7 @@ use super::dates::Day;
 use super::file::{Options, Outcome, PaymentFile, Problem, Row};
 use super::numbers::{DecimalMark, Notation, Number};
 use super::sheet::{Line, Sheet, cut_off};
+use super::table::Table;
 use super::text::excerpt;
 use crate::amounts::AssetArg;
 use crate::error::Error;
@@ -41,6 +42,8 @@ impl PaymentFile {
             problems: Vec::new(),
             warnings: Vec::new(),
             ignored_columns: Vec::new(),
+            sheet: None,
+            total_row: None,
             new_accounts: 0,
             dialect: Csv::default(),
         };
@@ -64,6 +67,9 @@ impl PaymentFile {
         self.dialect = Csv::new(has_decimal_comma.unwrap_or(sheet.table.separator() == Some(';')));
         self.ignored_columns =
             sheet.ignored_columns.iter().map(|column| sheet.header.describe(*column)).collect();
+        if let Table::Workbook(paid) = &sheet.table {
+            self.sheet = Some(excerpt(&paid.name));
+        }
         let mut reader =
             RowReader { sheet: &sheet, notation, currencies, references: BTreeMap::new(), file: self };
         sheet.lines.iter().try_for_each(|line| reader.read(line))?;
@@ -72,7 +78,7 @@ impl PaymentFile {
             && self.problems.is_empty()
             && sheet.problems.is_empty()
         {
-            self.check_total(total, total.notation(notation));
+            self.check_total(total.number, &total.amount, total.notation(notation));
         }
         self.check_titles(&sheet.titles, &mut currencies, today)?;
         self.check_ignored_columns(&sheet, notation, today);

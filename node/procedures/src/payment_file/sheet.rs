@@ -4,21 +4,17 @@ use super::column_names::Role;
 use super::file::{Options, Problem};
 use super::header::Header;
 use super::numbers::{Notation, Number};
-use super::records::{Flag, Kind, Record};
+use super::records::{Flag, Kind, ROW_BYTES_MAX, Record};
 use super::report::is_result_header;
-use super::signals::Signal;
 use super::table::Table;
 use super::text::excerpt;
-use super::titles::{Place, Title};
+use super::titles::{Origin, Title};
 use super::totals::{is_like_total, is_total};
-use super::words::Words;
 use quorate_types::AccountId;
 use std::collections::BTreeSet;
 
 /// The maximum number of rows with content below the header.
 pub(super) const ROWS_MAX: usize = 100_000;
-/// The maximum size of the text in one row.
-pub(super) const ROW_BYTES_MAX: usize = 64 * 1024;
 
 /// The cells of one payment, as they are written.
 pub(super) struct Line {
@@ -66,7 +62,7 @@ impl Sheet {
         let is_rectangle = ends.iter().all(|end| end.width == ends[0].width);
         let mut titles = Vec::new();
         if let Table::Workbook(sheet) = &table {
-            titles.push(Title::new(Place::SheetName, std::slice::from_ref(&sheet.name)));
+            titles.push(Title::new(Origin::SheetName, std::slice::from_ref(&sheet.name)));
         }
         let mut lines = Vec::new();
         let mut total = None;
@@ -75,16 +71,16 @@ impl Sheet {
         for record in table.records() {
             check_size(&record).map_err(|problem| vec![problem])?;
             if record.number < header.record.number {
-                if holds_rows(&record, table.separator()) || has_payment(&header, &record) {
+                if holds_rows(&record, table.separator()) || header.has_payment(&record) {
                     problems
                         .push(Problem::new(record.number, "a payment is above the header. Move it below"));
                 } else {
-                    titles.push(Title::new(Place::AboveHeader(record.number), &record.cells));
+                    titles.push(Title::new(Origin::AboveHeader(record.number), &record.cells));
                 }
                 continue;
             }
             if record.number == ends[ends.len() - 1].number && ends.len() > 1 && is_total(&header, &record) {
-                titles.push(Title::new(Place::Total(record.number), &record.cells));
+                titles.push(Title::new(Origin::Total(record.number), &record.cells));
                 total = Some(Line::new(&header, &record));
                 continue;
             }
@@ -118,8 +114,8 @@ fn header_notes(header: &Header, filled_columns: &BTreeSet<usize>) -> Vec<Title>
         let label = column
             .checked_sub(1)
             .filter(|before| !filled_columns.contains(before) && !header.is_dismissed(*before));
-        let place = Place::Header { row: header.record.number, column };
-        Title::new(place, &header.record.cells[label.unwrap_or(column)..=column])
+        let origin = Origin::Header { row: header.record.number, column };
+        Title::new(origin, &header.record.cells[label.unwrap_or(column)..=column])
     };
     let is_ignored = |column: &usize| !header.is_used(*column) && !header.is_dismissed(*column);
     filled(&header.record).filter(is_ignored).map(note).collect()
@@ -194,15 +190,6 @@ fn check_size(record: &Record) -> Result<(), Problem> {
     Err(Problem::new(record.number, message))
 }
 
-/// Distinguishes the cells of a payment from those of a title, which may have the payer's address.
-pub(super) fn is_payment(payee: &str, amount: &str) -> bool {
-    amount.contains(|sign: char| sign.is_ascii_digit()) && payee.parse::<AccountId>().is_ok()
-}
-
-pub(super) fn has_payment(header: &Header, record: &Record) -> bool {
-    is_payment(header.cell(record, Role::Payee), header.cell(record, Role::Amount))
-}
-
 /// Checks whether a cell of a CSV file contains other rows, as happens between two stray quotes.
 fn holds_rows(record: &Record, separator: Option<char>) -> bool {
     let Some(separator) = separator else { return false };
@@ -229,13 +216,6 @@ fn check_row(
             "this is a total or a note, not a payment. Delete the row. Only the last row can be a total"
                 .to_owned(),
         );
-    }
-    let memo = header.cell(record, Role::Memo);
-    if matches!(Signal::in_text(&Words::new(memo)), Some(Signal::Stop | Signal::Paid)) {
-        return Err(format!(
-            "the memo is {}, so the row is not to be paid. Delete the row, or change the memo",
-            excerpt(memo)
-        ));
     }
     match separator {
         Some(separator) => check_shape(header, record, separator, is_rectangle),

@@ -10,22 +10,19 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 /// The words and phrases of each signal. A phrase is written without its spaces.
-const VOCABULARY: [(Signal, Place, &str); 9] = [
+const VOCABULARY: [(Signal, Place, &str); 10] = [
     (
         Signal::Stop,
         Place::Anywhere,
         "cancelled canceled voided rejected refused declined reversed deleted blocked suspended superseded onhold donotpay \
          dontpay nottobepaid notapproved paymentblock cancellationdate dbit debits debitrun debitamount directdebit \
-         creditnote storniert storno abgelehnt gesperrt zahlsperre nichtzahlen lastschrift lastschriften annule annulee \
-         rejete rejetee bloque nepaspayer prelevement",
+         storniert storno abgelehnt gesperrt zahlsperre nichtzahlen lastschrift lastschriften annule annulee \
+         rejete rejetee bloque nepaspayer",
     ),
-    (Signal::Stop, Place::Last, "cancel void"),
+    (Signal::Stop, Place::Last, "cancel void creditnote prelevement"),
     (Signal::Stop, Place::Alone, "debit hold skip exclude excluded duplicate"),
-    (
-        Signal::Paid,
-        Place::Anywhere,
-        "alreadypaid paidalready ispaid waspaid beenpaid datepaid paiddate bereitsbezahlt dejapaye",
-    ),
+    (Signal::Paid, Place::Anywhere, "alreadypaid paidalready datepaid paiddate bereitsbezahlt dejapaye"),
+    (Signal::Paid, Place::Last, "ispaid waspaid beenpaid"),
     (Signal::Paid, Place::Alone, "paid settled executed bezahlt ausgefuhrt regle"),
     (
         Signal::Scale,
@@ -37,6 +34,8 @@ const VOCABULARY: [(Signal, Place, &str); 9] = [
     (Signal::Scale, Place::Alone, "cent pence rappen thousand tausend million billion 000"),
     (Signal::Scale, Place::Unit, "k t m mn bn mill"),
 ];
+/// The phrases that count anywhere in a memo.
+const ORDERS: &str = "donotpay dontpay nottobepaid nichtzahlen nepaspayer";
 /// The words after which a signal is about something else, as in `Refunds for cancelled orders`.
 const EXEMPTIONS: &str = "not non without excluding except for fora foran forthe refundof refundofa refundofan refundofthe \
     refundsof nicht ohne fur sans pour";
@@ -83,6 +82,21 @@ impl Signal {
         Self::all(words).filter(|(_, place)| *place == Place::Anywhere).map(|(signal, _)| signal).max()
     }
 
+    /// Checks whether a memo is a mark, such as `Payment cancelled`. One that describes the goods or the invoice is none.
+    pub(super) fn is_memo(words: &Words) -> bool {
+        let is_mark = |(run, phrase): (Range<usize>, &str)| {
+            let stands_alone = run.start <= 1
+                && (words.is_boundary(run.end) || is_listed(CONTINUATIONS, words.plain(run.end)));
+            let counts = |&(signal, place): &(Self, Place)| match signal {
+                Self::Stop => signal.counts(place, words, &run),
+                Self::Paid => place == Place::Anywhere && run.start == 0,
+                Self::Scale => false,
+            };
+            stands_alone && PHRASES.get(phrase).is_some_and(counts)
+        };
+        words.has_any(ORDERS) || words.phrases().any(is_mark)
+    }
+
     fn all(words: &Words) -> impl Iterator<Item = (Self, Place)> {
         words.phrases().filter_map(|(run, phrase)| {
             PHRASES.get(phrase).copied().filter(|(signal, place)| signal.counts(*place, words, &run))
@@ -110,8 +124,10 @@ impl Signal {
 }
 
 fn is_unit(words: &Words, run: &Range<usize>) -> bool {
+    let gap = words.gap(run.start);
     let before = run.start.checked_sub(1).map_or("", |index| words.written(index));
+    // Neither `EUR: M. Smith` nor `AT&T EUR` is a scale.
     words.follows(run.start, "in en")
-        || is_known_currency(before)
-        || is_known_currency(words.written(run.end))
+        || (is_known_currency(before) && !gap.contains([':', ',']))
+        || (is_known_currency(words.written(run.end)) && gap != "&")
 }

@@ -15,13 +15,13 @@ use std::collections::BTreeSet;
 
 /// A text that can describe all payments of a file.
 pub(super) struct Title {
-    place: Place,
+    origin: Origin,
     text: String,
 }
 
 /// The origin of a [`Title`], with the number of its row.
 #[derive(Clone, Copy)]
-pub(super) enum Place {
+pub(super) enum Origin {
     SheetName,
     AboveHeader(usize),
     /// The header's cell in an ignored column, which can be a note beside the table.
@@ -49,7 +49,7 @@ impl PaymentFile {
             let is_unpaid = |name: &&&str| !paid.is_empty() && !paid.iter().any(|asset| asset.has_name(name));
             let signal = Signal::in_text(&words);
             // A column's name such as "Cancelled" marks only the rows that have an entry there.
-            let is_column_name = matches!(title.place, Place::Header { .. });
+            let is_column_name = matches!(title.origin, Origin::Header { .. });
             let cause = if signal == Some(Signal::Scale) {
                 Some("gives a scale, but amounts count whole coins. Write them out in full".to_owned())
             } else if signal.is_some() && !is_column_name {
@@ -80,10 +80,10 @@ impl PaymentFile {
 }
 
 impl Title {
-    pub(super) fn new(place: Place, cells: &[String]) -> Self {
+    pub(super) fn new(origin: Origin, cells: &[String]) -> Self {
         let filled: Vec<_> =
             cells.iter().map(|cell| cell.trim_end_matches(':')).filter(|cell| !cell.is_empty()).collect();
-        Self { place, text: filled.join(": ") }
+        Self { origin, text: filled.join(": ") }
     }
 
     fn problem(&self, cause: &str) -> Problem {
@@ -93,14 +93,14 @@ impl Title {
                 excerpt(&self.text)
             )
         };
-        match self.place {
-            Place::SheetName => Problem::of_file(message("sheet's name", "rename the sheet")),
-            Place::AboveHeader(row) => Problem::new(row, message("title", "change or delete the title")),
-            Place::Header { row, column } => Problem::new(
+        match self.origin {
+            Origin::SheetName => Problem::of_file(message("sheet's name", "rename the sheet")),
+            Origin::AboveHeader(row) => Problem::new(row, message("title", "change or delete the title")),
+            Origin::Header { row, column } => Problem::new(
                 row,
                 message("header", &format!("pass --ignore-column {}", column_letters(column))),
             ),
-            Place::Total(row) => Problem::new(row, message("total", "delete the total")),
+            Origin::Total(row) => Problem::new(row, message("total", "delete the total")),
         }
     }
 }

@@ -5,14 +5,19 @@ use super::file::{PaymentFile, Problem};
 use super::header::Header;
 use super::numbers::{Notation, Number};
 use super::records::Record;
-use super::sheet::{Line, has_payment};
-use super::text::{excerpt, plain};
+use super::text::excerpt;
+use super::words::Words;
 
-/// The starts of the labels of a row that adds up the others.
-const TOTALS: [&str; 7] = ["total", "subtotal", "grandtotal", "sum", "gesamt", "zwischensumme", "somme"];
+/// The labels of a row that adds up the others.
+const TOTALS: &str =
+    "total totals totale subtotal grandtotal sum summe gesamt gesamtsumme gesamtbetrag zwischensumme somme";
+
+fn is_label(cell: &str) -> bool {
+    Words::new(cell).has_any(TOTALS)
+}
 
 fn has_label(record: &Record) -> bool {
-    record.cells.iter().any(|cell| TOTALS.iter().any(|start| plain(cell).starts_with(start)))
+    record.cells.iter().any(|cell| is_label(cell))
 }
 
 /// Checks whether a row is more likely a total than an incomplete payment.
@@ -21,34 +26,37 @@ pub(super) fn is_like_total(header: &Header, record: &Record) -> bool {
     match (is_empty(Role::Payee), is_empty(Role::Reference)) {
         (true, true) => !is_empty(Role::Amount),
         (true, false) => has_label(record),
-        (false, true) => !has_payment(header, record) && has_label(record),
+        (false, true) => !header.has_payment(record) && has_label(record),
         (false, false) => false,
     }
 }
 
-/// Checks whether a row is certainly a total, because it has a label or nothing but an amount.
+/// Checks whether a row is certainly a total, because it has a label or nothing but an amount, and no part of a payment.
 pub(super) fn is_total(header: &Header, record: &Record) -> bool {
     let is_bare = record.cells.iter().filter(|cell| !cell.is_empty()).count() == 1;
-    record.damage.is_none() && is_like_total(header, record) && (is_bare || has_label(record))
+    let lacks = |role| header.cell(record, role).is_empty() || is_label(header.cell(record, role));
+    let is_no_payment = lacks(Role::Payee) && lacks(Role::Reference) && is_like_total(header, record);
+    record.damage.is_none() && is_no_payment && (is_bare || has_label(record))
 }
 
 impl PaymentFile {
     /// Adds a problem unless the total is the sum of the rows. Call this only if all of them could be read.
-    pub(super) fn check_total(&mut self, line: &Line, notation: Notation) {
+    pub(super) fn check_total(&mut self, row: usize, amount: &str, notation: Notation) {
         let message = match &self.totals()[..] {
             [sum] => {
-                let total = Number::parse(&line.amount).and_then(|number| notation.read(&number, sum.unit));
+                let total = Number::parse(amount).and_then(|number| notation.read(&number, sum.unit));
                 if total == Ok(sum.all) {
+                    self.total_row = Some(row);
                     return;
                 }
                 format!(
                     "the total is {}, but the rows add up to {}. Look for missing or changed rows, or delete the total",
-                    excerpt(&line.amount),
+                    excerpt(amount),
                     sum.unit.count(sum.all)
                 )
             }
             _ => "this is one total for several assets. Delete the row".to_owned(),
         };
-        self.problems.push(Problem::new(line.number, message));
+        self.problems.push(Problem::new(row, message));
     }
 }

@@ -1,11 +1,12 @@
 //! Splits free text into words, so that titles, column names and notes are all matched by the same words and phrases.
 
-use super::currency_names::is_sign;
 use super::text::{is_listed, plain};
 use std::ops::Range;
 
 /// The number of words of the longest phrase in any list. A list has each phrase in the form that [`plain`] returns.
 const PHRASE_WORDS: usize = 4;
+/// The characters that are words of their own.
+const SIGNS: &str = "×€£₹$¥";
 
 /// The words of a text. A number keeps its separators before `000`, and a currency sign is a word of its own.
 pub(super) struct Words<'a> {
@@ -28,14 +29,17 @@ impl<'a> Words<'a> {
         let mut previous = ' ';
         for (position, sign) in text.char_indices() {
             let end = position + sign.len_utf8();
-            let is_inner =
-                || previous.is_numeric() && ".,'’ ".contains(sign) && text[end..].starts_with("000");
+            let is_inner = || {
+                previous.is_numeric()
+                    && ".,'’ \u{a0}\u{202f}".contains(sign)
+                    && text[end..].starts_with("000")
+            };
             if sign.is_uppercase() && previous.is_lowercase() {
                 words.push(start..position);
                 start = position;
             } else if !sign.is_alphanumeric() && !is_inner() {
                 words.push(start..position);
-                if sign == '×' || is_sign(&text[position..end]) {
+                if SIGNS.contains(sign) {
                     words.push(position..end);
                 }
                 start = end;

@@ -104,7 +104,8 @@ export class TransactionEvent extends Committed {
 
   /** Converts a notice of the API's event stream. */
   constructor(notice: api.TransactionNotice) {
-    super(notice);
+    // JavaScript rounds large numbers in the steps, so the movements cannot be derived from those again.
+    super({ ...notice, receipt: { ...notice.receipt, movements: notice.movements } });
     this.cursor = notice.cursor;
   }
 }

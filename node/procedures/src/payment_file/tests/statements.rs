@@ -17,7 +17,8 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
     let stops = "CANCELLED|Draft, do not pay|Direct debits for March|Already paid on 2 Jan|Superseded|\
                  List of cancelled payments|Not to be paid";
     let dates = "Execution date;11.03.2027|Payroll, payment date: 2027-03-31|To be paid on 2027-03-31|Pay on 31 March|\
-                 Execution date: 2027-03-31; Execution: batch|Date of execution=31.03.2027 (January salaries)";
+                 Execution date: 2027-03-31; Execution: batch|Date of execution=31.03.2027 (January salaries)|\
+                 Execution date: 31 March, 14 payments|Execution date: 31st of March 2027|Execution date: April 2027";
     for (titles, cause) in [
         (currencies, "names the currency"),
         (scales, "gives a scale"),
@@ -42,7 +43,8 @@ fn an_ordinary_title_needs_no_option() {
                   Scheduled payments 2027|Payday January 2027|Payroll execution January 2027|Pay date: January 2027|\
                   Void Studios Ltd payroll|Payroll without cancelled rows|Refunds for cancelled orders|Millions Ltd payroll|\
                   Mio GmbH Lohn|CAD department payroll|To be paid on 10/03/2027|ASSET MANAGEMENT|Approved by: K. Smith|\
-                  Holiday pay - 100 per cent|Paid leave";
+                  Holiday pay - 100 per cent|Paid leave|Supplier run (credit note deducted)|Salary is paid in arrears|\
+                  Total : 25\u{202f}000,00 €|AT&T EUR invoices|Currency;EUR;M. Smith";
     for title in titles.split('|') {
         assert_eq!(with_title(title), "", "{title}");
     }
@@ -58,6 +60,8 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("", ["", "do not pay!"]),
         ("D/C", ["C", "D"]),
         ("S/H", ["H", "S"]),
+        ("Debit/Credit", ["Credit entry", "Debit entry"]),
+        ("Name", ["Ada Void", "VOID"]),
         ("Kind", ["credit", "Debit"]),
         ("Approved", ["YES", ""]),
         ("Approved", ["1", "0"]),
@@ -104,14 +108,18 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
 
 #[test]
 fn a_memo_can_mark_its_row() {
-    let with_memo =
-        |memo| problems(&read(&format!("to;amount;reference;memo\n@;5;A;{memo}\n"), &paying("EUR")));
-    for memo in ["Cancelled", "DO NOT PAY - disputed", "Cancelled by Ada", "already paid by cheque"] {
+    let with_memo = |memo| {
+        let mut file = read(&format!("to;amount;reference;memo\n@;5;A;{memo}\n"), &paying("EUR"));
+        file.check_paid_marks();
+        problems(&file)
+    };
+    let marks = "Cancelled|Payment cancelled|Invoice 7 - do not pay|Cancelled by Ada|already paid by cheque";
+    for memo in marks.split('|') {
         assert!(with_memo(memo).starts_with("row 2: the memo is"), "{memo}");
     }
-    for memo in
-        ["Refund of a cancelled flight", "Invoice 7 paid in full", "2 x 1000 screws", "Debit card fee"]
-    {
+    let texts = "Refund of a cancelled flight|Invoice 7 paid in full|2 x 1000 screws|Debit card fee|Invoice 4711 less credit note 12|\
+                 Blocked drain repair|Salary is paid monthly|Balance, deposit already paid|Refund: cancelled flight|Paid by Acme Ltd";
+    for memo in texts.split('|') {
         assert_eq!(with_memo(memo), "", "{memo}");
     }
 }
@@ -154,6 +162,14 @@ fn a_final_total_must_be_the_sum() {
         let text = format!("to,amount,reference{name}\n@,10.50,A{name}\n@,20,B{name}\n{rest}");
         let found = problems(&read(&text, &paying("EUR")));
         assert!(found.starts_with(problem) && found.is_empty() == problem.is_empty(), "{rest}: {found}");
+    }
+}
+
+#[test]
+fn a_payment_without_an_address_is_no_total() {
+    for last in ["Summer Jones,,10,", "Total Energies,,10,B"] {
+        let file = read(&format!("name,to,amount,reference\nAda,@,10,A\n{last}\n"), &paying("EUR"));
+        assert!(problems(&file).starts_with("row 3: "), "{last}");
     }
 }
 
@@ -201,6 +217,7 @@ fn a_row_that_is_marked_as_paid_is_a_problem_unless_the_chain_has_paid_it() {
         ("Paid", "2026-12-30"),
         ("Paid", "yes on 30 Dec"),
         ("Paid on", "30.12.2026"),
+        ("Already paid", "5"),
     ] {
         let mut file = with_column(column, ["", cell], &[]);
         file.check_paid_marks();

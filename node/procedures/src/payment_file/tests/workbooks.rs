@@ -274,6 +274,9 @@ fn a_reference_must_not_depend_on_the_clock_or_on_chance() {
         let cells = [ods_texts(&["@"]), cell(reference), ods_texts(&["5"]), cell(memo)].concat();
         check(&ods(&format!("<table:table-row>{cells}</table:table-row>")), "EUR", expected);
     }
+    let row = format!("<row>{}<c t='str'><f>RunDay</f><v>A</v></c><c><v>5</v></c></row>", xlsx_texts(&["@"]));
+    let name = "</sheets><definedNames><definedName name='RunDay'>TODAY()</definedName></definedNames>";
+    check(&edited(one_sheet("0", &row), "</sheets>", name), "EUR", Err("changes by itself"));
     let memo = "<c><v>5</v></c><c t='str'><f>TODAY()</f><v>March</v></c>";
     check(&one_sheet("0", &xlsx_row("", memo)), "EUR", Ok(500));
 }
@@ -282,6 +285,9 @@ fn a_reference_must_not_depend_on_the_clock_or_on_chance() {
 fn another_sheet_is_a_problem_only_if_it_has_payments() {
     for (rows, expected) in [
         (&[&["@", "B", "7"][..]][..], Err("row 1 of the sheet \"Other\" looks like a payment")),
+        (&[&["Ada", "7.50", "@"]], Err("looks like a payment")),
+        (&[&["Account", "Amount"], &["6000 Salaries", "5"]], Ok(500)),
+        (&[&["@", "Ada", "E01"]], Ok(500)),
         (&[&["Description", "Amount"], &["Salaries", "5"]], Ok(500)),
         (&[&["Account", "Name", "Currency"], &["@", "Ada", "EUR"]], Ok(500)),
     ] {

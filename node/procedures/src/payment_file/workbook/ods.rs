@@ -110,6 +110,7 @@ impl Reader {
                 self.cell =
                     Some(OpenCell { element, shown: String::new(), is_in_paragraph: false, is_struck });
             }
+            "named-expression" => sheets.add_formula(&attribute(element, "expression")?.unwrap_or_default()),
             _ => self.styles.read(element)?,
         }
         Ok(())

@@ -3,9 +3,10 @@
 use super::archive::{UNPACKED_BYTES_MAX, damaged, too_large};
 use super::cell::Cell;
 use crate::payment_file::column_names::{Role, find_header};
-use crate::payment_file::records::{COLUMNS_MAX, Flag, Record};
-use crate::payment_file::sheet::{ROW_BYTES_MAX, is_payment};
+use crate::payment_file::numbers::is_payment;
+use crate::payment_file::records::{COLUMNS_MAX, Flag, ROW_BYTES_MAX, Record};
 use crate::payment_file::text::excerpt;
+use quorate_types::AccountId;
 
 pub(super) const NO_RESULT: &str = "has no stored result. Open the workbook in a spreadsheet, and save it";
 /// The calls of the functions whose result changes whenever a spreadsheet calculates.
@@ -102,15 +103,20 @@ impl Sheets {
 
     /// Returns the index of the only sheet with payees and amounts. Without one, a sheet with any header explains what is missing.
     fn payment_sheet(&self) -> Result<usize, String> {
-        let mut found = self.list.iter().enumerate().filter(|(_, sheet)| sheet.payment_columns().is_some());
-        match (found.next(), found.next()) {
-            (Some((index, _)), None) => Ok(index),
-            (Some((_, first)), Some((_, second))) => Err(format!(
+        let mut found: Vec<_> =
+            self.list.iter().enumerate().filter(|(_, sheet)| sheet.payment_columns().is_some()).collect();
+        // A summary can have the same header, but no addresses.
+        if found.iter().any(|(_, sheet)| sheet.has_address()) {
+            found.retain(|(_, sheet)| sheet.has_address());
+        }
+        match found[..] {
+            [(index, _)] => Ok(index),
+            [(_, first), (_, second), ..] => Err(format!(
                 "the sheets {} and {} can both have the payments. Save the one to pay as a file of its own",
                 excerpt(&first.name),
                 excerpt(&second.name)
             )),
-            (None, _) => self.list.iter().position(|sheet| sheet.header().is_some()).ok_or_else(|| {
+            [] => self.list.iter().position(|sheet| sheet.header().is_some()).ok_or_else(|| {
                 "no sheet has a header. Put a row with the names of the columns above the payments, such as: to, amount, \
                  reference, memo"
                     .to_owned()
@@ -118,11 +124,15 @@ impl Sheets {
         }
     }
 
-    /// Checks that no visible sheet continues the table of `paid` without a header.
+    /// Checks that no visible sheet has further payments. In other columns than those of `paid`, only a number with decimals counts.
     fn check_continuations(&self, paid: &Sheet) -> Result<(), String> {
         let Some((payees, amount)) = paid.payment_columns() else { return Ok(()) };
         let has_payment = |record: &&Record| {
-            payees.iter().any(|payee| is_payment(record.cell(*payee), record.cell(amount)))
+            let is_continued =
+                payees.iter().any(|payee| is_payment(record.cell(*payee), record.cell(amount)));
+            let mut amounts = record.cells.iter().filter(|cell| cell.contains(['.', ',']));
+            is_continued
+                || address_in(record).is_some_and(|payee| amounts.any(|amount| is_payment(payee, amount)))
         };
         for sheet in self.list.iter().filter(|sheet| !sheet.is_hidden) {
             if let Some(record) = sheet.records.iter().find(has_payment) {
@@ -139,7 +149,15 @@ impl Sheets {
     }
 }
 
+fn address_in(record: &Record) -> Option<&String> {
+    record.cells.iter().find(|cell| cell.parse::<AccountId>().is_ok())
+}
+
 impl Sheet {
+    fn has_address(&self) -> bool {
+        self.records.iter().any(|record| address_in(record).is_some())
+    }
+
     fn header(&self) -> Option<Record> {
         find_header(self.records.iter().cloned()).map(|(_, header)| header)
     }

@@ -29,6 +29,7 @@ struct Outline {
 pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
     charge_tables(archive, sheets)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
+    workbook.defined_names().iter().for_each(|(_, formula)| sheets.add_formula(formula));
     let mut paths = sheet_paths(archive)?;
     let mut formats = BTreeMap::new();
     for sheet in

@@ -5,6 +5,7 @@ use crate::request::Request;
 use quorate_sdk::abi::Artifact;
 use quorate_sdk::abi::storage::Layout;
 use quorate_sdk::api::lists::ListTransactions;
+use quorate_sdk::api::payees::written_payee;
 use quorate_sdk::api::search::Notice;
 use quorate_sdk::api::statement::StatementOf;
 use quorate_sdk::api::{At, state};
@@ -15,7 +16,7 @@ use quorate_sdk::{
     Client, Contract, Error, FileCheckpoint, ReadContractOptions, SendOptions, TransactionFile,
     WholeStatement, save_proof, steps,
 };
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use std::time::Duration;
 use tokio::task::JoinSet;
 
@@ -105,7 +106,14 @@ async fn payments(client: &Client, op: &str, request: &Request) -> Result<Value,
             )?;
             receipt(me.send(vec![step], request.options()?).await?)
         }
-        "send" => receipt(me.send(payment()?.steps()?, payment()?.options()?).await?),
+        "send" => {
+            for address in
+                payment()?.get::<Vec<Map<String, Value>>>("steps")?.iter().filter_map(written_payee)
+            {
+                client.payee(address)?;
+            }
+            receipt(me.send(payment()?.steps()?, payment()?.options()?).await?)
+        }
         "first_event" => {
             let mut stream = client.events(&format!("account = {}", request.text("address")?), None).await?;
             me.send(payment()?.steps()?, payment()?.options()?).await?;
