@@ -116,7 +116,9 @@ impl Signal {
             Place::Unit => false,
         };
         if self == Self::Scale {
-            is_in_place || is_unit(words, run)
+            // The letters in `AT&T EUR` and `EUR: M. Smith` are no scales.
+            let is_whole = !words.quote(run.clone()).contains(':') && words.gap(run.start) != "&";
+            is_whole && (is_in_place || is_unit(words, run))
         } else {
             is_in_place && (is_first || !words.follows(run.start, EXEMPTIONS))
         }
@@ -126,8 +128,7 @@ impl Signal {
 fn is_unit(words: &Words, run: &Range<usize>) -> bool {
     let gap = words.gap(run.start);
     let before = run.start.checked_sub(1).map_or("", |index| words.written(index));
-    // Neither `EUR: M. Smith` nor `AT&T EUR` is a scale.
     words.follows(run.start, "in en")
         || (is_known_currency(before) && !gap.contains([':', ',']))
-        || (is_known_currency(words.written(run.end)) && gap != "&")
+        || is_known_currency(words.written(run.end))
 }
