@@ -82,6 +82,8 @@ class Devnet:
         self.options, self.variables = options, variables
         self.genesis = self.directory / "genesis.json"
         self.log = self.directory.with_suffix(".log")
+        #: Whether the nodes run release 0.6.0, which checks no payees.
+        self.is_released = False
 
     def __enter__(self: D) -> D:  # noqa: PYI019 (typing.Self needs Python 3.11)
         self.start()
@@ -147,7 +149,7 @@ class Devnet:
             return f"{step[name]} units" if is_amount else step[name]
 
         steps = [{name: written(step, name) for name in step} for step in instructions]
-        return self.call("prepare_tx", instructions=steps, allow_unchecked_payees=True, **params)
+        return self.call("prepare_tx", instructions=steps, **({} if self.is_released else {"allow_unchecked_payees": True}), **params)
 
     def height(self) -> int:
         """Returns the first validator's height."""

@@ -221,11 +221,14 @@ def main() -> int:
         settings = ("--validators", 1, "--base-port", free_ports(FIRST_PORT, 2), "--protocol-version", 4)
         database = Sqlite(Path(scratch) / "index.sqlite")
         with Devnet(first, directory, *settings):
-            books = Books(Devnet(options.program, directory), options.seed)
+            net = Devnet(options.program, directory)
+            net.is_released = bool(options.released)
+            books = Books(net, options.seed)
             pay_large_amounts(books)
             books.operate_randomly(options.operations // 2)
             index(first, books.net, database)
             database.execute("CREATE INDEX own_index ON movements (amount)")
+        net.is_released = False
         url = f"http://127.0.0.1:{receiver.server_port}"
         books.net.cli("webhook", "add", "books", "--home", directory / "validator-0", "--url", url, "--since", 0)
         with Devnet(options.program, directory, *settings):

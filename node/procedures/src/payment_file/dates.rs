@@ -63,8 +63,13 @@ pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
         }
         (!days.is_empty()).then_some((text, days))
     };
+    let month_at = |start: usize| {
+        let year = words.plain(start + 1).parse().ok().filter(|year| *year >= 100)?;
+        Some((words.quote(start..start + 2), vec![Day::new(year, month_number(words.plain(start))?, 1)?]))
+    };
     words.phrases().filter(|(_, phrase)| is_label(phrase)).find_map(|(label, _)| {
-        let (text, days) = (label.end..label.end + DATE_DISTANCE).find_map(date_at)?;
+        let starts = label.end..label.end + DATE_DISTANCE;
+        let (text, days) = starts.clone().find_map(date_at).or_else(|| starts.clone().find_map(month_at))?;
         objection_to(text, &days, today)
     })
 }
@@ -99,10 +104,12 @@ fn readings(text: &str) -> Vec<Day> {
     let numbers: Vec<u32> = runs.take(3).map(|run| run.parse().unwrap_or(u32::MAX)).collect();
     let month =
         text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number);
+    // The second number in `31 March, 14 payments` or `31 March 10:00` is no year.
+    let is_no_year = |number: u32| {
+        numbers[0] < 100 && (text.contains(&format!(", {number}")) || text.contains(&format!("{number}:")))
+    };
     let days = match (month, &numbers[..]) {
-        (Some(month), &[year @ 100..=9_999]) => [Day::new(year, month, 1), None],
-        // The last number in `31 March, 14 payments` or `31 March 10:00` is no year.
-        (Some(_), &[..100, ..100, ..]) if !text.contains('-') && text.contains([',', ':']) => [None, None],
+        (Some(_), &[_, second @ ..100, ..]) if is_no_year(second) => [None, None],
         (Some(month), &[year @ 100..=9_999, day, ..] | &[day, year, ..]) => {
             [Day::new(year, month, day), None]
         }

@@ -85,11 +85,14 @@ impl Signal {
     /// Checks whether a memo is a mark, such as `Payment cancelled`. One that describes the goods or the invoice is none.
     pub(super) fn is_memo(words: &Words) -> bool {
         let is_mark = |(run, phrase): (Range<usize>, &str)| {
-            let stands_alone = run.start <= 1
-                && (words.is_boundary(run.end) || is_listed(CONTINUATIONS, words.plain(run.end)));
+            let starts_clause = words.is_boundary(run.start);
+            let next = words.plain(run.end);
+            let stands_alone = (starts_clause || run.start == 1)
+                && (words.is_boundary(run.end) || is_listed(CONTINUATIONS, next));
             let counts = |&(signal, place): &(Self, Place)| match signal {
                 Self::Stop => signal.counts(place, words, &run),
-                Self::Paid => place == Place::Anywhere && run.start == 0,
+                // `Paid by Acme` tells the payee who is paying.
+                Self::Paid => starts_clause && (place == Place::Anywhere || next != "by"),
                 Self::Scale => false,
             };
             stands_alone && PHRASES.get(phrase).is_some_and(counts)
@@ -117,8 +120,10 @@ impl Signal {
         };
         if self == Self::Scale {
             // The letters in `AT&T EUR` and `EUR: M. Smith` are no scales.
+            // Neither are the two words of `0.00`.
+            let is_zero = run.len() > 1 && run.clone().all(|index| words.plain(index).starts_with('0'));
             let is_whole = !words.quote(run.clone()).contains(':') && words.gap(run.start) != "&";
-            is_whole && (is_in_place || is_unit(words, run))
+            is_whole && !is_zero && (is_in_place || is_unit(words, run))
         } else {
             is_in_place && (is_first || !words.follows(run.start, EXEMPTIONS))
         }

@@ -5,19 +5,15 @@ use super::file::{PaymentFile, Problem};
 use super::header::Header;
 use super::numbers::{Notation, Number};
 use super::records::Record;
-use super::text::excerpt;
+use super::text::{excerpt, is_listed, plain};
 use super::words::Words;
 
 /// The labels of a row that adds up the others.
 const TOTALS: &str =
     "total totals totale subtotal grandtotal sum summe gesamt gesamtsumme gesamtbetrag zwischensumme somme";
 
-fn is_label(cell: &str) -> bool {
-    Words::new(cell).has_any(TOTALS)
-}
-
 fn has_label(record: &Record) -> bool {
-    record.cells.iter().any(|cell| is_label(cell))
+    record.cells.iter().any(|cell| Words::new(cell).has_any(TOTALS))
 }
 
 /// Checks whether a row is more likely a total than an incomplete payment.
@@ -34,7 +30,8 @@ pub(super) fn is_like_total(header: &Header, record: &Record) -> bool {
 /// Checks whether a row is certainly a total, because it has a label or nothing but an amount, and no part of a payment.
 pub(super) fn is_total(header: &Header, record: &Record) -> bool {
     let is_bare = record.cells.iter().filter(|cell| !cell.is_empty()).count() == 1;
-    let lacks = |role| header.cell(record, role).is_empty() || is_label(header.cell(record, role));
+    let lacks =
+        |role| header.cell(record, role).is_empty() || is_listed(TOTALS, &plain(header.cell(record, role)));
     let is_no_payment = lacks(Role::Payee) && lacks(Role::Reference) && is_like_total(header, record);
     record.damage.is_none() && is_no_payment && (is_bare || has_label(record))
 }

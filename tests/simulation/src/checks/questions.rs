@@ -90,8 +90,8 @@ impl Question {
                 Pages::Transactions(self.read("list_transactions", params, next_node)?)
             }
             Subject::Statement { prove } => {
-                let params =
-                    json!({ "address": address, "prove": prove, "limit": (!prove).then_some(limit) });
+                // The clients send `gross` too, because a node of release 0.6.0 lists references only then.
+                let params = json!({ "address": address, "prove": prove, "gross": true, "limit": (!prove).then_some(limit) });
                 Pages::Statement(self.read("statement", params, next_node)?)
             }
             Subject::Balances => {

@@ -18,7 +18,8 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
                  List of cancelled payments|Not to be paid";
     let dates = "Execution date;11.03.2027|Payroll, payment date: 2027-03-31|To be paid on 2027-03-31|Pay on 31 March|\
                  Execution date: 2027-03-31; Execution: batch|Date of execution=31.03.2027 (January salaries)|\
-                 Execution date: 31 March, 14 payments|Execution date: 31st of March 2027|Execution date: April 2027";
+                 Execution date: 31 March, 14 payments|Execution date: 31st of March 2027|Execution date: April 2027|\
+                 Execution date for March 2027: 29.03.2027";
     for (titles, cause) in [
         (currencies, "names the currency"),
         (scales, "gives a scale"),
@@ -98,6 +99,8 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("Planned payment date", ["", "2027-03-31"]),
         ("Exec. date", ["10/03/2027", "2027-03-31"]),
         ("Date", ["01/04/2027", "2027-03-31"]),
+        ("Date", ["4 Mar 27 10:00", "31 Mar 27 10:00"]),
+        ("Execution date", ["4 Mar 27 10:00", "End of March 2027"]),
     ] {
         let found = problems(&with_column(name, cells, &[]));
         assert!(found.starts_with("row 3: ") && found.ends_with("--ignore-column D"), "{name}: {found}");
@@ -113,7 +116,8 @@ fn a_memo_can_mark_its_row() {
         file.check_paid_marks();
         problems(&file)
     };
-    let marks = "Cancelled|Payment cancelled|Invoice 7 - do not pay|Cancelled by Ada|already paid by cheque";
+    let marks = "Cancelled|Payment cancelled|Invoice 7 - do not pay|Cancelled by Ada|already paid by cheque|PAID|\
+                 Paid on 2 Jan|Invoice 7 - CANCELLED|INV-7 (cancelled)|Invoice 7 - already paid";
     for memo in marks.split('|') {
         assert!(with_memo(memo).starts_with("row 2: the memo is"), "{memo}");
     }
@@ -167,7 +171,7 @@ fn a_final_total_must_be_the_sum() {
 
 #[test]
 fn a_payment_without_an_address_is_no_total() {
-    for last in ["Summer Jones,,10,", "Total Energies,,10,B"] {
+    for last in ["Summer Jones,,10,", "Total Energies,,10,B", "Acme,,10,TOTAL-0127"] {
         let file = read(&format!("name,to,amount,reference\nAda,@,10,A\n{last}\n"), &paying("EUR"));
         assert!(problems(&file).starts_with("row 3: "), "{last}");
     }
@@ -191,6 +195,7 @@ fn an_ordinary_column_needs_no_option() {
         ("Employee", ["1001", "1002"]),
         ("Dept", ["FIN", "OPS"]),
         ("Country", ["DEU", "FRA"]),
+        ("Tax ID", ["0.00 EUR", ""]),
         ("Sex", ["M", "F"]),
         ("Date", ["March", "2027-03-10"]),
         ("Approved by", ["Ann", ""]),

@@ -105,9 +105,9 @@ impl Sheets {
     fn payment_sheet(&self) -> Result<usize, String> {
         let mut found: Vec<_> =
             self.list.iter().enumerate().filter(|(_, sheet)| sheet.payment_columns().is_some()).collect();
-        // A summary can have the same header, but no addresses.
+        // A summary can have payees and amounts too, but neither addresses nor references.
         if found.iter().any(|(_, sheet)| sheet.has_address()) {
-            found.retain(|(_, sheet)| sheet.has_address());
+            found.retain(|(_, sheet)| sheet.has_address() || sheet.has_reference_column());
         }
         match found[..] {
             [(index, _)] => Ok(index),
@@ -124,13 +124,15 @@ impl Sheets {
         }
     }
 
-    /// Checks that no visible sheet has further payments. In other columns than those of `paid`, only a number with decimals counts.
+    /// Checks that no visible sheet has further payments. In other columns than those of `paid`, text counts only with decimals.
     fn check_continuations(&self, paid: &Sheet) -> Result<(), String> {
         let Some((payees, amount)) = paid.payment_columns() else { return Ok(()) };
         let has_payment = |record: &&Record| {
             let is_continued =
                 payees.iter().any(|payee| is_payment(record.cell(*payee), record.cell(amount)));
-            let mut amounts = record.cells.iter().filter(|cell| cell.contains(['.', ',']));
+            let is_number =
+                |column: &usize| record.kind(*column).is_some() || record.cell(*column).contains(['.', ',']);
+            let mut amounts = (0..record.cells.len()).filter(is_number).map(|column| record.cell(column));
             is_continued
                 || address_in(record).is_some_and(|payee| amounts.any(|amount| is_payment(payee, amount)))
         };
@@ -156,6 +158,11 @@ fn address_in(record: &Record) -> Option<&String> {
 impl Sheet {
     fn has_address(&self) -> bool {
         self.records.iter().any(|record| address_in(record).is_some())
+    }
+
+    fn has_reference_column(&self) -> bool {
+        self.header()
+            .is_some_and(|header| header.cells.iter().any(|name| Role::of(name) == Some(Role::Reference)))
     }
 
     fn header(&self) -> Option<Record> {
