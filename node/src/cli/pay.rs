@@ -203,7 +203,7 @@ impl<'a> Run<'a> {
 
     fn report_problems(&self) -> Result<(), CliError> {
         let lines: Vec<_> = self.file.problems().iter().map(ToString::to_string).collect();
-        self.output.answer(&lines.join("\n"), &self.to_json(None))?;
+        self.print(&lines.join("\n"), None)?;
         let count =
             if lines.len() == 1 { "a problem".to_owned() } else { format!("{} problems", lines.len()) };
         reject(format!("nothing was paid in this run, because the check found {count}"))
@@ -213,7 +213,13 @@ impl<'a> Run<'a> {
         if !self.output.is_json() {
             self.reviewed().try_for_each(|reviewed| print_request(reviewed, self.output))?;
         }
-        Ok(self.output.answer(text, &self.to_json(result))?)
+        self.print(text, result)
+    }
+
+    /// Builds the JSON only if it is wanted, because for a large file that takes longer than reading it.
+    fn print(&self, text: &str, result: Option<&Path>) -> Result<(), CliError> {
+        let json = if self.output.is_json() { self.to_json(result) } else { Value::Null };
+        Ok(self.output.answer(text, &json)?)
     }
 
     fn to_json(&self, result: Option<&Path>) -> Value {
