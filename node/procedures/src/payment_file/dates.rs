@@ -69,8 +69,11 @@ pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
     };
     words.phrases().filter(|(_, phrase)| is_label(phrase)).find_map(|(label, _)| {
         let starts = label.end..label.end + DATE_DISTANCE;
-        let (text, days) = starts.clone().find_map(date_at).or_else(|| starts.clone().find_map(month_at))?;
-        objection_to(text, &days, today)
+        // In `February 2027: 29.03.2027`, the last day does not belong to the month.
+        let is_only_month = |start: &usize| month_at(*start).is_some() && words.is_boundary(start + 2);
+        let day = starts.clone().filter(|start| !is_only_month(start)).find_map(date_at);
+        let month = starts.clone().find_map(month_at);
+        day.into_iter().chain(month).find_map(|(text, days)| objection_to(text, &days, today))
     })
 }
 
@@ -104,12 +107,8 @@ fn readings(text: &str) -> Vec<Day> {
     let numbers: Vec<u32> = runs.take(3).map(|run| run.parse().unwrap_or(u32::MAX)).collect();
     let month =
         text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number);
-    // The second number in `31 March, 14 payments` or `31 March 10:00` is no year.
-    let is_no_year = |number: u32| {
-        numbers[0] < 100 && (text.contains(&format!(", {number}")) || text.contains(&format!("{number}:")))
-    };
     let days = match (month, &numbers[..]) {
-        (Some(_), &[_, second @ ..100, ..]) if is_no_year(second) => [None, None],
+        (Some(_), &[..100, ..100, ..]) if !second_is_year(text) => [None, None],
         (Some(month), &[year @ 100..=9_999, day, ..] | &[day, year, ..]) => {
             [Day::new(year, month, day), None]
         }
@@ -122,4 +121,12 @@ fn readings(text: &str) -> Vec<Day> {
         _ => [None, None],
     };
     days.into_iter().flatten().collect()
+}
+
+/// Checks whether the second number of a text can be a year. In `31 March, 14 payments` and `31 March 10:00`, it cannot.
+fn second_is_year(text: &str) -> bool {
+    let is_digit = |sign: char| sign.is_ascii_digit();
+    let after_first = text.trim_start_matches(|sign| !is_digit(sign)).trim_start_matches(is_digit);
+    let (between, second) = after_first.split_at(after_first.find(is_digit).unwrap_or(0));
+    !between.trim_end().ends_with([',', ':']) && !second.trim_start_matches(is_digit).starts_with(':')
 }

@@ -30,9 +30,11 @@ pub(super) fn is_like_total(header: &Header, record: &Record) -> bool {
 /// Checks whether a row is certainly a total, because it has a label or nothing but an amount, and no part of a payment.
 pub(super) fn is_total(header: &Header, record: &Record) -> bool {
     let is_bare = record.cells.iter().filter(|cell| !cell.is_empty()).count() == 1;
-    let lacks =
-        |role| header.cell(record, role).is_empty() || is_listed(TOTALS, &plain(header.cell(record, role)));
-    let is_no_payment = lacks(Role::Payee) && lacks(Role::Reference) && is_like_total(header, record);
+    let reference = header.cell(record, Role::Reference);
+    let payee = header.cell(record, Role::Payee);
+    let lacks_reference = reference.is_empty() || is_listed(TOTALS, &plain(reference));
+    let lacks_payee = payee.is_empty() || Words::new(payee).has_any(TOTALS);
+    let is_no_payment = lacks_payee && lacks_reference && is_like_total(header, record);
     record.damage.is_none() && is_no_payment && (is_bare || has_label(record))
 }
 

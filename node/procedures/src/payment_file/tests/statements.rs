@@ -19,7 +19,8 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
     let dates = "Execution date;11.03.2027|Payroll, payment date: 2027-03-31|To be paid on 2027-03-31|Pay on 31 March|\
                  Execution date: 2027-03-31; Execution: batch|Date of execution=31.03.2027 (January salaries)|\
                  Execution date: 31 March, 14 payments|Execution date: 31st of March 2027|Execution date: April 2027|\
-                 Execution date for March 2027: 29.03.2027";
+                 Execution date for February 2027: 29.03.2027|Execution date;31 March;14 payments|\
+                 Execution date: 31 March, 09:00|Execution date: April 2027, created 05.01.2027";
     for (titles, cause) in [
         (currencies, "names the currency"),
         (scales, "gives a scale"),
@@ -99,7 +100,7 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("Planned payment date", ["", "2027-03-31"]),
         ("Exec. date", ["10/03/2027", "2027-03-31"]),
         ("Date", ["01/04/2027", "2027-03-31"]),
-        ("Date", ["4 Mar 27 10:00", "31 Mar 27 10:00"]),
+        ("Date", ["4 Mar 27 10:00", "31-Mar-27 10:27:00"]),
         ("Execution date", ["4 Mar 27 10:00", "End of March 2027"]),
     ] {
         let found = problems(&with_column(name, cells, &[]));
@@ -156,6 +157,7 @@ fn the_summary_counts_the_later_value_dates() {
 fn a_final_total_must_be_the_sum() {
     for (rest, problem) in [
         ("Total,30.50,\n", ""),
+        ("Total amount,30.50,\n", ""),
         (",30.5 €,", ""),
         ("Total,30,\n", "row 4: the total is \"30\", but the rows add up to 30.50 EUR"),
         ("Total,30.50 USD,\n", "row 4: the total \"Total: 30.50 USD\" names the currency"),
