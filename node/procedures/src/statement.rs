@@ -41,7 +41,9 @@ impl StatementPages {
     pub fn fetch(session: &Session, mut call: StatementOf) -> Result<Self, Error> {
         call.limit = Some(STATEMENT_PAGE_MAX);
         let first = ask(&session.node, &call)?;
-        first.stale.map(stale_note).into_iter().for_each(|note| session.user.warn(&note));
+        if let Some(health) = first.stale {
+            session.user.warn(&stale_note(health));
+        }
         let page = first.statement;
         if let Some(start) = page.from_ms.filter(|start| page.closing.timestamp_ms < Some(*start))
             && !page.period_ended

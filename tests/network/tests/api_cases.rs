@@ -64,13 +64,14 @@ pub(crate) fn cases(
     sent: &Transaction,
     evidence: &str,
 ) -> BTreeMap<&'static str, Case> {
-    let (address, nothing) = (wallet.address(), "ee".repeat(32));
+    let address = wallet.address();
+    let nothing = "ee".repeat(32);
     let hash = node.block(None).unwrap().block.hash;
     let asset = asset_id(address, &Text::new("EUR").unwrap());
     let key = hex::encode(encode(&StateKey::Account(address)));
     let no = || json!({ "colour": "red" });
-    let mut pay = || wallet.transfer(SecretKey::from_seed(&[9; 32]).public().into(), 1);
-    let (first, second, third, next) = (pay(), pay(), pay(), pay());
+    let payee = SecretKey::from_seed(&[9; 32]).public().into();
+    let [first, second, third, next] = std::array::from_fn(|_| wallet.transfer(payee, 1));
     let mut all = BTreeMap::from([
         ("consensus_state", case(json!({}), no(), "bad_parameters")),
         ("num_unconfirmed_txs", case(json!({}), no(), "bad_parameters")),
@@ -171,7 +172,8 @@ pub(crate) fn of_version_4(address: AccountId, asset: AssetId, hold: Word) -> BT
 
 /// Returns the test cases of the API methods that build transactions and report their status.
 fn of_applications(sent: &Transaction) -> [(&'static str, Case); 9] {
-    let (address, invalid) = (sent.body().account, || json!({ "tx": "00" }));
+    let address = sent.body().account;
+    let invalid = || json!({ "tx": "00" });
     let payment = |key: &str| json!({ "address": address, "idempotency_key": key });
     let prepare = |steps: Value| json!({ "account": address, "instructions": steps });
     // The only signature is at the end of the encoding, and its key is the sender's address.

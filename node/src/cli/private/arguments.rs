@@ -123,7 +123,9 @@ impl Sender {
             "committed at height {height} in transaction {id}{}",
             tx::unless_verified(is_verified)
         ));
-        (result["id"], result["height"], result["verified"]) = (json!(id), json!(height), json!(is_verified));
+        result["id"] = json!(id);
+        result["height"] = json!(height);
+        result["verified"] = json!(is_verified);
         Ok(())
     }
 }
