@@ -238,10 +238,11 @@ def nfs(network):
                "con=null", "con0=null,fd:1"]
     environment = {**os.environ, "HOME": str(network.dir), "TMPDIR": "/dev/shm", "LD_PRELOAD": f"{guest}/whole_xstate.so"}
     try:
-        said = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=300,
+        # The guest needs 40 s of CPU time, and gets a tenth of a core while the other steps of a full run are busy.
+        said = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=1200,
                               start_new_session=True, env=environment).stdout
     except subprocess.TimeoutExpired as late:
-        said = (late.stdout or b"").decode(errors="replace")
+        said = (late.stdout or b"").decode(errors="replace") + f"\nthe guest has not ended after {late.timeout:.0f} s"
     if "the guest runs" not in said:
         return print(f"NFS is skipped: no kernel can run as a process here\n{said[-500:]}")
     must("Linux's NFS client writes, and another relay reads the same" + ("" if "NFS passes" in said else "\n" + said), "NFS passes" in said)

@@ -13,16 +13,20 @@ ip link set lo up
 grep -q nfs /proc/filesystems
 echo "the guest runs"
 
-ready() { until grep -qs '^ready' "$1"; do sleep 0.2; done; }
-"$QUORATE" devnet --dir net --validators 1 >devnet.log 2>&1 &
-ready devnet.log
+# Starts a server, and fails if it ends before it is ready. It does not poll, because a new process is slow in this kernel.
+start() {
+    : >"$1"
+    mkfifo "$1.pipe"
+    "$QUORATE" "${@:2}" >"$1" 2>&1 &
+    tail -n +1 -f --pid=$! "$1" >"$1.pipe" &
+    grep -q '^ready' "$1.pipe"
+}
+start devnet.log devnet --dir net --validators 1
 export QUORATE_GENESIS=net/genesis.json
 QUORATE_FOLDER=$("$QUORATE" files init --key net/accounts/demo-1.json | awk '$1 == "folder" { print $2 }')
 export QUORATE_FOLDER
-"$QUORATE" files serve --key net/accounts/demo-1.json --nfs 127.0.0.1:26949 >writer.log 2>&1 &
-"$QUORATE" files serve --listen 127.0.0.1:26901 --nfs 127.0.0.1:26950 --strict >reader.log 2>&1 &
-ready writer.log
-ready reader.log
+start writer.log files serve --key net/accounts/demo-1.json --nfs 127.0.0.1:26949
+start reader.log files serve --listen 127.0.0.1:26901 --nfs 127.0.0.1:26950 --strict
 mkdir -p writer reader tree/deep/er
 for one in writer:26949 reader:26950; do
     mount -i -t nfs -o "vers=3,proto=tcp,port=${one#*:},mountport=${one#*:},mountproto=tcp,nolock,addr=127.0.0.1" 127.0.0.1:/ "${one%:*}"
