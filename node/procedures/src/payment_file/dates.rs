@@ -37,9 +37,14 @@ impl Day {
     }
 }
 
-/// Checks whether a cell is a date that is in the future in each of its readings.
+/// Checks whether a cell is a date or a month that is in the future in each of its readings.
 pub(super) fn is_later(cell: &str, today: Day) -> bool {
-    readings(cell).into_iter().min().is_some_and(|day| day > today)
+    let first_of_month = || match (named_month(cell), &numbers(cell)[..]) {
+        (Some(month), &[year @ 100..=9_999])
+        | (None, &[year @ 100..=9_999, month] | &[month, year @ 100..=9_999]) => Day::new(year, month, 1),
+        _ => None,
+    };
+    readings(cell).into_iter().min().or_else(first_of_month).is_some_and(|day| day > today)
 }
 
 /// Returns the reason why the cell of an execution date does not permit a payment today.
@@ -101,13 +106,19 @@ fn day_without_year(words: &Words, start: usize, today: Day) -> Option<Day> {
     read(start, start + 1 + usize::from(words.plain(start + 1) == "of")).or_else(|| read(start + 1, start))
 }
 
+/// Returns the first three numbers of a text.
+fn numbers(text: &str) -> Vec<u32> {
+    let runs = text.split(|sign: char| !sign.is_ascii_digit()).filter(|run| !run.is_empty());
+    runs.take(3).map(|run| run.parse().unwrap_or(u32::MAX)).collect()
+}
+
+fn named_month(text: &str) -> Option<u32> {
+    text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number)
+}
+
 /// Returns the days that a text can mean. A time after the date is ignored.
 fn readings(text: &str) -> Vec<Day> {
-    let runs = text.split(|sign: char| !sign.is_ascii_digit()).filter(|run| !run.is_empty());
-    let numbers: Vec<u32> = runs.take(3).map(|run| run.parse().unwrap_or(u32::MAX)).collect();
-    let month =
-        text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number);
-    let days = match (month, &numbers[..]) {
+    let days = match (named_month(text), &numbers(text)[..]) {
         (Some(_), &[..100, ..100, ..]) if !second_is_year(text) => [None, None],
         (Some(month), &[year @ 100..=9_999, day, ..] | &[day, year, ..]) => {
             [Day::new(year, month, day), None]

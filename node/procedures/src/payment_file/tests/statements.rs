@@ -101,6 +101,8 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("Exec. date", ["10/03/2027", "2027-03-31"]),
         ("Date", ["01/04/2027", "2027-03-31"]),
         ("Date", ["4 Mar 27 10:00", "31-Mar-27 10:27:00"]),
+        ("Date", ["March 2027", "April 2027"]),
+        ("Date", ["2027-03", "04/2027"]),
         ("Execution date", ["4 Mar 27 10:00", "End of March 2027"]),
     ] {
         let found = problems(&with_column(name, cells, &[]));

@@ -289,6 +289,7 @@ fn another_sheet_is_a_problem_only_if_it_has_payments() {
         (&[&["Account", "Amount"], &["6000 Salaries", "5"]], Ok(500)),
         (&[&["@", "Ada", "E01"]], Ok(500)),
         (&[&["to", "amount", "reference"], &["quorate1", "5", "B"]], Err("can both have the payments")),
+        (&[&["to", "amount", "reference"]], Ok(500)),
         (&[&["Description", "Amount"], &["Salaries", "5"]], Ok(500)),
         (&[&["Account", "Name", "Currency"], &["@", "Ada", "EUR"]], Ok(500)),
     ] {

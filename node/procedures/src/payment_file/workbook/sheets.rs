@@ -107,7 +107,7 @@ impl Sheets {
             self.list.iter().enumerate().filter(|(_, sheet)| sheet.payment_columns().is_some()).collect();
         // A summary can have payees and amounts too, but neither addresses nor references.
         if found.iter().any(|(_, sheet)| sheet.has_address()) {
-            found.retain(|(_, sheet)| sheet.has_address() || sheet.has_reference_column());
+            found.retain(|(_, sheet)| sheet.has_address() || sheet.has_references());
         }
         match found[..] {
             [(index, _)] => Ok(index),
@@ -160,9 +160,10 @@ impl Sheet {
         self.records.iter().any(|record| address_in(record).is_some())
     }
 
-    fn has_reference_column(&self) -> bool {
-        self.header()
-            .is_some_and(|header| header.cells.iter().any(|name| Role::of(name) == Some(Role::Reference)))
+    /// Checks whether the sheet has a column of references, and is not an empty template.
+    fn has_references(&self) -> bool {
+        let Some((header, last)) = self.header().zip(self.records.last()) else { return false };
+        header.number < last.number && header.cells.iter().any(|name| Role::of(name) == Some(Role::Reference))
     }
 
     fn header(&self) -> Option<Record> {
