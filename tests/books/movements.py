@@ -58,7 +58,10 @@ def check_model(books: Books, receiver: Receiver, database: Sqlite, released: Pa
             "the explorer": views.of_explorer(books, holding),
         }
         # The previous release has not indexed the parties of a call that had no net effect on them.
-        found |= {} if released else {"the list": views.of_list(books, holding)}
+        if not released:
+            found["the list"] = views.of_list(books, holding)
+            query = f"account = {account} AND asset = {asset}"
+            same(f"the search for {holding}", views.searched(net, query), [one["id"] for one in polled(net, query)])
         for name, lines in found.items():
             same(f"{name} of {holding}", lines, expected)
         transferred = views.of_transactions(books, holding, polled(net, f"type = transferred AND account = {account} AND asset = {asset}"))

@@ -51,6 +51,14 @@ def polled(net: Devnet, query: str) -> Iterator[Any]:
         cursor = page["cursor"]
 
 
+def searched(net: Devnet, query: str) -> list[str]:
+    """Returns the ids of the transactions that `tx_search` finds, oldest first."""
+    found = [net.call("tx_search", query=query, per_page=100)]
+    while before := found[-1].get("next"):
+        found.append(net.call("tx_search", query=query, per_page=100, before=before))
+    return [one["id"] for page in found for one in page["transactions"]][::-1]
+
+
 def signed(line: Any) -> int:
     return int(line["amount"]) * (1 if line["credit"] else -1)
 

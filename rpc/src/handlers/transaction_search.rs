@@ -6,6 +6,7 @@ use crate::errors::ApiError;
 use crate::narrow::Viewer;
 use crate::narrow::excerpts::{check_query, matching};
 use crate::rights::AccountLimit;
+use quorate_history::Query;
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{HeaderView, TransactionAnswer};
@@ -62,7 +63,7 @@ impl Page {
 
 /// An iterator over transaction positions from newest to oldest, either of one account or of the whole chain.
 struct Places<'a> {
-    reader: &'a Reader,
+    query: &'a Query<'a>,
     filter: &'a Filter,
     /// The position that was examined last.
     at: Cursor,
@@ -75,17 +76,17 @@ struct Places<'a> {
 
 impl<'a> Places<'a> {
     fn new(
-        reader: &'a Reader,
+        query: &'a Query<'a>,
         filter: &'a Filter,
         before: Option<Cursor>,
         time: Duration,
         clock: fn() -> Instant,
     ) -> Self {
-        let top = Cursor { height: filter.last.min(reader.tip().height), index: None };
+        let top = Cursor { height: filter.last.min(query.reader().tip().height), index: None };
         // A cursor without an index sorts after all transactions of its block.
         let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
         let until = clock() + time;
-        Self { reader, filter, at, until, clock, found: Vec::new(), block: None }
+        Self { query, filter, at, until, clock, found: Vec::new(), block: None }
     }
 
     /// Returns the block and index of the next candidate transaction, or `None` at the end or when the time
@@ -100,7 +101,7 @@ impl<'a> Places<'a> {
                 Some(account) => {
                     if self.found.is_empty() {
                         let before = (self.at.height, self.at.index.unwrap_or(u32::MAX));
-                        self.found = self.reader.history(account, Some(before), HISTORY_STEP)?;
+                        self.found = self.query.positions_of(account, before, HISTORY_STEP)?;
                         self.found.reverse();
                     }
                     self.found.pop()
@@ -128,7 +129,7 @@ impl<'a> Places<'a> {
 
     /// Returns the lowest height that the filter covers and the node stores.
     fn first(&self) -> Height {
-        self.filter.first.max(self.reader.first_block())
+        self.filter.first.max(self.query.reader().first_block())
     }
 
     fn last_of(&mut self, height: Height) -> Result<Option<(Height, u32)>, ApiError> {
@@ -143,7 +144,7 @@ impl<'a> Places<'a> {
         if let Some(block) = self.block.as_ref().filter(|block| block.block.header.height == height) {
             return Ok(Arc::clone(block));
         }
-        let block = find_block(self.reader, At::Height(height))?;
+        let block = find_block(self.query.reader(), At::Height(height))?;
         self.block = Some(Arc::clone(&block));
         Ok(block)
     }
@@ -199,16 +200,16 @@ impl Api {
     ) -> Result<FoundTransactions, ApiError> {
         let filter: Filter = call.query.parse()?;
         self.check_limit(|viewer| check_query(viewer, &filter))?;
-        let (clock, limit) = (self.search_clock, self.limit.clone());
-        let read = move |reader: &Reader| {
+        let limit = self.limit.clone();
+        let read = move |mut places: Places<'_>| {
             let mut page = Page::new(call.page, call.per_page);
-            let mut places = Places::new(reader, &filter, call.before, time, clock);
             let (mut transactions, mut bytes) = (Vec::new(), 0);
             while !page.is_full()
                 && bytes <= PAGE_BYTES_MAX
                 && let Some((block, index)) = places.next()?
             {
-                if let Some(answer) = find_match(reader, limit.as_deref(), &filter, &block, index)?
+                if let Some(answer) =
+                    find_match(places.query.reader(), limit.as_deref(), places.filter, &block, index)?
                     && page.wants()
                 {
                     bytes += page_bytes(&answer);
@@ -217,21 +218,19 @@ impl Api {
             }
             Ok(FoundTransactions { transactions, next: places.rest(), trust: Trust::Node })
         };
-        self.reads.run(read).await
+        self.search(filter, call.before, time, read).await
     }
 
     pub(crate) async fn block_search(self, call: BlockSearch) -> Result<FoundBlocks, ApiError> {
         let filter: Filter = call.query.parse()?;
-        let clock = self.search_clock;
-        let read = move |reader: &Reader| {
+        let read = move |mut places: Places<'_>| {
             let mut page = Page::new(call.page, call.per_page);
-            let mut places = Places::new(reader, &filter, call.before, SEARCH_TIME_MAX, clock);
             let mut blocks = Vec::new();
             while !page.is_full()
                 && let Some((block, index)) = places.next()?
             {
                 let Some((transaction, receipt)) = one(&block, index) else { continue };
-                if filter.matches(transaction, receipt) {
+                if places.filter.matches(transaction, receipt) {
                     // Skip the block's other transactions.
                     places.at.index = Some(0);
                     places.found.retain(|(height, _)| *height < places.at.height);
@@ -242,7 +241,21 @@ impl Api {
             }
             Ok(FoundBlocks { blocks, next: places.rest(), trust: Trust::Node })
         };
-        self.reads.run(read).await
+        self.search(filter, call.before, SEARCH_TIME_MAX, read).await
+    }
+
+    /// Passes the candidates of a search to `read`. A search for an account waits for the index of the history, if there is one.
+    async fn search<T: Send + 'static>(
+        self,
+        filter: Filter,
+        before: Option<Cursor>,
+        time: Duration,
+        read: impl FnOnce(Places<'_>) -> Result<T, ApiError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let clock = self.search_clock;
+        let wait = self.has_history() && !filter.accounts.is_empty();
+        let run = move |query: &Query<'_>| Ok(read(Places::new(query, &filter, before, time, clock)));
+        self.indexed_at(self.view.reader.tip().height, wait, run).await?
     }
 }
 

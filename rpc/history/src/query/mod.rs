@@ -68,6 +68,12 @@ impl<'a> Query<'a> {
         }
     }
 
+    /// Returns the ledger that the queries read.
+    #[must_use]
+    pub const fn reader(&self) -> &'a Reader {
+        self.reader
+    }
+
     /// Sets whether the chain replaced another one in a disaster recovery. If so, a period must not start before genesis.
     #[must_use]
     pub const fn with_predecessor(mut self, has_predecessor: bool) -> Self {

@@ -12,7 +12,8 @@ use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::Cursor;
 use quorate_types::contracts::account_address;
-use quorate_types::{AccountId, AssetId};
+use quorate_types::{AccountId, AssetId, Height};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -202,6 +203,31 @@ impl Scan<'_> {
 }
 
 impl Query<'_> {
+    /// Returns the positions of an account's transactions before `before`, newest first. The index of the history adds those
+    /// that name the account only in an action, or in a call that left its balances unchanged.
+    ///
+    /// # Errors
+    /// Fails if the ledger has no index of accounts, or if an index cannot be read.
+    pub fn positions_of(
+        &self,
+        account: AccountId,
+        before: (Height, u32),
+        limit: usize,
+    ) -> Result<Vec<(Height, u32)>> {
+        let mut found = BTreeSet::from_iter(self.reader.history(account, Some(before), limit)?);
+        if let Some(store) = self.block_index() {
+            let party = Term::party(account_address(account));
+            let mut postings = Postings::new(store, Some(party), Position::new(Height::ZERO, 0), true);
+            let mut last = Position::new(before.0, before.1);
+            for _ in 0..limit {
+                let Some(earlier) = postings.seek(last.step(true))? else { break };
+                found.insert((earlier.height(), earlier.index()));
+                last = earlier;
+            }
+        }
+        Ok(found.into_iter().rev().take(limit).collect())
+    }
+
     /// Lists the transactions that match all conditions of a request.
     ///
     /// # Errors
