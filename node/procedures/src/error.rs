@@ -25,6 +25,9 @@ pub enum Error {
     /// that does not hold on the chain.
     #[error("{0}")]
     Usage(String),
+    /// No asset of the chain has the symbol.
+    #[error("no asset has the symbol {0:?}. List the assets with: quorate query assets")]
+    UnusedSymbol(String),
     /// A genesis document, key file or vote log could not be used.
     #[error(transparent)]
     Genesis(#[from] GenesisError),

@@ -75,7 +75,7 @@ fn line(notice: &Notice, units: &Units) -> String {
                 Outcome::Failed => receipt(transaction),
                 Outcome::Success => {
                     let movements =
-                        transaction.movements().into_iter().map(|one| in_one_line(&movement(&one, units)));
+                        transaction.movements().into_iter().map(|one| movement(&one, units).join("  "));
                     let others = events
                         .iter()
                         .filter(|event| !is_movement(event))
@@ -86,10 +86,6 @@ fn line(notice: &Notice, units: &Units) -> String {
             format!("{cursor}  {}  {done}", transaction.committed.id)
         }
     }
-}
-
-fn in_one_line(lines: &str) -> String {
-    lines.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 const fn is_movement(event: &Event) -> bool {

@@ -16,9 +16,6 @@ use quorate_types::instruction::SYMBOL_BYTES_MAX;
 use quorate_types::{AccountId, Address, AssetId};
 use std::str::FromStr;
 
-/// The start of the error with which [`AssetArg::find`] reports an unused symbol.
-pub(crate) const UNUSED_SYMBOL: &str = "no asset has the symbol";
-
 /// An asset as the user names it.
 #[derive(Clone, Debug)]
 pub enum AssetArg {
@@ -59,7 +56,7 @@ impl FromStr for AssetArg {
 }
 
 impl AssetArg {
-    /// Returns the id if it needs no lookup. `UNIT` is the native asset, although any issuer can call an asset so.
+    /// Returns the id if it needs no node. `UNIT` is the native asset, although any issuer can call an asset so.
     pub(super) fn known_id(&self) -> Option<AssetId> {
         match self {
             Self::Id(id) => Some(*id),
@@ -89,7 +86,7 @@ impl AssetArg {
         };
         match &page.items[..] {
             [asset] if page.next.is_none() => Ok(asset.id),
-            [] => reject(format!("{UNUSED_SYMBOL} {symbol:?}. List the assets with: quorate query assets")),
+            [] => Err(Error::UnusedSymbol(symbol.clone())),
             assets => reject(format!(
                 "several assets have the symbol {symbol:?}. Give the id of one, for a payment with --asset:\n{}{}",
                 assets.iter().map(choice).collect::<Vec<_>>().join("\n"),

@@ -5,6 +5,5 @@ mod lookup;
 mod reading;
 
 pub use asset_argument::AssetArg;
-pub(crate) use asset_argument::UNUSED_SYMBOL;
 pub use lookup::Units;
 pub use quorate_rpc_client::types::amount::{Unit, WrittenAmount};

@@ -8,7 +8,7 @@ use crate::links::{check_asset_ids, unlinked_account, unlinked_asset, unlinked_r
 use crate::query::{explain_pruned, has_code};
 use crate::sdk::{explain_refusal, run};
 use crate::session::Session;
-use quorate_abi::{Abi, AbiError, Artifact, Call, Item};
+use quorate_abi::{Abi, AbiError, Artifact, Call, Item, Param, Scalar, Type};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::amount;
@@ -26,13 +26,10 @@ fn values(arguments: &[String]) -> Vec<Value> {
 }
 
 /// Returns the position of the amount among the arguments of a function of an asset's token.
-fn amount_position(function: &str) -> Option<usize> {
-    match function.split('(').next()?.split_whitespace().last()? {
-        "burn" => Some(0),
-        "transfer" | "approve" | "mint" => Some(1),
-        "transferFrom" | "permit" | "setDelegate" | "forcedTransfer" | "forcedTransferFromHold" => Some(2),
-        _ => None,
-    }
+fn amount_position(token: Address, function: &str) -> Option<usize> {
+    let functions = Abi::built_in(token).filter(|_| token.is_asset())?.functions(function).ok()?;
+    let is_amount = |input: &Param| matches!(input.kind, Type::Scalar(Scalar::Uint(16..)));
+    functions.first().filter(|function| !function.is_read_only())?.inputs.iter().position(is_amount)
 }
 
 /// Converts the amount in a call of an asset's token from a form such as `25.00 EUR` to smallest units. A plain number is
@@ -43,10 +40,7 @@ pub fn convert_amount(
     function: &str,
     arguments: &mut [String],
 ) -> Result<(), Error> {
-    let Some(text) = amount_position(function)
-        .filter(|_| token.is_asset())
-        .and_then(|position| arguments.get_mut(position))
-    else {
+    let Some(text) = amount_position(token, function).and_then(|position| arguments.get_mut(position)) else {
         return Ok(());
     };
     let Some(asset) =

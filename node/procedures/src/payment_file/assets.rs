@@ -2,11 +2,11 @@
 
 use super::currency_names::symbols_of;
 use super::text::excerpt;
-use crate::amounts::{AssetArg, UNUSED_SYMBOL, Unit, Units};
+use crate::amounts::{AssetArg, Unit, Units};
 use crate::error::{Error, reject};
 use crate::session::Session;
 use quorate_types::{AccountId, AssetId};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of different asset names in one file that are looked up.
 pub(super) const ASSET_NAMES_MAX: usize = 64;
@@ -19,7 +19,7 @@ pub(super) struct Currency {
 }
 
 impl Currency {
-    /// Looks up an asset. An [`Error::Usage`] says why the name does not select one.
+    /// Looks up an asset. An [`Error::Usage`] or [`Error::UnusedSymbol`] says why the name does not select one.
     pub(super) fn find(session: &Session, name: &AssetArg, payer: AccountId) -> Result<Self, Error> {
         let units = Units::of(session)?;
         let id = units.paid_asset(name, payer)?;
@@ -43,6 +43,8 @@ pub(super) struct Currencies<'a> {
     given: Vec<Currency>,
     find: &'a dyn Fn(&AssetArg) -> Result<Currency, Error>,
     found: BTreeMap<String, Result<Currency, String>>,
+    /// The names in `found` that no asset has.
+    unused: BTreeSet<String>,
 }
 
 impl<'a> Currencies<'a> {
@@ -50,7 +52,8 @@ impl<'a> Currencies<'a> {
         given: &[AssetArg],
         find: &'a dyn Fn(&AssetArg) -> Result<Currency, Error>,
     ) -> Result<Self, Error> {
-        Ok(Self { given: given.iter().map(find).collect::<Result<_, _>>()?, find, found: BTreeMap::new() })
+        let given = given.iter().map(find).collect::<Result<_, _>>()?;
+        Ok(Self { given, find, found: BTreeMap::new(), unused: BTreeSet::new() })
     }
 
     /// Returns the asset that has all of a row's names, or the row's problem. It fails only if a lookup does.
@@ -82,7 +85,7 @@ impl<'a> Currencies<'a> {
 
     /// Checks whether the chain may have an asset with this symbol. It may also have several.
     pub(super) fn may_exist(&mut self, symbol: &str) -> Result<bool, Error> {
-        Ok(!self.look_up(symbol)?.is_err_and(|problem| problem.starts_with(UNUSED_SYMBOL)))
+        Ok(self.look_up(symbol)?.is_ok() || !self.unused.contains(symbol))
     }
 
     /// Returns the asset with this name, or the reason why there is none. It fails only if a lookup does.
@@ -101,6 +104,10 @@ impl<'a> Currencies<'a> {
         let found = match argument.map_err(Error::Usage).and_then(|argument| (self.find)(&argument)) {
             Ok(currency) => Ok(currency),
             Err(Error::Usage(problem)) => Err(problem),
+            Err(error @ Error::UnusedSymbol(_)) => {
+                self.unused.insert(name.to_owned());
+                Err(error.to_string())
+            }
             Err(error) => return Err(error),
         };
         self.found.insert(name.to_owned(), found.clone());

@@ -45,10 +45,13 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error
 
 /// Asks before a step closes an account that can hold the tokens of contracts, because the chain does not see those balances.
 pub(super) fn check_closures(session: &Session, steps: &[Step]) -> Result<(), Error> {
+    let is_linked = |account| {
+        let found = session.find(EthereumAddress::new(AnyAddress::Account(account)));
+        found.map(|found| found.is_some_and(|found| found.linked))
+    };
     for step in steps {
         if let Instruction::SetAccountStatus { account, status: AccountStatus::Closed } = step.instruction
-            && let Some(found) = session.find(EthereumAddress::new(AnyAddress::Account(account)))?
-            && (found.linked || account.wallet_address().is_some())
+            && (account.wallet_address().is_some() || is_linked(account)?)
         {
             let warning =
                 format!("if {} holds tokens of a contract, closing it locks them for ever", name(account));

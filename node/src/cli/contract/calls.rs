@@ -113,7 +113,7 @@ pub(super) fn deploy(args: &DeployArgs, output: Output) -> Result<(), CliError> 
     let code = init_code(&args.signing.node().client()?, &artifact, &args.arguments, value)?;
     let instruction = deployment(&code, args.salt, value, args.call.gas());
     let instruction = instruction.map_err(|error| CliError::in_file(&args.artifact, error))?;
-    send_with_abi(&args.signing, instruction, &args.arguments, &artifact.abi, output)
+    send_with_abi(&args.signing, instruction, &[], &artifact.abi, output)
 }
 
 pub(super) fn call(args: &CallArgs, output: Output) -> Result<(), CliError> {

@@ -208,29 +208,28 @@ fn transaction(row: &TransactionRow, units: &Units) -> String {
     let mut kinds = row.instructions.clone();
     kinds.dedup();
     lines.push(format!("  {} sent by {}", shown(&kinds.join(", ")), name(row.sender)));
-    lines.extend(row.movements.iter().map(|one| movement(one, units)));
+    lines.extend(row.movements.iter().map(|one| format!("  {}", movement(one, units).join("\n    "))));
     lines.extend(row.actions.iter().map(|one| action(one, units)));
     lines.extend(row.documents.iter().map(|digest| format!("  document {digest}")));
     lines.join("\n")
 }
 
-pub(crate) fn movement(movement: &Movement, units: &Units) -> String {
+/// Describes a movement in parts: its amount, and then its parties, memo and reference with their labels.
+pub(crate) fn movement(movement: &Movement, units: &Units) -> Vec<String> {
     let verb = match (movement.from, movement.to) {
         _ if movement.contract => "a contract call moved ",
         (None, _) => "minted ",
         (_, None) => "burned ",
         _ => "",
     };
-    let mut lines = vec![format!("  {verb}{}", shown(&units.words(movement.asset, movement.amount)))];
-    lines.extend(movement.from.map(|from| format!("    from  {}", name(from))));
-    lines.extend(movement.to.map(|to| format!("    to    {}", name(to))));
+    let mut parts = vec![format!("{verb}{}", shown(&units.words(movement.asset, movement.amount)))];
+    parts.extend(movement.from.map(|from| format!("from  {}", name(from))));
+    parts.extend(movement.to.map(|to| format!("to    {}", name(to))));
     if !movement.memo.is_empty() {
-        lines.push(format!("    memo  {}", display_text(&movement.memo)));
+        parts.push(format!("memo  {}", display_text(&movement.memo)));
     }
-    lines.extend(
-        movement.reference.iter().map(|key| format!("    reference  {}", display_text(key.as_bytes()))),
-    );
-    lines.join("\n")
+    parts.extend(movement.reference.iter().map(|key| format!("reference  {}", display_text(key.as_bytes()))));
+    parts
 }
 
 fn action(action: &Action, units: &Units) -> String {

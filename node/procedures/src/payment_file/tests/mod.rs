@@ -27,7 +27,7 @@ fn find(name: &AssetArg) -> Result<Currency, Error> {
         "KWD" => 3,
         "GOLD" => 18,
         "TWIN" => return reject("several assets have the symbol"),
-        _ => return reject("no asset has the symbol"),
+        _ => return Err(Error::UnusedSymbol(symbol.clone())),
     };
     Ok(Currency { id: AssetId([decimals; 32]), unit: Unit::new(symbol, decimals) })
 }
