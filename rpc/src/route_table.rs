@@ -250,17 +250,17 @@ impl Calls {
         self.read("/lists/blocks", Never, Closed(OTHERS), |api, call: ListBlocks| api.list(|api| api.searched_or_scanned(move |query| query.list_blocks(&call))));
         self.read("/lists/transactions", Never, InHandler, |api, call: ListTransactions| api.list(|api| api.list_transactions(call)));
         self.read("/block_at", Never, Public, |api, call: BlockAt| api.searched_or_scanned(move |query| query.block_at(&call)));
-        self.read("/assets", Never, Public, |api, call: ListAssets| api.list(|api| api.indexed(move |query| query.list_assets(&call))));
-        self.read("/assets/{id}/holders", Never, Closed(OTHERS), |api, call: ListHolders| api.list(|api| api.indexed(move |query| query.list_holders(&call))));
-        self.read("/organisations", Never, Closed(OPERATIONS), |api, call: ListOrganisations| api.list(|api| api.indexed(move |query| query.list_organisations(&call))));
+        self.read("/assets", Never, Public, |api, call: ListAssets| api.indexed_list(move |query| query.list_assets(&call)));
+        self.read("/assets/{id}/holders", Never, Closed(OTHERS), |api, call: ListHolders| api.indexed_list(move |query| query.list_holders(&call)));
+        self.read("/organisations", Never, Closed(OPERATIONS), |api, call: ListOrganisations| api.indexed_list(move |query| query.list_organisations(&call)));
         self.read("/organisations/{id}/activity", Never, rules::activity(), |api, call: OrganisationActivity| api.indexed(move |query| query.organisation_activity(&call)));
         self.read("/accounts", Never, InHandler, |api, call: ListAccounts| api.list(|api| api.list_accounts(call)));
         self.read("/accounts/{address}/balance_history", Never, Own(|call: &BalanceHistory| call.address), |api, call: BalanceHistory| api.indexed(move |query| query.balance_history(&call)));
         self.read("/accounts/{address}/statement", Never, Own(|call: &StatementOf| call.address), |api, call: StatementOf| api.statement(call));
-        self.read("/lists/data/{namespace}", Never, Own(|call: &ListData| call.namespace), |api, call: ListData| api.list(|api| api.indexed(move |query| query.list_data(&call))));
-        self.read("/lists/publishers/{code_hash}", Never, Closed(CODE), |api, call: ListPublishers| api.list(|api| api.indexed(move |query| query.list_publishers(&call))));
+        self.read("/lists/data/{namespace}", Never, Own(|call: &ListData| call.namespace), |api, call: ListData| api.indexed_list(move |query| query.list_data(&call)));
+        self.read("/lists/publishers/{code_hash}", Never, Closed(CODE), |api, call: ListPublishers| api.indexed_list(move |query| query.list_publishers(&call)));
         self.read("/proposals", Never, Closed(OPERATIONS), |api, _: ListProposals| api.proposals());
-        self.read("/collections", Never, Closed(PRIVATE), |api, call: ListCollections| api.list(|api| api.indexed(move |query| query.list_collections(&call))));
+        self.read("/collections", Never, Closed(PRIVATE), |api, call: ListCollections| api.indexed_list(move |query| query.list_collections(&call)));
     }
 
     fn add_posts(&mut self) {

@@ -6,6 +6,7 @@ use crate::narrow::excerpts::cut_row;
 use crate::narrow::rules::require_organisation;
 use crate::narrow::{Viewer, refusal};
 use crate::rights::AccountLimit;
+use quorate_history::{HistoryError, Query};
 use quorate_ledger::{LedgerError, Reader};
 use quorate_rpc_types::lists::{AccountRow, ListAccounts, ListTransactions, Order, Page};
 use quorate_rpc_types::movements::TransactionRow;
@@ -22,6 +23,14 @@ impl Api {
     ) -> Result<Page<T>, ApiError> {
         let stale = self.staleness(ReadOptions::default());
         Ok(Page { stale, ..read(self).await? })
+    }
+
+    /// Reads a page of a list from the index, as [`Self::list`] does.
+    pub(crate) async fn indexed_list<T: Send + 'static>(
+        self,
+        query: impl Fn(&Query<'_>) -> Result<Page<T>, HistoryError> + Send + 'static,
+    ) -> Result<Page<T>, ApiError> {
+        self.list(|api| api.indexed(query)).await
     }
 
     pub(crate) async fn list_accounts(self, mut call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
