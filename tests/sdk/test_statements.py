@@ -146,9 +146,10 @@ def test_a_payee_saves_a_payroll_only_on_request(devnet, client):
 def test_an_async_stream_starts_when_it_is_opened(devnet):
     async def first_event():
         async with AsyncClient(devnet.urls) as client:
-            payer = client.account(devnet.fund())
-            stream = client.events(account=payer)
-            receipt = await payer.transfer(devnet.other, client.native.units(1))
+            payer = Client(devnet.urls).account(devnet.fund())
+            stream = client.events(account=payer.address)
+            # The blocking client keeps the event loop from sending the stream's first request.
+            receipt = payer.transfer(devnet.other, client.native.units(1))
             return receipt.id, (await asyncio.wait_for(anext(stream), 60)).id
 
     paid, received = asyncio.run(first_event())

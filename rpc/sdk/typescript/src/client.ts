@@ -364,7 +364,7 @@ export class Client {
 
   #open(query: string, options: StreamOptions): AsyncGenerator<api.Notice, never> {
     const startsNow = options.since === undefined && options.checkpoint === undefined;
-    const first = startsNow ? this.#driver.run("poll_events", { query }, [], options.signal) : undefined;
+    const first = startsNow ? this.#driver.run("open_events", { query }, [], options.signal) : undefined;
     // The stream may never be read. Otherwise its first read throws the error.
     first?.catch(() => {});
     return this.#notices(query, options, first);

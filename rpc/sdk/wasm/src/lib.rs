@@ -29,6 +29,7 @@ mod amounts;
 mod contract_proofs;
 mod contracts;
 mod ethereum_port;
+mod events;
 #[cfg(target_arch = "wasm32")]
 mod exports;
 mod key_tables;

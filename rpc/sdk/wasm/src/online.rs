@@ -5,7 +5,7 @@ use crate::contract_proofs::file_text;
 use crate::offline::{file_json, steps, transaction_file};
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file, warn};
 use crate::trust::checkpoint;
-use crate::{contract_proofs, contracts, private, requests};
+use crate::{contract_proofs, contracts, events, private, requests};
 use quorate_sdk::api::account_names::AccountName;
 use quorate_sdk::api::block::{
     Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
@@ -63,6 +63,7 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
             json!(client.balance_at(address, &asset, argument(arguments, "height")?).await?.units)
         }
         "height_at" => json!(client.height_at(argument(arguments, "time")?).await?),
+        "open_events" => json!(events::open(client, &text("query")?).await?),
         "poll_events" => json!(client.poll_events(&text("query")?, argument(arguments, "since")?).await?),
         "review" => json!(client.review(&transaction_file(arguments)?).await?),
         "approvals" => json!(client.approvals(&transaction_file(arguments)?).await?),

@@ -6,7 +6,7 @@ import os
 from collections.abc import Awaitable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from ._core import Core, failure
+from ._core import Core, Task, failure
 from ._driver import signer_of
 from ._http import RESPONSE_BYTES, Node, proxy_for
 from ._signatures import key_signature
@@ -29,26 +29,28 @@ class AsyncDriver:
 
     async def run(self, operation: str, arguments: dict[str, Any], signers: Sequence[Signer] = ()) -> Any:
         """Runs an operation to its end, and returns its result."""
-        task = self._core.task(operation, arguments)
+        return await self._finish(self._core.task(operation, arguments), signers, is_stream=operation == "poll_events")
+
+    async def _finish(self, task: Task, signers: Sequence[Signer], *, is_stream: bool) -> Any:
         try:
             while task.is_waiting:
                 task.resume(*await self._perform(task.effect, task.body, signers))
                 # Other operations have a deadline, and only the core can tell whether they are safe to repeat.
-                if self._is_closed and operation == "poll_events":
+                if self._is_closed and is_stream:
                     raise InvalidInput("the client is closed")
         finally:
             task.cancel()
         return task.result()
 
-    def start(self, operation: str, arguments: dict[str, Any]) -> Awaitable[Any]:
-        """Starts an operation whose result is awaited later. Without a running event loop, it starts only then."""
+    def open_events(self, query: str) -> Awaitable[Any]:
+        """Returns the first page of a stream that starts now, even if the event loop is busy or does not run yet."""
         import asyncio
 
+        opening = self._finish(self._core.task("open_events", {"query": query}), (), is_stream=True)
         try:
-            loop = asyncio.get_running_loop()
+            task = asyncio.get_running_loop().create_task(opening)
         except RuntimeError:
-            return self.run(operation, arguments)
-        task = loop.create_task(self.run(operation, arguments))
+            return opening
         # The result may never be awaited, and its error must not be logged then.
         task.add_done_callback(lambda done: done.cancelled() or done.exception())
         return task

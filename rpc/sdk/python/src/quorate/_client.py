@@ -338,7 +338,7 @@ class Client:
 
     def _open(self, query: str, since: str | None, checkpoint: PathLike | Checkpoint | None) -> Iterator[dict[str, Any]]:
         starts_now = since is None and checkpoint is None
-        first = self._driver.start("poll_events", {"query": query, "since": None}) if starts_now else None
+        first = self._driver.open_events(query) if starts_now else None
         return self._notices(query, since, checkpoint, first)
 
     def _notices(self, query: str, since: str | None, checkpoint: PathLike | Checkpoint | None, first: Any) -> Iterator[dict[str, Any]]:

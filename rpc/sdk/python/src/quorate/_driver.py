@@ -39,9 +39,9 @@ class Driver:
             task.cancel()
         return task.result()
 
-    def start(self, operation: str, arguments: dict[str, Any]) -> Any:
-        """Runs an operation that the async driver would start in the background, and returns its result."""
-        return self.run(operation, arguments)
+    def open_events(self, query: str) -> Any:
+        """Returns the first page of a stream that starts now."""
+        return self.run("poll_events", {"query": query, "since": None})
 
     def _perform(self, effect: dict[str, Any], body: bytes, signers: Sequence[Signer]) -> tuple[dict[str, Any], bytes]:
         if "http" in effect:
