@@ -62,21 +62,19 @@ impl StatementPages {
     /// part is verified and then passed to `check`.
     pub fn prove(
         session: &Session,
-        call: &StatementOf,
+        mut call: StatementOf,
         path: Option<&Path>,
         check: impl Fn(&Statement) -> Result<(), Error>,
     ) -> Result<Self, Error> {
         session.trusted()?;
-        let mut params = json!(call);
-        if path.is_none() {
-            params["allow_other_payments"] = json!(true);
-        }
+        call.allow_other_payments |= path.is_none();
+        let params = json!(call);
         let mut whole = None::<Self>;
         for (number, saved) in (1..).zip(statement_parts(session, params.clone())) {
             let saved = saved?;
             let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {
                 Some(verified) => Self::verified(&verified.value)?,
-                None => Self::unverified(&json!(saved)["result"])?,
+                None => Self::unverified(saved.result())?,
             };
             if part.unproven.is_some() {
                 check(&part.page)?;

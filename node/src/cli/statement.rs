@@ -108,7 +108,7 @@ fn fetch(args: &StatementArgs, session: &Session) -> Result<StatementPages, CliE
     if args.proof.is_none() && session.trust.is_none() {
         return StatementPages::fetch(session, call);
     }
-    StatementPages::prove(session, &call, args.proof.as_deref(), |part| {
+    StatementPages::prove(session, call, args.proof.as_deref(), |part| {
         args.asset.iter().try_for_each(|asset| asset.check_symbol(&part.symbol))
     })
 }

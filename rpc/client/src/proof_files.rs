@@ -18,21 +18,15 @@ impl Client {
     /// Fails in the same cases as [`Client::call`], except that a `not_found` error with a proof of absence is a valid
     /// result. Also fails if the proof would be too large, or if the node cannot supply the transaction that wrote a
     /// requested file. A statement that reveals payments between other accounts needs the parameter `allow_other_payments`.
-    pub fn save_proof(&self, method: &str, mut params: Value) -> Result<SavedProof, ClientError> {
-        let is_allowed = params["allow_other_payments"] == true;
-        if let Some(params) = params.as_object_mut() {
-            params.insert("prove".to_owned(), json!(true));
-            params.remove("allow_other_payments");
-        }
-        let answer = match self.call::<Value>(method, &params) {
+    pub fn save_proof(&self, method: &str, params: Value) -> Result<SavedProof, ClientError> {
+        let request = SavedProof::request(method, &params);
+        let answer = match self.call::<Value>(method, &request) {
             Ok(result) => Ok(result),
             Err(ClientError::Rpc(error)) if error.proof().is_some() => Err(error),
             Err(error) => return Err(error),
         };
-        let mut saved = SavedProof::new(method, params, answer);
-        if !is_allowed {
-            saved.check_no_other_payments().map_err(ClientError::Saved)?;
-        }
+        let mut saved = SavedProof::new(method, request, answer);
+        saved.check_other_payments(&params).map_err(ClientError::Saved)?;
         if let Some((folder, file)) = saved.file() {
             saved.add_writer(self.writer_of(folder, &file)?);
         }

@@ -115,6 +115,6 @@ pub use error::{RpcError, Unproven};
 pub use fork::{Saved, SavedFork, fork_in_words};
 pub use json::{VALUES_MAX, fits};
 pub use known::resume;
-pub use saved::{SAVED_BYTES_MAX, SavedProof};
+pub use saved::{ALLOW_OTHER_PAYMENTS, SAVED_BYTES_MAX, SavedProof};
 pub use symbols::{ascii_look_alikes, display_symbol};
 pub use time::Time;

@@ -24,9 +24,13 @@ use quorate_types::proof::{Content, EpochEnd, LightClient, Proof};
 use quorate_types::{AccountId, Epoch};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 
 /// The format version of proof files, of which there is only one.
 const FORMAT: u32 = 1;
+
+/// The parameter with which the proof of a statement may reveal payments between other accounts.
+pub const ALLOW_OTHER_PAYMENTS: &str = "allow_other_payments";
 
 /// The maximum size of a proof file or fork evidence file, in bytes (64 MiB). A disclosure file, which
 /// reveals fields of private records, can be larger.
@@ -69,6 +73,21 @@ pub struct SavedProof {
 type Read = fn(&SavedProof, &Proof) -> Result<Value, Unproven>;
 
 impl SavedProof {
+    /// Returns the parameters that ask a node for the proof of a call. Two calls with the same result here ask for the same proof.
+    #[must_use]
+    pub fn request(method: &str, params: &Value) -> Value {
+        let mut params = params.clone();
+        if let Some(params) = params.as_object_mut() {
+            params.insert("prove".to_owned(), true.into());
+            if method == StatementOf::METHOD {
+                // A node of release 0.6.0 rejects the first, and without the second omits the calls that have no net effect.
+                params.remove(ALLOW_OTHER_PAYMENTS);
+                params.insert("gross".to_owned(), true.into());
+            }
+        }
+        params
+    }
+
     /// Creates a proof file from a request with `prove` set and its response, without verifying them.
     ///
     /// Complete the file with [`Self::add_ends`] and, for the `file` method, with [`Self::add_writer`].
@@ -77,7 +96,7 @@ impl SavedProof {
         if let Some(params) = params.as_object_mut().filter(|_| method == StatementOf::METHOD) {
             // Neither changes what the file proves, and the verifiers of earlier releases reject them.
             params.remove("gross");
-            params.remove("allow_other_payments");
+            params.remove(ALLOW_OTHER_PAYMENTS);
         }
         let (result, error) = match answer {
             Ok(result) => (Some(result), None),
@@ -97,13 +116,18 @@ impl SavedProof {
         }
     }
 
+    /// Returns the node's response without verifying it. It is `null` in a proof of absence.
+    #[must_use]
+    pub fn result(&self) -> &Value {
+        self.result.as_ref().unwrap_or(&Value::Null)
+    }
+
     /// Checks that the node has not marked the response as stale, as [`ReadOptions::check_current`] does.
     ///
     /// # Errors
     /// Fails with the reason `stale`.
     pub fn check_current(&self) -> Result<(), RpcError> {
-        let of_result =
-            self.result.as_ref().and_then(|result| Deserialize::deserialize(&result["stale"]).ok());
+        let of_result = Deserialize::deserialize(&self.result()["stale"]).ok();
         let stale = of_result.or_else(|| self.error.as_ref()?.stale());
         ReadOptions { max_age_ms: self.params["max_age_ms"].as_u64(), ..ReadOptions::default() }
             .check_current(stale)
@@ -140,15 +164,18 @@ impl SavedProof {
         self.variable.as_deref()
     }
 
-    /// Checks that the proof of a statement reveals no payments between other accounts. Every other proof passes.
+    /// Checks that the proof of a statement reveals no payments between other accounts, unless the call's `params` allow that.
+    /// Every other proof passes.
     ///
     /// # Errors
     /// Returns a message that gives the number of such payments, and the ways to continue.
-    pub fn check_no_other_payments(&self) -> Result<(), String> {
+    pub fn check_other_payments(&self, params: &Value) -> Result<(), String> {
+        if self.method != StatementOf::METHOD || params[ALLOW_OTHER_PAYMENTS] == true {
+            return Ok(());
+        }
         let count = || {
-            let call = self.call::<StatementOf>().ok().filter(|_| self.method == StatementOf::METHOD)?;
-            let evidence: Evidence = json::read(self.result.as_ref()?.get("evidence")?).ok()?;
-            Some(evidence.other_payments(call.address))
+            let evidence: Evidence = json::read(&self.result()["evidence"]).ok()?;
+            Some(evidence.other_payments(self.call::<StatementOf>().ok()?.address))
         };
         match count() {
             None | Some(0) => Ok(()),
@@ -384,22 +411,22 @@ impl SavedProof {
     /// cannot be proven. The text of a saved error is not checked. If `of_state` is set, the height and
     /// timestamp must match too.
     fn agreed(&self, proven: Verified<Value>, of_state: bool) -> Result<Verified<Value>, Unproven> {
-        let mut said = self.result.clone().unwrap_or_default();
-        let mut expected = proven.value.clone();
-        if let (Some(said), Some(expected)) = (said.as_object_mut(), expected.as_object_mut()) {
-            said.remove("proof");
-            if self.method == StatementOf::METHOD {
-                said.remove("evidence");
+        // The age comes from the node's clock and the mark from its health.
+        let is_compared = |name: &str| match name {
+            "proof" | "age_ms" | "stale" => false,
+            "evidence" => self.method != StatementOf::METHOD,
+            _ => true,
+        };
+        let is_same = match (self.result(), &proven.value) {
+            (Value::Object(said), Value::Object(value)) => {
+                let place = json!({ "height": proven.height, "timestamp_ms": proven.timestamp_ms });
+                let place = place.as_object().filter(|_| of_state).into_iter().flatten();
+                let expected: BTreeMap<_, _> = value.iter().chain(place).collect();
+                expected == said.iter().filter(|(name, _)| is_compared(name)).collect()
             }
-            // The age comes from the node's clock and the mark from its health, so neither can be proven.
-            said.remove("age_ms");
-            said.remove("stale");
-            if of_state {
-                expected.insert("height".to_owned(), proven.height.0.into());
-                expected.insert("timestamp_ms".to_owned(), proven.timestamp_ms.0.into());
-            }
-        }
-        agreed(proven, said == expected)
+            (said, value) => said == value,
+        };
+        agreed(proven, is_same)
     }
 }
 

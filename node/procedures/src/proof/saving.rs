@@ -8,7 +8,7 @@ use quorate_platform::{ErrorContext, files};
 use quorate_rpc_client::SavedProof;
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::{Call, SAVED_BYTES_MAX};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::path::{Path, PathBuf};
 
 /// Calls a method and saves its proof. Returns each file that was written, with a message that explains how to verify it.
@@ -84,7 +84,7 @@ fn save_to(path: &Path, saved: &SavedProof) -> Result<String, Error> {
     let mut text = serde_json::to_string_pretty(saved).map_err(Error::other)?;
     // Indentation could take a long statement over the size limit of proof files.
     if saved.method == StatementOf::METHOD && text.len() > SAVED_BYTES_MAX {
-        text = json!(saved).to_string();
+        text = serde_json::to_string(saved).map_err(Error::other)?;
     }
     files::write_out(path, text.as_bytes(), |there| asks_for(there, &saved.method, &saved.params))?;
     let path = path.display();
@@ -93,14 +93,7 @@ fn save_to(path: &Path, saved: &SavedProof) -> Result<String, Error> {
 
 /// Checks whether a file's text is a proof of this query.
 fn asks_for(text: &str, method: &str, params: &Value) -> bool {
-    let asked = |params: &Value| {
-        let mut params = params.clone();
-        if let Some(params) = params.as_object_mut() {
-            params.retain(|name, _| !["prove", "gross", "allow_other_payments"].contains(&name.as_str()));
-        }
-        params
-    };
-    SavedProof::from_json(text).is_ok_and(|kept| {
-        kept.disclosure().is_none() && kept.method == method && asked(&kept.params) == asked(params)
-    })
+    let asked = |params| SavedProof::request(method, params);
+    let Ok(kept) = SavedProof::from_json(text) else { return false };
+    kept.disclosure().is_none() && kept.method == method && asked(&kept.params) == asked(params)
 }

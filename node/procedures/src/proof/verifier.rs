@@ -90,7 +90,7 @@ impl<'a> Verifier<'a> {
     /// account statement starts with its opening balance, which can be much older than its latest block.
     pub fn ended_epoch(&self, saved: &SavedProof) -> Option<Epoch> {
         let earliest = if saved.method == StatementOf::METHOD {
-            let opening = Boundary::deserialize(&json!(saved)["result"]["evidence"]["opening"]).ok()?;
+            let opening = Boundary::deserialize(&saved.result()["evidence"]["opening"]).ok()?;
             opening.block.or(opening.next)?
         } else {
             saved.proof().ok()?.block

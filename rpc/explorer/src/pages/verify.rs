@@ -17,14 +17,11 @@ use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use quorate_rpc_types::statement::StatementOf;
-use quorate_rpc_types::{Call, Time};
+use quorate_rpc_types::statement::{StatementOf, split_time};
+use quorate_rpc_types::{ALLOW_OTHER_PAYMENTS, Call, Time};
 use quorate_types::AccountId;
 use serde_json::json;
 use std::sync::LazyLock;
-
-/// The parameter with which a statement's proof may reveal payments between other accounts.
-const ALLOW_OTHERS: &str = "allow_other_payments";
 
 /// Returns the URL that downloads the proof of a call, and the URL of the page that verifies that proof.
 pub(crate) fn urls(method: &str, query: &str) -> (String, String) {
@@ -36,7 +33,8 @@ pub(crate) fn urls(method: &str, query: &str) -> (String, String) {
 /// Returns the [`urls`] of a statement. Verifying it saves no file, so that proof may have payments of other accounts.
 pub(crate) fn statement_urls(filters: &Filters) -> (String, String) {
     let (proof, _) = urls(StatementOf::METHOD, &filters.query_string());
-    let (_, verify) = urls(StatementOf::METHOD, &filters.clone().with(ALLOW_OTHERS, true).query_string());
+    let (_, verify) =
+        urls(StatementOf::METHOD, &filters.clone().with(ALLOW_OTHER_PAYMENTS, true).query_string());
     (proof, verify)
 }
 
@@ -62,7 +60,8 @@ pub(crate) async fn proof(
         Err(error) => return statement_parts(&query, &error).ok_or_else(|| error.into()),
     };
     let filters: Filters = serde_urlencoded::from_str(&query).unwrap_or_default();
-    if filters.get(ALLOW_OTHERS) != Some("true") && saved.check_no_other_payments().is_err() {
+    let choice = json!({ ALLOW_OTHER_PAYMENTS: filters.get(ALLOW_OTHER_PAYMENTS) == Some("true") });
+    if saved.check_other_payments(&choice).is_err() {
         return Ok(other_payments(filters));
     }
     let name = (method == StatementOf::METHOD).then(|| statement_file_name(&query)).flatten();
@@ -72,7 +71,7 @@ pub(crate) async fn proof(
 
 /// Asks before the download of a statement's proof that reveals payments between other accounts.
 fn other_payments(filters: Filters) -> Response {
-    let (proof, _) = statement_urls(&filters.with(ALLOW_OTHERS, true));
+    let (proof, _) = statement_urls(&filters.with(ALLOW_OTHER_PAYMENTS, true));
     let content = html! {
         h1 { "This proof reveals other accounts' payments" }
         p {
@@ -87,7 +86,7 @@ fn other_payments(filters: Filters) -> Response {
 /// Offers the two parts of a statement that is too large for one proof. Returns `None` for any other error.
 fn statement_parts(query: &str, error: &ExplorerError) -> Option<Response> {
     let ExplorerError::BadParameters(message) = error else { return None };
-    let time: Time = message.split_once("Split the period at ")?.1.split(' ').next()?.parse().ok()?;
+    let time = split_time(message, None, None)?;
     let filters: Filters = serde_urlencoded::from_str(query).ok()?;
     let part = |name: &str, bound| {
         let (proof, verify) = statement_urls(&filters.clone().with(bound, time));

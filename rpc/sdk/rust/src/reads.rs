@@ -190,19 +190,13 @@ impl Client {
     /// # Errors
     /// Fails if no node gives a valid response. The proof of a statement also fails if it reveals payments between other
     /// accounts, unless the parameter `allow_other_payments` is `true`.
-    pub async fn proof(&self, method: &str, mut params: Value) -> Result<SavedProof, Error> {
-        let fields =
-            params.as_object_mut().ok_or_else(|| Error::invalid("the parameters must be an object"))?;
-        fields.insert("prove".into(), true.into());
-        let is_allowed = fields.remove("allow_other_payments").is_some_and(|value| value == true);
-        if method == "statement" {
-            // A node of release 0.6.0 would omit the calls that have no net effect.
-            fields.insert("gross".into(), true.into());
+    pub async fn proof(&self, method: &str, params: Value) -> Result<SavedProof, Error> {
+        if !params.is_object() {
+            return Err(Error::invalid("the parameters must be an object"));
         }
-        let saved = self.on_any_node(|node| self.proof_at_node(node, method, &params)).await?;
-        if !is_allowed {
-            saved.check_no_other_payments().map_err(Error::invalid)?;
-        }
+        let request = SavedProof::request(method, &params);
+        let saved = self.on_any_node(|node| self.proof_at_node(node, method, &request)).await?;
+        saved.check_other_payments(&params).map_err(Error::invalid)?;
         Ok(saved)
     }
 

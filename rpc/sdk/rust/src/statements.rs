@@ -45,7 +45,7 @@ impl WholeStatement {
 
     /// Reads a proof file whose verification has shown that its readable part is the proven statement.
     fn read_verified(saved: &SavedProof, known: Epoch) -> Result<Self, Error> {
-        let result = &json!(saved)["result"];
+        let result = saved.result();
         let mut statement = Statement::deserialize(result).map_err(Error::unverified)?;
         let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
         evidence.add_movements(&mut statement).map_err(Error::unverified)?;
@@ -126,11 +126,11 @@ impl Client {
         loop {
             let [from, to] = ["from", "to"].map(|name| Time::deserialize(&part[name]).ok());
             let time = match self.proof(StatementOf::METHOD, part.clone()).await {
-                Ok(saved) if rest.is_some() && json!(saved)["result"]["period_ended"] != true => {
+                Ok(saved) if rest.is_some() && saved.result()["period_ended"] != true => {
                     return Err(Error::unverified("a part of the statement ends before its period does"));
                 }
                 Ok(saved) => return Ok((saved, rest)),
-                Err(error) => error.rpc().and_then(|rpc| split_time(rpc, from, to)).ok_or(error)?,
+                Err(error) => error.rpc().and_then(|rpc| split_time(&rpc.message, from, to)).ok_or(error)?,
             };
             part["to"] = json!(time);
             rest.insert(whole.clone())["from"] = json!(time);

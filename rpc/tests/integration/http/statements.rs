@@ -71,7 +71,7 @@ fn a_statement_is_proven_up_to_a_block_that_is_too_large_for_a_proof() {
     let Err(ClientError::Rpc(too_large)) = prove(json!({ "address": alice() })) else {
         panic!("the node has not rejected the whole period");
     };
-    let time = split_time(&too_large, None, None).unwrap();
+    let time = split_time(&too_large.message, None, None).unwrap();
 
     let first = prove(json!({ "address": alice(), "to": time })).unwrap();
     assert_eq!(json!(first)["result"]["closing"]["height"], 1);

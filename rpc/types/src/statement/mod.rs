@@ -16,7 +16,6 @@ pub use wire_flag::AlwaysTrue;
 
 use crate::address::visible;
 use crate::call::call;
-use crate::error::RpcError;
 use crate::movements::Action;
 use crate::movements::TransactionRow;
 use crate::time::Time;
@@ -332,8 +331,8 @@ impl Statement {
 }
 
 /// Returns the time at which a node's error says to split a statement's period, if that makes both parts shorter.
-pub fn split_time(error: &RpcError, from: Option<Time>, to: Option<Time>) -> Option<Time> {
-    let word = error.message.split_once("Split the period at ")?.1.split(' ').next()?;
+pub fn split_time(message: &str, from: Option<Time>, to: Option<Time>) -> Option<Time> {
+    let word = message.split_once("Split the period at ")?.1.split(' ').next()?;
     let time = word.parse::<Time>().ok()?.start();
     let is_inside = from.is_none_or(|from| from.start() < time) && to.is_none_or(|to| time < to.end());
     is_inside.then(|| time.into())

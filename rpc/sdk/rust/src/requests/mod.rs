@@ -10,7 +10,7 @@
 //! use std::time::Duration;
 //!
 //! async fn pay(client: &Client, clerk: &Account, payer: AccountId, keys: [&dyn Signer; 2]) -> Result<(), Error> {
-//!     let payment = Payment::of("INV-7", "quorate1…".parse()?, &client.native().amount("5")?, "")?;
+//!     let payment = Payment::of("INV-7", client.payee("quorate1…")?, &client.native().amount("5")?, "")?;
 //!     let mut request = clerk.request_payments(payer, vec![payment], Duration::from_secs(86_400)).await?;
 //!     for key in keys {
 //!         println!("{}", client.review_request(&request).await?.summary.join("\n"));
