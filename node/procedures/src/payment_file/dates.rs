@@ -35,21 +35,29 @@ impl Day {
             (1_900..10_000).contains(&year) && (1..=12).contains(&month) && (1..=31).contains(&day);
         is_valid.then(|| Self(year * 10_000 + month * 100 + day))
     }
+
+    /// Returns the day without a year that is within half a year of this one.
+    fn nearest(self, month: u32, day: u32) -> Option<Self> {
+        let half_a_year_ago = (self.0 / 10_000 * 12 + self.0 / 100 % 100).checked_sub(6)?;
+        Self::new(half_a_year_ago.checked_sub(month)? / 12 + 1, month, day)
+    }
 }
 
 /// Checks whether a cell is a date or a month that is in the future in each of its readings.
 pub(super) fn is_later(cell: &str, today: Day) -> bool {
-    let first_of_month = || match (named_month(cell), &numbers(cell)[..]) {
-        (Some(month), &[year @ 100..=9_999])
-        | (None, &[year @ 100..=9_999, month] | &[month, year @ 100..=9_999]) => Day::new(year, month, 1),
-        _ => None,
-    };
-    readings(cell).into_iter().min().or_else(first_of_month).is_some_and(|day| day > today)
+    cell_readings(cell, today).into_iter().min().is_some_and(|day| day > today)
+}
+
+/// Returns the days that a cell can mean. A month counts only if it has not begun.
+fn cell_readings(cell: &str, today: Day) -> Vec<Day> {
+    let mut days = readings(cell, today);
+    days.extend(first_of_month(cell).filter(|first| *first > today));
+    days
 }
 
 /// Returns the reason why the cell of an execution date does not permit a payment today.
 pub(super) fn objection(cell: &str, today: Day) -> Option<String> {
-    let days = readings(cell);
+    let days = cell_readings(cell, today);
     if days.is_empty() && !is_listed(AT_ONCE, &plain(cell)) && cell.contains(char::is_alphanumeric) {
         return Some(format!("the execution date {} is not a date such as 2027-03-31", excerpt(cell)));
     }
@@ -60,26 +68,29 @@ pub(super) fn objection(cell: &str, today: Day) -> Option<String> {
 pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
     let is_label =
         |phrase: &str| is_listed(EXECUTION_LABELS, phrase) || is_listed(VAGUE_EXECUTION_LABELS, phrase);
-    let date_at = |start: usize| {
+    let mut labels = words.phrases().filter(|(_, phrase)| is_label(phrase));
+    labels.find_map(|(label, _)| objection_after(words, label.end, today))
+}
+
+/// Returns the objection to the first date near a word, or to a month before that date, as in `for March 2027: 29.03.2027`.
+fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
+    let mut starts = first..first + DATE_DISTANCE;
+    while let Some(start) = starts.find(|start| can_start_date(words.plain(*start))) {
         let text = words.quote(start..start + 3);
-        let mut days = readings(text);
-        if days.is_empty() {
-            days.extend(day_without_year(words, start, today));
+        let days = readings(text, today);
+        let month = words.quote(start..start + 2);
+        match first_of_month(month).filter(|_| days.is_empty() || words.is_boundary(start + 2)) {
+            Some(day) if day > today => return objection_to(month, &[day], today),
+            Some(_) => starts = start + 2..first + DATE_DISTANCE + 2,
+            None if days.is_empty() => {}
+            None => return objection_to(text, &days, today),
         }
-        (!days.is_empty()).then_some((text, days))
-    };
-    let month_at = |start: usize| {
-        let year = words.plain(start + 1).parse().ok().filter(|year| *year >= 100)?;
-        Some((words.quote(start..start + 2), vec![Day::new(year, month_number(words.plain(start))?, 1)?]))
-    };
-    words.phrases().filter(|(_, phrase)| is_label(phrase)).find_map(|(label, _)| {
-        let starts = label.end..label.end + DATE_DISTANCE;
-        // In `February 2027: 29.03.2027`, the last day does not belong to the month.
-        let is_only_month = |start: &usize| month_at(*start).is_some() && words.is_boundary(start + 2);
-        let day = starts.clone().filter(|start| !is_only_month(start)).find_map(date_at);
-        let month = starts.clone().find_map(month_at);
-        day.into_iter().chain(month).find_map(|(text, days)| objection_to(text, &days, today))
-    })
+    }
+    None
+}
+
+fn can_start_date(word: &str) -> bool {
+    word.starts_with(char::is_numeric) || named_month(word).is_some()
 }
 
 fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {
@@ -95,17 +106,6 @@ fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {
     ))
 }
 
-/// Reads two words such as `31 March` or `March 31st` as a day within half a year of today.
-fn day_without_year(words: &Words, start: usize, today: Day) -> Option<Day> {
-    let read = |day: usize, month: usize| {
-        let day = words.plain(day).trim_end_matches(char::is_alphabetic).parse().ok()?;
-        let month = month_number(words.plain(month))?;
-        let half_a_year_ago = (today.0 / 10_000 * 12 + today.0 / 100 % 100).checked_sub(6)?;
-        Day::new(half_a_year_ago.checked_sub(month)? / 12 + 1, month, day)
-    };
-    read(start, start + 1 + usize::from(words.plain(start + 1) == "of")).or_else(|| read(start + 1, start))
-}
-
 /// Returns the first three numbers of a text.
 fn numbers(text: &str) -> Vec<u32> {
     let runs = text.split(|sign: char| !sign.is_ascii_digit()).filter(|run| !run.is_empty());
@@ -116,13 +116,23 @@ fn named_month(text: &str) -> Option<u32> {
     text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number)
 }
 
+/// Reads a text such as `April 2027` or `04/2027`.
+fn first_of_month(text: &str) -> Option<Day> {
+    match (named_month(text), &numbers(text)[..]) {
+        (Some(month), &[year @ 100..=9_999])
+        | (None, &[year @ 100..=9_999, month] | &[month, year @ 100..=9_999]) => Day::new(year, month, 1),
+        _ => None,
+    }
+}
+
 /// Returns the days that a text can mean. A time after the date is ignored.
-fn readings(text: &str) -> Vec<Day> {
+fn readings(text: &str, today: Day) -> Vec<Day> {
+    // The second number in `31 March, 14 payments` and `31 March 10:00` is no year.
+    let is_year = |number: u32| number >= 100 || number.abs_diff(today.0 / 10_000 % 100) <= 1;
     let days = match (named_month(text), &numbers(text)[..]) {
-        (Some(_), &[..100, ..100, ..]) if !second_is_year(text) => [None, None],
-        (Some(month), &[year @ 100..=9_999, day, ..] | &[day, year, ..]) => {
-            [Day::new(year, month, day), None]
-        }
+        (Some(month), &[year @ 100..=9_999, day, ..]) => [Day::new(year, month, day), None],
+        (Some(month), &[day, year, ..]) if is_year(year) => [Day::new(year, month, day), None],
+        (Some(month), &[day, ..]) => [today.nearest(month, day), None],
         (None, &[whole @ 10_000_000..=99_999_999, ..]) => {
             [Day::new(whole / 10_000, whole / 100 % 100, whole % 100), None]
         }
@@ -132,12 +142,4 @@ fn readings(text: &str) -> Vec<Day> {
         _ => [None, None],
     };
     days.into_iter().flatten().collect()
-}
-
-/// Checks whether the second number of a text can be a year. In `31 March, 14 payments` and `31 March 10:00`, it cannot.
-fn second_is_year(text: &str) -> bool {
-    let is_digit = |sign: char| sign.is_ascii_digit();
-    let after_first = text.trim_start_matches(|sign| !is_digit(sign)).trim_start_matches(is_digit);
-    let (between, second) = after_first.split_at(after_first.find(is_digit).unwrap_or(0));
-    !between.trim_end().ends_with([',', ':']) && !second.trim_start_matches(is_digit).starts_with(':')
 }

@@ -90,7 +90,7 @@ impl<'a> Words<'a> {
 
     /// Checks whether a clause ends before a word, or the text does. The hyphen in `CC-100` ends none.
     pub(super) fn is_boundary(&self, index: usize) -> bool {
-        if index == 0 || index == self.spans.len() {
+        if index == 0 || index >= self.spans.len() {
             return true;
         }
         let gap = self.gap(index);
