@@ -242,7 +242,7 @@ def nfs(network):
         said = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=1200,
                               start_new_session=True, env=environment).stdout
     except subprocess.TimeoutExpired as late:
-        said = (late.stdout or b"").decode(errors="replace") + f"\nthe guest has not ended after {late.timeout:.0f} s"
+        must(f"the guest ends within {late.timeout:.0f} s\n" + (late.stdout or b"").decode(errors="replace"), False)
     if "the guest runs" not in said:
         return print(f"NFS is skipped: no kernel can run as a process here\n{said[-500:]}")
     must("Linux's NFS client writes, and another relay reads the same" + ("" if "NFS passes" in said else "\n" + said), "NFS passes" in said)
