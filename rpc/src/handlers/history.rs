@@ -96,7 +96,7 @@ impl From<HistoryError> for ApiError {
             HistoryError::NotIndexed(message) => Self::NotIndexed(message.to_owned()),
             HistoryError::Behind { wanted, height } => Self::Behind { wanted, height },
             HistoryError::Pruned { first, last } => Self::Pruned { first, last },
-            HistoryError::Overtaken => Self::Rejected(Rejection::Busy),
+            HistoryError::Overtaken | HistoryError::Unusable(_) => Self::Rejected(Rejection::Busy),
             HistoryError::Ledger(error) => error.into(),
             error => {
                 tracing::error!(%error, "cannot read the index for an API request");
