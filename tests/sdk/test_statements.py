@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import time
 from datetime import datetime, timedelta, timezone
 from types import SimpleNamespace
 from typing import Any
@@ -150,6 +151,9 @@ def test_an_async_stream_starts_when_it_is_opened(devnet):
             stream = client.events(account=payer.address)
             # The blocking client keeps the event loop from sending the stream's first request.
             receipt = payer.transfer(devnet.other, client.native.units(1))
+            for _ in range(30):
+                time.sleep(0.02)  # noqa: ASYNC251 (a busy loop also delays the later requests)
+                await asyncio.sleep(0)
             return receipt.id, (await asyncio.wait_for(anext(stream), 60)).id
 
     paid, received = asyncio.run(first_event())

@@ -1,6 +1,6 @@
 //! Opens a stream for a host that sends its first request in the background, and so perhaps long after the program's call.
 
-use crate::tasks::EffectHost;
+use crate::tasks::{EffectHost, warn};
 use quorate_sdk::api::history::BlockAt;
 use quorate_sdk::api::search::{Cursor, EventsView};
 use quorate_sdk::api::state::Rules;
@@ -8,22 +8,50 @@ use quorate_sdk::types::{Height, TimestampMs};
 use quorate_sdk::{Client, Error, Host};
 use std::time::Duration;
 
-/// Returns the first page of a stream that starts with this operation.
-pub(crate) async fn open(client: &Client, query: &str) -> Result<EventsView, Error> {
-    let opened = EffectHost.elapsed();
-    let first = client.poll_events(query, None).await?;
-    let earlier = height_before(client, EffectHost.elapsed().saturating_sub(opened)).await;
-    Ok(match earlier.filter(|height| *height < first.cursor.height) {
-        Some(height) => EventsView::new(Vec::new(), Cursor { height, index: None }),
-        None => first,
-    })
+/// The difference that rounding can cause between readings of clocks that agree, in milliseconds.
+const ROUNDING_MS: u64 = 3;
+
+/// The readings of the host's clocks when the program opened the stream.
+#[derive(Clone, Copy)]
+struct Opening {
+    elapsed: Duration,
+    unix_ms: u64,
 }
 
-/// Returns the height that the chain had `delay` ago, if it has grown since. The node's clock decides, because ours may differ.
-async fn height_before(client: &Client, delay: Duration) -> Option<Height> {
-    let latest = client.ask(&Rules::new()).await.ok()?;
-    let since_opening = u64::try_from(delay.as_millis()).ok()?.checked_sub(latest.age_ms)?;
-    let mut call = BlockAt::default();
-    call.time = TimestampMs(latest.timestamp_ms.0.checked_sub(since_opening)?).into();
-    Some(client.ask(&call).await.ok()?.height)
+/// Returns the first page of a stream that starts with this operation.
+pub(crate) async fn open(client: &Client, query: &str) -> Result<EventsView, Error> {
+    let opening = Opening { elapsed: EffectHost.elapsed(), unix_ms: EffectHost.unix_ms() };
+    let first = client.poll_events(query, None).await?;
+    match opening.height(client).await {
+        Ok(height) if height < first.cursor.height => {
+            return Ok(EventsView::new(Vec::new(), Cursor { height, index: None }));
+        }
+        Ok(_) => {}
+        Err(error) => warn(&format!("the stream lacks any event from before its first request: {error}")),
+    }
+    Ok(first)
+}
+
+impl Opening {
+    fn age_ms(self) -> u64 {
+        u64::try_from(EffectHost.elapsed().saturating_sub(self.elapsed).as_millis()).unwrap_or(u64::MAX)
+    }
+
+    /// Returns the height that the chain had at the opening.
+    async fn height(self, client: &Client) -> Result<Height, Error> {
+        let age_at_request = self.age_ms();
+        let tip = client.ask(&Rules::new()).await?;
+        let node_ms = tip.timestamp_ms.0.saturating_add(tip.age_ms);
+        // The node has read its clock between the request and the response. Our clock is more exact, unless it is wrong.
+        let earliest = node_ms.saturating_sub(self.age_ms());
+        let latest = node_ms.saturating_sub(age_at_request).saturating_add(ROUNDING_MS);
+        let time =
+            TimestampMs(if (earliest..=latest).contains(&self.unix_ms) { self.unix_ms } else { earliest });
+        if tip.timestamp_ms <= time || tip.height == Height::ZERO {
+            return Ok(tip.height);
+        }
+        let mut call = BlockAt::default();
+        call.time = time.into();
+        Ok(client.ask(&call).await?.height)
+    }
 }
