@@ -51,7 +51,7 @@ pub(super) fn is_later(cell: &str, today: Day) -> bool {
 /// Returns the days that a cell can mean. A month counts only if it has not begun.
 fn cell_readings(cell: &str, today: Day) -> Vec<Day> {
     let mut days = readings(cell, today);
-    days.extend(first_of_month(cell).filter(|first| *first > today));
+    days.extend(first_of_month(cell, today).filter(|first| *first > today));
     days
 }
 
@@ -75,11 +75,14 @@ pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
 /// Returns the objection to the first date near a word, or to a month before that date, as in `for March 2027: 29.03.2027`.
 fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
     let mut starts = first..first + DATE_DISTANCE;
-    while let Some(start) = starts.find(|start| can_start_date(words.plain(*start))) {
-        let text = words.quote(start..start + 3);
+    while let Some(start) = starts.find(|start| can_start_date(words, *start)) {
+        let text = words.quote(start..start + 3 + usize::from(words.plain(start + 1) == "of"));
         let days = readings(text, today);
         let month = words.quote(start..start + 2);
-        match first_of_month(month).filter(|_| days.is_empty() || words.is_boundary(start + 2)) {
+        // In `CW 11/2027`, the number is a week.
+        let can_be_month = start == first || named_month(month).is_some();
+        let is_whole = days.is_empty() || words.is_boundary(start + 2);
+        match first_of_month(month, today).filter(|_| can_be_month && is_whole) {
             Some(day) if day > today => return objection_to(month, &[day], today),
             Some(_) => starts = start + 2..first + DATE_DISTANCE + 2,
             None if days.is_empty() => {}
@@ -89,8 +92,11 @@ fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
     None
 }
 
-fn can_start_date(word: &str) -> bool {
-    word.starts_with(char::is_numeric) || named_month(word).is_some()
+/// Checks whether a word is a number, or a month before one. In `Pay date for May: 02.06.2027`, the month starts no date.
+fn can_start_date(words: &Words, index: usize) -> bool {
+    let has_number = |index| words.plain(index).contains(char::is_numeric);
+    let is_month = month_number(words.plain(index)).is_some();
+    has_number(index) || (is_month && has_number(index + 1) && !words.gap(index + 1).contains(':'))
 }
 
 fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {
@@ -116,23 +122,27 @@ fn named_month(text: &str) -> Option<u32> {
     text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number)
 }
 
-/// Reads a text such as `April 2027` or `04/2027`.
-fn first_of_month(text: &str) -> Option<Day> {
+/// Reads a text such as `April 2027` or `04/2027`, or a spreadsheet's `Apr-27`.
+fn first_of_month(text: &str, today: Day) -> Option<Day> {
+    let is_short_year =
+        |number: u32| number.abs_diff(today.0 / 10_000 % 100) <= 1 && text.ends_with(&format!("-{number}"));
     match (named_month(text), &numbers(text)[..]) {
-        (Some(month), &[year @ 100..=9_999])
-        | (None, &[year @ 100..=9_999, month] | &[month, year @ 100..=9_999]) => Day::new(year, month, 1),
+        (Some(month), &[year]) if year >= 100 || is_short_year(year) => Day::new(year, month, 1),
+        (None, &[year @ 100..=9_999, month] | &[month, year @ 100..=9_999]) => Day::new(year, month, 1),
         _ => None,
     }
 }
 
 /// Returns the days that a text can mean. A time after the date is ignored.
 fn readings(text: &str, today: Day) -> Vec<Day> {
-    // The second number in `31 March, 14 payments` and `31 March 10:00` is no year.
-    let is_year = |number: u32| number >= 100 || number.abs_diff(today.0 / 10_000 % 100) <= 1;
     let days = match (named_month(text), &numbers(text)[..]) {
         (Some(month), &[year @ 100..=9_999, day, ..]) => [Day::new(year, month, day), None],
-        (Some(month), &[day, year, ..]) if is_year(year) => [Day::new(year, month, day), None],
-        (Some(month), &[day, ..]) => [today.nearest(month, day), None],
+        (Some(month), &[day, year, ..]) if year >= 1_900 || has_short_year(text) => {
+            [Day::new(year, month, day), None]
+        }
+        (Some(month), &[day, ..]) if first_of_month(text, today).is_none() => {
+            [today.nearest(month, day), None]
+        }
         (None, &[whole @ 10_000_000..=99_999_999, ..]) => {
             [Day::new(whole / 10_000, whole / 100 % 100, whole % 100), None]
         }
@@ -142,4 +152,14 @@ fn readings(text: &str, today: Day) -> Vec<Day> {
         _ => [None, None],
     };
     days.into_iter().flatten().collect()
+}
+
+/// Checks whether the second number of a text is a year of two digits. In `31 March, 14 payments` and `31 March 10:00`, it is not.
+fn has_short_year(text: &str) -> bool {
+    let is_digit = |sign: char| sign.is_ascii_digit();
+    let after_first = text.trim_start_matches(|sign| !is_digit(sign)).trim_start_matches(is_digit);
+    let (between, second) = after_first.split_at(after_first.find(is_digit).unwrap_or(0));
+    let gap = between.rsplit(char::is_alphabetic).next().unwrap_or_default();
+    let rest = second.trim_start_matches(is_digit);
+    gap.len() <= 1 && second.len() - rest.len() == 2 && !rest.starts_with([':', '.', 'h'])
 }
