@@ -29,19 +29,32 @@ pub fn save(
 }
 
 /// Fetches the proofs of a statement's consecutive parts, without verifying them. An error ends the iteration.
+///
+/// The node proves the next part while the caller verifies and saves the present one.
 pub(crate) fn statement_parts(
     session: &Session,
     params: Value,
 ) -> impl Iterator<Item = Result<SavedProof, Error>> + use<> {
     let session = Session::new(session.node.clone(), None).accepting(session.risks);
-    let mut rest = Some(params);
-    std::iter::from_fn(move || {
-        let period = rest.take()?;
-        let part = session.sdk().and_then(|sdk| run(sdk.statement_part(period)));
-        Some(part.map(|(saved, later)| {
-            rest = later;
-            saved
-        }))
+    let (sender, parts) = std::sync::mpsc::sync_channel(0);
+    let fetch = move || {
+        let mut rest = Some(params);
+        while let Some(period) = rest.take() {
+            let part = session.sdk().and_then(|sdk| run(sdk.statement_part(period)));
+            let saved = part.map(|(saved, later)| {
+                rest = later;
+                saved
+            });
+            if sender.send(saved).is_err() {
+                break;
+            }
+        }
+    };
+    let mut fetcher = Some(std::thread::spawn(fetch));
+    std::iter::from_fn(move || match parts.recv() {
+        Ok(part) => Some(part),
+        // A panic must not pass for the end of the statement.
+        Err(_) => fetcher.take()?.join().err().map(|panic| std::panic::resume_unwind(panic)),
     })
 }
 
