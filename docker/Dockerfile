@@ -1,7 +1,7 @@
 # A node as an image, from the root of the checkout:  docker build -f docker/Dockerfile -t quorate .
 
 # The workspace without its code: the manifests, and a stub for each file that Cargo takes for the root of a target.
-FROM rust:1.95-slim-bookworm AS skeleton
+FROM rust:1.100-slim-bookworm AS skeleton
 WORKDIR /source
 COPY . .
 RUN mkdir /skeleton && echo 'fn main() {}' >/stub.rs \
@@ -10,7 +10,7 @@ RUN mkdir /skeleton && echo 'fn main() {}' >/stub.rs \
         -regex '.*/(src/lib|main|build|(tests|examples|benches)/[^/]+)\.rs' ! -path '*/src/*/*' \
         -exec sh -ec 'for file; do install -D -m 644 /stub.rs "/skeleton/$file"; done' sh {} +
 
-FROM rust:1.95-slim-bookworm AS build
+FROM rust:1.100-slim-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends age python3 && rm -rf /var/lib/apt/lists/*
 WORKDIR /build
 

@@ -27,7 +27,7 @@ from rust_tokens import compiled_sources
 
 ROOT = Path(__file__).resolve().parents[1]
 #: The compiler of the modules. It is not in a `rust-toolchain.toml`, so that any later Rust version can build the node.
-TOOLCHAIN = "1.95.0"
+TOOLCHAIN = "1.100.1"
 TARGET = "wasm32-unknown-unknown"
 
 

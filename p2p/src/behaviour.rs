@@ -1,5 +1,7 @@
 //! The libp2p protocols that a node uses, and their limits.
 
+#![expect(unreachable_code, reason = "libp2p's macro wraps the events of behaviours that have none")]
+
 use crate::codec::BytesCodec;
 use crate::error::Error;
 use libp2p::allow_block_list::{self, AllowedPeers};

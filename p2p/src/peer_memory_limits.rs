@@ -48,7 +48,7 @@ impl Budget {
     pub(crate) fn take(self: &Arc<Self>, bytes: usize, max: usize) -> Option<Share> {
         let bytes = bytes + KEPT_OVERHEAD_BYTES;
         let room = |waiting| Some(waiting + bytes).filter(|waiting| *waiting <= max);
-        self.waiting.fetch_update(Ordering::Relaxed, Ordering::Relaxed, room).ok()?;
+        self.waiting.try_update(Ordering::Relaxed, Ordering::Relaxed, room).ok()?;
         Some(Share { budget: Arc::clone(self), bytes })
     }
 

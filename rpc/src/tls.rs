@@ -3,7 +3,7 @@
 use crate::api_monitor::PortMonitor;
 use crate::audit::Event;
 use quorate_input::{FileKind, pem};
-use rustls::crypto::ring;
+use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, CertificateRevocationListDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -206,7 +206,7 @@ impl TlsFiles {
         let Self { certificate, key: key_file, .. } = self;
         let key = pem::private_key(&read(key_file)?).map_err(bad(key_file))?;
         let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(bad(key_file))?;
-        let own = CertifiedKey::from_der(certificates(certificate)?, key, &ring::default_provider());
+        let own = CertifiedKey::from_der(certificates(certificate)?, key, &aws_lc_rs::default_provider());
         own.map(Arc::new).map_err(bad(certificate))
     }
 
@@ -227,7 +227,7 @@ impl TlsFiles {
     }
 
     fn build(&self, content: Content) -> Result<Loaded, TlsError> {
-        let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let config = ServerConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(bad(&self.certificate))?;
         let verifier = self.verifier(&content)?;
@@ -251,7 +251,7 @@ impl TlsFiles {
             let why = "a revocation list needs the authorities of client certificates. Set tls_client_ca";
             return client_crl.map_or(Ok(None), |path| Err(bad(path)(why)));
         };
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(aws_lc_rs::default_provider());
         let builder = WebPkiClientVerifier::builder_with_provider(Arc::clone(roots), provider);
         let verifier =
             builder.with_crls(content.revoked.lists.clone()).enforce_revocation_expiration().build();

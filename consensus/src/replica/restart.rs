@@ -156,7 +156,7 @@ impl Replica {
         }
         self.starts = self.starts.max(durable.starts.saturating_add(1));
         let earlier_ask = OwnAsk { ask: None, goal: self.withdrawal_goal() };
-        self.view.own_ask = Some(earlier_ask).filter(|_| durable.starts > 0);
+        self.view.own_ask = (durable.starts > 0).then_some(earlier_ask);
         // The tip's certificate may be a descendant's (R22), and the NewView's may be above the tip.
         if let Some(certificate) = self.epoch.tip.certificate.clone() {
             self.on_certificate(certificate);

@@ -6,7 +6,7 @@ use quorate_input::{FileKind, pem};
 use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::Bundle;
 use quorate_platform::files::read_bytes;
-use rustls::crypto::ring;
+use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -119,7 +119,7 @@ impl Certificates {
     }
 
     pub(crate) fn of_node(&self) -> Result<ClientConfig, SignerError> {
-        ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        ClientConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()))
             .with_protocol_versions(&[&TLS13])
             .map_err(bad(&self.identity))?
             .with_root_certificates(self.authority()?)
@@ -128,7 +128,7 @@ impl Certificates {
     }
 
     pub(crate) fn of_signer(&self) -> Result<ServerConfig, SignerError> {
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(aws_lc_rs::default_provider());
         let nodes =
             WebPkiClientVerifier::builder_with_provider(self.authority()?.into(), Arc::clone(&provider));
         ServerConfig::builder_with_provider(provider)

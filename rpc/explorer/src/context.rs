@@ -6,7 +6,7 @@ use crate::components::labels::Labels;
 use crate::config::ExplorerConfig;
 use crate::error::ExplorerError;
 use crate::live_pages::Renderings;
-use maud::Markup;
+use maud::Html;
 use quorate_ledger::Reader;
 use quorate_ledger::tools::{History, HistoryError};
 use quorate_rpc_types::Call;
@@ -57,8 +57,8 @@ impl Explorer {
     /// Renders a list that may need hundreds of names on a blocking thread.
     pub(crate) async fn render(
         &self,
-        render: impl FnOnce(&Labels<'_>) -> Markup + Send + 'static,
-    ) -> Result<Markup, ExplorerError> {
+        render: impl FnOnce(&Labels<'_>) -> Html + Send + 'static,
+    ) -> Result<Html, ExplorerError> {
         let (names, is_limited) = (Arc::clone(&self.names), self.is_limited);
         self.read(move |reader| Ok(render(&Labels::new(reader, &names).limited(is_limited)))).await
     }
@@ -67,8 +67,8 @@ impl Explorer {
     pub(crate) async fn render_decoded(
         &self,
         decoder: crate::decoder::Decoder,
-        render: impl FnOnce(&Labels<'_>) -> Markup + Send + 'static,
-    ) -> Result<Markup, ExplorerError> {
+        render: impl FnOnce(&Labels<'_>) -> Html + Send + 'static,
+    ) -> Result<Html, ExplorerError> {
         let (names, is_limited) = (Arc::clone(&self.names), self.is_limited);
         self.read(move |reader| {
             let mut labels = Labels::new(reader, &names).limited(is_limited);

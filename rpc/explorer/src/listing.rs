@@ -6,7 +6,7 @@ use crate::components::pager::{Pager, order_links};
 use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
 use crate::filters::Filters;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::Call;
 use quorate_rpc_types::lists::{Order, Page};
 use quorate_rpc_types::state::PER_PAGE_MAX;
@@ -43,7 +43,7 @@ pub(crate) struct Listing<T> {
     /// Whether the search continues on a further page.
     pub(crate) has_more: bool,
     /// The links to the list's orders, which go above the items.
-    pub(crate) orders: Markup,
+    pub(crate) orders: Html,
     pub(crate) pager: Pager,
 }
 
@@ -120,7 +120,7 @@ impl<T: Send + Sync> List<'_, T> {
     }
 
     /// Links to every order. `current` is the value of the parameter `sort` or `order` that applies.
-    fn orders(&self, filters: &Filters, current: &str) -> Markup {
+    fn orders(&self, filters: &Filters, current: &str) -> Html {
         let plain = filters.without_cursor().with("sort", "").with("order", "").with("offset", "");
         let link = |parameter, value: &str| plain.clone().with(parameter, value).url(self.path);
         let by_key = [("asc", format!("{} ↑", self.key)), ("desc", format!("{} ↓", self.key))];

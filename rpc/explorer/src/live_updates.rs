@@ -13,7 +13,7 @@ use axum::extract::State;
 use axum::response::sse::{Event, KeepAlive, Sse};
 use axum::response::{IntoResponse, Response};
 use futures::stream;
-use maud::Markup;
+use maud::Html;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,7 +26,7 @@ const EVERY: Duration = Duration::from_millis(500);
 /// The time limit for rendering one live page, so that a slow page does not hold up the others.
 const PARTS_TIMEOUT: Duration = Duration::from_secs(2);
 
-async fn render(live: Live, explorer: &Explorer) -> Result<Markup, ExplorerError> {
+async fn render(live: Live, explorer: &Explorer) -> Result<Html, ExplorerError> {
     match live {
         Live::Overview => overview::parts(explorer).await,
         Live::Validators => validators::parts(explorer).await,

@@ -7,7 +7,7 @@ use rcgen::{
     BasicConstraints, CertificateParams, CertifiedIssuer, CustomExtension, DnType, ExtendedKeyUsagePurpose,
     GeneralSubtree, IsCa, KeyPair, KeyUsagePurpose, NameConstraints, date_time_ymd,
 };
-use rustls::crypto::ring::sign::any_supported_type;
+use rustls::crypto::aws_lc_rs::sign::any_supported_type;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::version::{TLS12, TLS13};
@@ -62,7 +62,11 @@ fn handshake(
 ) -> Result<(), String> {
     let key = any_supported_type(&PrivateKeyDer::Pkcs8(key.serialize_der().into())).unwrap();
     let resolver = Arc::new(SingleCertAndKey::from(CertifiedKey::new(chain, key)));
-    let server = ServerConfig::builder().with_no_client_auth().with_cert_resolver(resolver);
+    let server = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth()
+        .with_cert_resolver(resolver);
     let mut server = ServerConnection::new(Arc::new(server)).unwrap().into();
     let client = Arc::new(check.client(&[version]).unwrap().with_no_client_auth());
     let mut client: Connection =

@@ -41,6 +41,7 @@ mod program;
 mod wallet;
 
 use clap::Parser;
+use quorate_features as _;
 
 type Outcome<T> = Result<T, Box<dyn std::error::Error>>;
 

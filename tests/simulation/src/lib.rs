@@ -35,6 +35,7 @@ pub mod run;
 pub mod workloads;
 pub mod world;
 
+use quorate_features as _;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The result of the simulator's own work. An error that ends a step fails the check `simulator`.

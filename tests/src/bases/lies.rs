@@ -30,7 +30,6 @@ impl Lie {
         [Self::Entry, Self::Size, Self::Silence, Self::OtherBase, Self::Table, Self::Offer];
 
     /// Wraps an honest server of state snapshots so that it falsifies its responses in this way.
-    #[must_use]
     pub fn told_by(self, mut honest: Source<'_>) -> Source<'_> {
         Box::new(move |ask| {
             let mut answer = honest(ask)?;

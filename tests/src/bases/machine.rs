@@ -123,7 +123,6 @@ impl<'a> Machine<'a> {
 
     /// Returns a function that honestly serves this machine's state snapshots to a peer. It works even if the
     /// ledger is not open.
-    #[must_use]
     pub fn source(&self) -> Source<'static> {
         match self.reader() {
             Some(reader) => Box::new(move |ask| Some(reader.answer(ask))),

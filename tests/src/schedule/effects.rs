@@ -110,7 +110,7 @@ impl Stage {
         let forgotten = self.slips(Slip::ForgetsEntered) && matches!(record, Record::Entered(_));
         let early = self.slips(Slip::AnswersBeforeSync);
         let actor = self.actor(seat);
-        actor.disk.write_record(actor.context.epoch, id, Some(record).filter(|_| !forgotten));
+        actor.disk.write_record(actor.context.epoch, id, (!forgotten).then_some(record));
         if early {
             actor.inputs.push_back(Input::Persisted(id));
         }

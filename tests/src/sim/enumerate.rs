@@ -226,7 +226,8 @@ fn part(gaps: &mut Vec<Gap>, random: &mut Random, view: u64, cut: Cut, nodes: im
     let depth = random.below(DEPTH_MAX + 1).max(depth_min);
     let early = random.below(2);
     let above = early + random.below(2);
-    let late_ms = Some(random.between(50, 1_500)).filter(|_| random.chance(25));
+    let delay_ms = random.between(50, 1_500);
+    let late_ms = random.chance(25).then_some(delay_ms);
     let mut gap = |kinds, from, to, above, late_ms| {
         gaps.push(Gap { view, kinds, from, to, above, late_ms });
     };

@@ -248,8 +248,8 @@ fn view_change(plan: &mut Plan, random: &mut Random, n: usize, target: u64) {
     }
     if random.chance(30) {
         let to = any(random, n);
-        plan.gap(target, NEW_VIEW, to, 0).late_ms =
-            Some(random.between(50, 600)).filter(|_| random.chance(70));
+        let delay_ms = random.between(50, 600);
+        plan.gap(target, NEW_VIEW, to, 0).late_ms = random.chance(70).then_some(delay_ms);
     }
 }
 

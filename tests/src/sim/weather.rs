@@ -119,7 +119,7 @@ impl Weather {
         if lost || doubled {
             lossy.feel(&mut self.felt);
         }
-        let first = Some(delay_ms).filter(|_| !lost);
+        let first = (!lost).then_some(delay_ms);
         [first, doubled.then(|| delay_ms + random.below(REPLAY_MAX_MS))]
     }
 }

@@ -325,7 +325,7 @@ impl World {
     pub(super) fn hash(&mut self, numbers: &[u64], content: &[u8; 32]) {
         let mut bytes = [0; 64];
         let all = numbers.iter().chain([&self.now_ms]);
-        all.zip(bytes.chunks_exact_mut(8)).for_each(|(number, at)| at.copy_from_slice(&number.to_le_bytes()));
+        all.zip(bytes.as_chunks_mut().0).for_each(|(number, at)| *at = number.to_le_bytes());
         bytes[32..].copy_from_slice(content);
         self.hasher.update(&bytes);
     }

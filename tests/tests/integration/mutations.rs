@@ -41,11 +41,7 @@ fn rows() -> Vec<Row> {
 /// Runs a seed of a bug's scenario. The bug is injected only if `made` is true.
 fn run(mutation: Mutation, seed: u64, made: bool) -> Outcome {
     let settings = guided::settings(mutation);
-    run_scenario(
-        seed,
-        Settings { mutation: Some(mutation).filter(|_| made), ..settings },
-        mutation.scenario(),
-    )
+    run_scenario(seed, Settings { mutation: made.then_some(mutation), ..settings }, mutation.scenario())
 }
 
 #[test]

@@ -63,14 +63,15 @@ impl SnapshotFile {
     pub(crate) fn table(&self) -> Result<Vec<Row>, LedgerError> {
         let from = row_at(&self.id, 0);
         let table = self.read(from, (file_bytes(&self.id) - from) as usize)?;
-        let rows = table.chunks_exact(ROW_BYTES);
-        if rows.remainder() != self.id.ranges.to_le_bytes()
-            || self.read(0, HEAD_BYTES as usize)? != self.head()
-        {
+        let (rows, trailer) = table.as_chunks::<ROW_BYTES>();
+        if trailer != self.id.ranges.to_le_bytes() || self.read(0, HEAD_BYTES as usize)? != self.head() {
             return Err(self.damaged("the file's header or trailer does not match this state snapshot"));
         }
-        let rows: Vec<Row> =
-            rows.map(decode).collect::<Result<_, _>>().map_err(|error| self.damaged(error))?;
+        let rows: Vec<Row> = rows
+            .iter()
+            .map(|row| decode(row))
+            .collect::<Result<_, _>>()
+            .map_err(|error| self.damaged(error))?;
         check_table(&rows, &self.id, self.root).map_err(|what| self.damaged(what))?;
         Ok(rows)
     }

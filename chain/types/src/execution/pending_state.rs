@@ -156,7 +156,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
     /// Keeps all changes since [`Self::begin`], and returns their events.
     pub(super) fn finish(&mut self) -> Vec<Event> {
         self.undo.clear();
-        // Allocate no spare capacity, because receipts stay in memory for a while.
+        #[expect(clippy::drain_collect, reason = "receipts stay in memory, so they get no spare capacity")]
         self.events.drain(..).collect()
     }
 

@@ -40,9 +40,9 @@ pub fn code_entries(hash: Word, code: &[u8]) -> Vec<(StateKey, StateValue)> {
         return vec![(StateKey::Code(hash), value(code))];
     }
     // The last part is never full and may be empty, so a reader can tell the end from a missing part.
-    let full = code.chunks_exact(CODE_BYTES_MAX);
-    let last = full.remainder();
-    full.chain([last]).enumerate().map(|(index, part)| (part_key(hash, index), value(part))).collect()
+    let (full, last) = code.as_chunks::<CODE_BYTES_MAX>();
+    let parts = full.iter().map(|part| &part[..]).chain([last]);
+    parts.enumerate().map(|(index, part)| (part_key(hash, index), value(part))).collect()
 }
 
 /// Reads the code that [`code_entries`] has stored. A missing entry is an error.

@@ -6,7 +6,7 @@ use crate::options::Options;
 use crate::results::Figures;
 use crate::results::Step;
 use crate::target_network::Network;
-use maud::{DOCTYPE, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use plot::Plot;
 
 const STYLE: &str = include_str!("style.css");
@@ -41,7 +41,7 @@ fn render(about: &str, best: &Figures, steps: &[Step]) -> String {
             head {
                 meta charset="utf-8";
                 title { "quorate bench" }
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(STYLE)) }
             }
             body {
                 h1 { "quorate bench" }

@@ -1,6 +1,6 @@
 //! Line plots in SVG.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const WIDTH: f64 = 900.0;
 const HEIGHT: f64 = 300.0;
@@ -43,7 +43,7 @@ impl Plot {
     }
 
     /// Renders the plot as a figure with inline SVG.
-    pub(super) fn markup(&self) -> Markup {
+    pub(super) fn markup(&self) -> Html {
         let points = || self.lines.iter().flat_map(|(_, points)| points);
         let most_across = points().map(|(x, _)| *x).fold(0.0, f64::max).max(1.0);
         let most_up = round_up(points().map(|(_, y)| *y).fold(0.0, f64::max));

@@ -161,7 +161,7 @@ impl Publication {
     /// Fails if the publication is too large.
     pub fn entries(&self, code_hash: Word) -> Result<Vec<(Key, Value)>, PublicationError> {
         let sources = serde_json::to_string(&self.sources).map_err(PublicationError::new)?;
-        let sources = Some(sources).filter(|_| !self.sources.is_empty());
+        let sources = (!self.sources.is_empty()).then_some(sources);
         let head = Head {
             version: VERSION,
             kind: self.kind,

@@ -3,12 +3,12 @@
 use crate::components::formatting::full;
 use crate::components::labels::Labels;
 use crate::components::layout::tabs;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::address::visible;
 use quorate_types::AccountId;
 
 /// Shows an account's name and address, and marks the tab that is named `current`.
-pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &str) -> Markup {
+pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &str) -> Html {
     let path = format!("/explorer/accounts/{address}");
     let places = [
         ("Account", path.clone()),

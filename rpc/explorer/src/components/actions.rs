@@ -3,7 +3,7 @@
 use crate::components::formatting::count;
 use crate::components::holds::{deadline, hold_link, party};
 use crate::components::labels::Labels;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::movements::{Action, ActionKind};
 use quorate_rpc_types::system_state::PartyView;
 use quorate_types::AccountId;
@@ -17,22 +17,23 @@ const ACTIONS_IN_CELL: usize = 4;
 const ACTIONS_ON_PAGE: usize = quorate_types::limits::INSTRUCTIONS_MAX;
 
 /// Shows the actions of a transaction on its own page, if there are any.
-pub(crate) fn section(labels: &Labels<'_>, sender: AccountId, events: &[Event]) -> Markup {
+pub(crate) fn section(labels: &Labels<'_>, sender: AccountId, events: &[Event]) -> Option<Html> {
     let actions = Action::all_of(sender, events);
-    html! {
-        @if !actions.is_empty() {
-            h2 #actions { "Actions" }
-            div.card { (first(labels, actions.iter(), ACTIONS_ON_PAGE)) }
-        }
+    if actions.is_empty() {
+        return None;
     }
+    Some(html! {
+        h2 #actions { "Actions" }
+        div.card { (first(labels, actions.iter(), ACTIONS_ON_PAGE)) }
+    })
 }
 
 /// Shows actions in a table cell.
-pub(crate) fn cell<'a>(labels: &Labels<'_>, actions: impl Iterator<Item = &'a Action>) -> Markup {
+pub(crate) fn cell<'a>(labels: &Labels<'_>, actions: impl Iterator<Item = &'a Action>) -> Html {
     first(labels, actions, ACTIONS_IN_CELL)
 }
 
-fn first<'a>(labels: &Labels<'_>, mut actions: impl Iterator<Item = &'a Action>, limit: usize) -> Markup {
+fn first<'a>(labels: &Labels<'_>, mut actions: impl Iterator<Item = &'a Action>, limit: usize) -> Html {
     html! {
         @for action in actions.by_ref().take(limit) { div.action { (describe(labels, action.clone())) } }
         @let more = actions.count();
@@ -40,7 +41,7 @@ fn first<'a>(labels: &Labels<'_>, mut actions: impl Iterator<Item = &'a Action>,
     }
 }
 
-fn describe(labels: &Labels<'_>, mut action: Action) -> Markup {
+fn describe(labels: &Labels<'_>, mut action: Action) -> Html {
     action.identify(&mut |address| match labels.entry(StateKey::Link(address))? {
         StateValue::Link(id) => Some(id.0),
         _ => None,

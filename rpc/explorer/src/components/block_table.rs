@@ -3,7 +3,7 @@
 use crate::backend::ValidatorSets;
 use crate::components::formatting::{block_link, moment, short, validator};
 use crate::components::layout::{Column, number, table, text};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::CommittedBlock;
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ const BLOCKS: [Column; 5] =
     [number("Height"), text("Hash"), number("Transactions"), text("Time"), text("Proposer")];
 
 /// Renders a table of blocks. `sets` supplies the names of the proposers in their epochs.
-pub(crate) fn blocks(blocks: &[Arc<CommittedBlock>], sets: &ValidatorSets) -> Markup {
+pub(crate) fn blocks(blocks: &[Arc<CommittedBlock>], sets: &ValidatorSets) -> Html {
     if blocks.is_empty() {
         return html! { p { "No block has been committed yet. Submit a transaction to produce the first one." } };
     }

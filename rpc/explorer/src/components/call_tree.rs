@@ -3,7 +3,7 @@
 use crate::components::decoded::{self, address, first_bytes};
 use crate::components::formatting::count;
 use crate::components::labels::Labels;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::traces::{Frame, TraceView};
 use quorate_types::contracts::FrameKind;
 use quorate_types::{Amount, AssetId};
@@ -16,7 +16,7 @@ const INDENT_MAX: u32 = 8;
 /// three words.
 const RAW_BYTES: usize = 100;
 
-pub(crate) fn call_tree(labels: &Labels<'_>, trace: &TraceView) -> Markup {
+pub(crate) fn call_tree(labels: &Labels<'_>, trace: &TraceView) -> Html {
     let total: usize = trace.steps.iter().map(|step| step.frames.len()).sum();
     let mut room = FRAMES_MAX;
     let shown = trace.steps.iter().map_while(|step| {
@@ -39,7 +39,7 @@ pub(crate) fn call_tree(labels: &Labels<'_>, trace: &TraceView) -> Markup {
 }
 
 /// Renders call frames as a nested list. The first frame has the given `depth`.
-fn list(labels: &Labels<'_>, frames: &[Frame], depth: u32) -> Markup {
+fn list(labels: &Labels<'_>, frames: &[Frame], depth: u32) -> Html {
     let groups = frames.chunk_by(|_, next| next.depth > depth && depth < INDENT_MAX);
     html! {
         ul.calls { @for (first, callees) in groups.filter_map(<[Frame]>::split_first) { li {
@@ -49,7 +49,7 @@ fn list(labels: &Labels<'_>, frames: &[Frame], depth: u32) -> Markup {
     }
 }
 
-fn frame(labels: &Labels<'_>, frame: &Frame) -> Markup {
+fn frame(labels: &Labels<'_>, frame: &Frame) -> Html {
     let is_call = !matches!(frame.kind, FrameKind::Create | FrameKind::Create2 | FrameKind::SelfDestruct);
     // A delegate call only inherits the value of its caller.
     let value = frame.value.to_u128().filter(|value| *value > 0 && frame.kind != FrameKind::DelegateCall);

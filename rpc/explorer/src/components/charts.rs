@@ -1,13 +1,13 @@
 //! Bar charts as inline SVG. They need no scripts or inline styles, which the content security policy forbids.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::fmt::Write;
 
 /// The height of a chart, in SVG user units.
 const HEIGHT: u64 = 20;
 
 /// Renders a bar chart whose scale runs from 0 to `most`. `label` describes it for screen readers.
-pub(crate) fn bars(label: &str, values: &[u64], most: u64) -> Markup {
+pub(crate) fn bars(label: &str, values: &[u64], most: u64) -> Html {
     let mut path = String::new();
     let mut from = 0;
     // Adjacent bars of the same height are drawn as one.

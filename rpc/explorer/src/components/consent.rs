@@ -2,7 +2,7 @@
 
 use crate::components::labels::Labels;
 use crate::error::ExplorerError;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::state::{explicit_consent, has_consented, is_independent};
@@ -40,7 +40,7 @@ impl Consent {
     }
 
     /// Warns if the account has not consented, and explains the consequences.
-    pub(crate) fn warning(self, labels: &Labels<'_>) -> Markup {
+    pub(crate) fn warning(self, labels: &Labels<'_>) -> Html {
         html! {
             @if !self.is_given {
                 p.badge.warn {

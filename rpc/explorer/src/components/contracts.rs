@@ -4,7 +4,7 @@ use crate::components::decoded::{self, address, bytes, folded, linked_asset};
 use crate::components::formatting::{count, full, readable};
 use crate::components::labels::Labels;
 use crate::components::system_calls::built_in_abi;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_types::contracts::{
     BalanceChange, ContractSettings, EthereumTransaction, LinkKind, Log, SERVICE, account_address,
     asset_address,
@@ -16,7 +16,7 @@ use quorate_types::{AccountId, Address, Amount, AssetId, Digest, Transaction, Wo
 const ITEMS_SHOWN_MAX: usize = 50;
 
 /// Returns the row that the details table of a transaction has only for an Ethereum transaction.
-pub(crate) fn transaction_facts(transaction: &Transaction) -> Option<(&'static str, Markup)> {
+pub(crate) fn transaction_facts(transaction: &Transaction) -> Option<(&'static str, Html)> {
     Some(("Ethereum hash", full(&Word::keccak(transaction.ethereum_raw()?).to_string())))
 }
 
@@ -29,7 +29,7 @@ pub(crate) fn code_hash(labels: &Labels<'_>, account: AccountId) -> Option<Word>
 }
 
 /// Shows an account's Ethereum address, unless it is a native account on a chain that has never had contracts.
-pub(crate) fn account_facts(labels: &Labels<'_>, account: AccountId) -> Option<(&'static str, Markup)> {
+pub(crate) fn account_facts(labels: &Labels<'_>, account: AccountId) -> Option<(&'static str, Html)> {
     let address = account_address(account);
     let note = if code_hash(labels, account).is_some() {
         "contract"
@@ -44,7 +44,7 @@ pub(crate) fn account_facts(labels: &Labels<'_>, account: AccountId) -> Option<(
 }
 
 /// Shows an asset's ERC-20 address, unless it is the native asset or the chain has never had contracts.
-pub(crate) fn asset_facts(labels: &Labels<'_>, asset: AssetId) -> Option<(&'static str, Markup)> {
+pub(crate) fn asset_facts(labels: &Labels<'_>, asset: AssetId) -> Option<(&'static str, Html)> {
     labels.entry(StateKey::Contracts).filter(|_| asset != AssetId::NATIVE)?;
     let address = asset_address(asset);
     let value = html! {
@@ -56,7 +56,7 @@ pub(crate) fn asset_facts(labels: &Labels<'_>, asset: AssetId) -> Option<(&'stat
 }
 
 /// Describes the chain's contract settings for the parameters page.
-pub(crate) fn current_settings(labels: &Labels<'_>) -> Markup {
+pub(crate) fn current_settings(labels: &Labels<'_>) -> Html {
     let Some(StateValue::Contracts(entry)) = labels.entry(StateKey::Contracts) else {
         return html! { p { "Contracts are not enabled on this chain." } };
     };
@@ -69,11 +69,11 @@ pub(crate) fn current_settings(labels: &Labels<'_>) -> Markup {
     }
 }
 
-pub(crate) fn settings(settings: ContractSettings) -> Markup {
+pub(crate) fn settings(settings: ContractSettings) -> Html {
     html! { "the contract mode to " strong { (settings.mode) } " and the EVM chain id to " (settings.evm_chain_id) }
 }
 
-pub(crate) fn ethereum(labels: &Labels<'_>, actor: AccountId, raw: &[u8]) -> Markup {
+pub(crate) fn ethereum(labels: &Labels<'_>, actor: AccountId, raw: &[u8]) -> Html {
     match EthereumTransaction::decode(raw) {
         Ok(inner) => call(labels, actor, inner.to, inner.value, inner.gas, inner.input),
         Err(_) => html! { "Execute the malformed Ethereum transaction " (bytes(raw)) },
@@ -88,7 +88,7 @@ pub(crate) fn call(
     value: Word,
     gas: u64,
     input: &[u8],
-) -> Markup {
+) -> Html {
     if to == Some(SERVICE) && value == Word::ZERO && labels.has_system_contracts() {
         return html! {
             "Send the operation " bdi { (readable(input)) } " to the service from " (labels.account(actor))
@@ -113,7 +113,7 @@ pub(crate) fn call(
     }
 }
 
-pub(crate) fn link(labels: &Labels<'_>, kind: LinkKind, id: Digest) -> Markup {
+pub(crate) fn link(labels: &Labels<'_>, kind: LinkKind, id: Digest) -> Html {
     let (owner, reserved) = match kind {
         LinkKind::Asset => (labels.asset(AssetId(id.0)), asset_address(AssetId(id.0))),
         _ => (labels.account(AccountId(id.0)), account_address(AccountId(id.0))),
@@ -121,7 +121,7 @@ pub(crate) fn link(labels: &Labels<'_>, kind: LinkKind, id: Digest) -> Markup {
     html! { "Link " (owner) " to the Ethereum address " (full(&reserved.checksummed())) }
 }
 
-pub(crate) fn linked(labels: &Labels<'_>, reserved: Address, id: Digest) -> Markup {
+pub(crate) fn linked(labels: &Labels<'_>, reserved: Address, id: Digest) -> Html {
     let asset = AssetId(id.0);
     html! {
         "The Ethereum address " (full(&reserved.checksummed())) " was linked to "
@@ -135,7 +135,7 @@ pub(crate) fn ran(
     created: &[Address],
     logs: &[Log],
     balances: &[BalanceChange],
-) -> Markup {
+) -> Html {
     html! {
         "The call succeeded and used " (gas_used) " gas"
         @if !created.is_empty() || !logs.is_empty() || !balances.is_empty() {
@@ -157,7 +157,7 @@ pub(crate) fn ran(
     }
 }
 
-fn items<T>(all: &[T], more: &str, show: impl Fn(&T) -> Markup) -> Markup {
+fn items<T>(all: &[T], more: &str, show: impl Fn(&T) -> Html) -> Html {
     let (shown, rest) = all.split_at(all.len().min(ITEMS_SHOWN_MAX));
     html! {
         @for item in shown { li { (show(item)) } }
@@ -165,7 +165,7 @@ fn items<T>(all: &[T], more: &str, show: impl Fn(&T) -> Markup) -> Markup {
     }
 }
 
-pub(crate) fn failed(labels: &Labels<'_>, gas_used: u64, revert_data: &[u8]) -> Markup {
+pub(crate) fn failed(labels: &Labels<'_>, gas_used: u64, revert_data: &[u8]) -> Html {
     let built_in = labels.decoder.failed_callee.filter(|callee| built_in_abi(labels, *callee).is_some());
     html! {
         "The call failed and used " (gas_used) " gas"

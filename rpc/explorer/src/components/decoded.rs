@@ -6,7 +6,7 @@ use crate::components::formatting::{clipped, count, full, short};
 use crate::components::labels::Labels;
 use crate::components::system_calls::{self, built_in_abi};
 use crate::decoder::Attached;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_abi::{Abi, Argument, Decoded, Item, ItemKind};
 use quorate_rpc_types::contract_calls::revert_reason;
 use quorate_types::contracts::Log;
@@ -53,7 +53,7 @@ fn account(labels: &Labels<'_>, address: Address) -> Option<AccountId> {
 }
 
 /// Shows a whole Ethereum address, with a link to its contract, account or asset if that exists.
-pub(crate) fn address(labels: &Labels<'_>, address: Address) -> Markup {
+pub(crate) fn address(labels: &Labels<'_>, address: Address) -> Html {
     let text = full(&address.checksummed());
     html! {
         @if let Some(asset) = linked_asset(labels, address) {
@@ -68,7 +68,7 @@ pub(crate) fn address(labels: &Labels<'_>, address: Address) -> Markup {
 }
 
 /// Shows an Ethereum address in a table cell.
-pub(crate) fn address_cell(labels: &Labels<'_>, address: Address) -> Markup {
+pub(crate) fn address_cell(labels: &Labels<'_>, address: Address) -> Html {
     match (linked_asset(labels, address), account(labels, address)) {
         (Some(asset), _) => labels.symbol(asset),
         (None, Some(account)) => labels.account(account),
@@ -76,11 +76,11 @@ pub(crate) fn address_cell(labels: &Labels<'_>, address: Address) -> Markup {
     }
 }
 
-pub(crate) fn bytes(bytes: &[u8]) -> Markup {
+pub(crate) fn bytes(bytes: &[u8]) -> Html {
     first_bytes(bytes, BYTES_SHOWN_MAX)
 }
 
-pub(crate) fn first_bytes(bytes: &[u8], limit: usize) -> Markup {
+pub(crate) fn first_bytes(bytes: &[u8], limit: usize) -> Html {
     let (shown, rest) = bytes.split_at(bytes.len().min(limit));
     html! {
         (full(&hex::encode_prefixed(shown)))
@@ -89,19 +89,19 @@ pub(crate) fn first_bytes(bytes: &[u8], limit: usize) -> Markup {
 }
 
 /// Shows a function call, if an ABI of `to` or a standard signature fits it.
-pub(crate) fn call(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Markup> {
+pub(crate) fn call(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Html> {
     show(labels, Some(to), input.len(), |abi| abi.decode_call(input))
 }
 
 /// Shows the values that a function call returned.
-pub(crate) fn output(labels: &Labels<'_>, to: Address, input: &[u8], output: &[u8]) -> Option<Markup> {
+pub(crate) fn output(labels: &Labels<'_>, to: Address, input: &[u8], output: &[u8]) -> Option<Html> {
     let (decoded, source) =
         decode_at(labels, Some(to), output.len(), |abi| abi.decode_output(input, output))?;
     Some(counted(labels, html! { span.decoded { (arguments(labels, &decoded, source)) } }))
 }
 
 /// Shows the reason in revert data. A contract can pass on the error of another one, so all of the page's ABIs are tried.
-pub(crate) fn revert(labels: &Labels<'_>, from: Option<Address>, data: &[u8]) -> Option<Markup> {
+pub(crate) fn revert(labels: &Labels<'_>, from: Option<Address>, data: &[u8]) -> Option<Html> {
     if let Some(reason) = revert_reason(&data[..data.len().min(BYTES_SHOWN_MAX)]) {
         return Some(html! { bdi.decoded { "“" (clipped(&reason, VALUE_CHARACTERS)) "”" } });
     }
@@ -122,7 +122,7 @@ pub(crate) fn revert(labels: &Labels<'_>, from: Option<Address>, data: &[u8]) ->
 }
 
 /// Shows a log as an event. Its raw topics and data are folded away if it could be decoded.
-pub(crate) fn log(labels: &Labels<'_>, log: &Log) -> Markup {
+pub(crate) fn log(labels: &Labels<'_>, log: &Log) -> Html {
     let event = show(labels, Some(log.address), log.data.len(), |abi| abi.decode_log(&log.topics, &log.data));
     let raw = html! {
         @for (position, topic) in log.topics.iter().enumerate() {
@@ -137,7 +137,7 @@ pub(crate) fn log(labels: &Labels<'_>, log: &Log) -> Markup {
 }
 
 /// Renders raw bytes in a collapsed section, which the visitor can expand.
-pub(crate) fn folded(summary: &str, raw: &Markup) -> Markup {
+pub(crate) fn folded(summary: &str, raw: &Html) -> Html {
     html! { details.raw { summary { (summary) } (raw) } }
 }
 
@@ -165,12 +165,12 @@ fn show(
     address: Option<Address>,
     bytes: usize,
     decode: impl Fn(&Abi) -> Option<Decoded>,
-) -> Option<Markup> {
+) -> Option<Html> {
     let (decoded, source) = decode_at(labels, address, bytes, decode)?;
     Some(render(labels, &decoded, source))
 }
 
-fn render(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Markup {
+fn render(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Html {
     let markup = html! {
         span.decoded { strong { (clipped(&decoded.name, NAME_CHARACTERS)) } "(" (arguments(labels, decoded, source)) ")" }
         @match source {
@@ -182,12 +182,13 @@ fn render(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Markup 
     counted(labels, markup)
 }
 
-fn counted(labels: &Labels<'_>, markup: Markup) -> Markup {
-    labels.decoder.spend(markup.0.len());
-    markup
+fn counted(labels: &Labels<'_>, markup: Html) -> Html {
+    let text = markup.into_string();
+    labels.decoder.spend(text.len());
+    Html::from_already_escaped(text)
 }
 
-fn arguments(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Markup {
+fn arguments(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Html {
     let (shown, rest) = decoded.arguments.split_at(decoded.arguments.len().min(ARGUMENTS_MAX));
     html! {
         @for (position, argument) in shown.iter().enumerate() {
@@ -199,7 +200,7 @@ fn arguments(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Mark
     }
 }
 
-fn value(labels: &Labels<'_>, argument: &Argument, source: Source<'_>) -> Markup {
+fn value(labels: &Labels<'_>, argument: &Argument, source: Source<'_>) -> Html {
     if matches!(source, Source::BuiltIn)
         && let Some(explained) = system_calls::argument(labels, argument)
     {
@@ -213,7 +214,7 @@ fn value(labels: &Labels<'_>, argument: &Argument, source: Source<'_>) -> Markup
 
 /// Links to the page of an ABI that an account has published, and says whether the ABI was checked against
 /// the contract's code.
-fn tag(attached: &Attached) -> Markup {
+fn tag(attached: &Attached) -> Html {
     let (class, text) = match (attached.is_borrowed, attached.matches_hash) {
         (true, _) => ("tag warn", "ABI of another address"),
         (false, true) => ("tag faint", "ABI matches hash"),
@@ -226,7 +227,7 @@ fn tag(attached: &Attached) -> Markup {
 }
 
 /// Names the publisher of each ABI that a page has used. Call it after everything else is rendered.
-pub(crate) fn abi_notes(labels: &Labels<'_>) -> Markup {
+pub(crate) fn abi_notes(labels: &Labels<'_>) -> Html {
     let decoder = &labels.decoder;
     let mut abis: Vec<_> = decoder.abis.iter().collect();
     abis.sort_by_key(|(at, attached)| (*at, attached.contract));

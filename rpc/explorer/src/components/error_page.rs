@@ -4,7 +4,7 @@ use crate::components::layout;
 use crate::error::ExplorerError;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The error type of page handlers.
 pub(crate) struct PageError(pub(crate) ExplorerError);
@@ -28,7 +28,7 @@ impl IntoResponse for PageError {
 }
 
 /// Explains in place why a part of a page is missing.
-pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Markup {
+pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Html {
     html! {
         p.badge.warn {
             "⚠ " (failure) ": " (error) "."
@@ -41,7 +41,7 @@ pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Markup {
 
 /// Returns a section of a page, or a [`notice`] if it failed to load. A missing history index is a
 /// configuration choice, so it gets a plain note instead of an error.
-pub(crate) fn section(failure: &str, part: Result<Markup, ExplorerError>) -> Markup {
+pub(crate) fn section(failure: &str, part: Result<Html, ExplorerError>) -> Html {
     part.unwrap_or_else(|error| match error.status() {
         StatusCode::NOT_IMPLEMENTED => html! { p.note { (failure) ": " (error) "." } },
         _ => notice(failure, &error),
@@ -50,7 +50,7 @@ pub(crate) fn section(failure: &str, part: Result<Markup, ExplorerError>) -> Mar
 
 /// Builds a page from its heading and form, followed by the results. After an error the form is still shown, so that the
 /// visitor can correct it, and the response has the error's status.
-pub(crate) fn with_form(title: &str, top: &Markup, results: Result<Markup, ExplorerError>) -> Response {
+pub(crate) fn with_form(title: &str, top: &Html, results: Result<Html, ExplorerError>) -> Response {
     let status = results.as_ref().map_or_else(ExplorerError::status, |_| StatusCode::OK);
     let results = results.unwrap_or_else(|error| notice("Cannot show the results", &error));
     (status, layout::page(title, &html! { (top) (results) })).into_response()

@@ -1,6 +1,6 @@
 //! Formats hashes, amounts, timestamps and bytes for display, and builds links to other pages.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::movements::display_text;
 use quorate_types::text::{shown, shown_lines};
@@ -15,17 +15,17 @@ const ADDRESS_DIGITS: usize = 5;
 const SHOWN_MAX: usize = 256;
 
 /// Shows the first and last digits of a hash, with the whole hash as a tooltip.
-pub(crate) fn short(hash: &str) -> Markup {
+pub(crate) fn short(hash: &str) -> Html {
     html! { code.hash title=(hash) { (shortened(hash)) } }
 }
 
 /// Shows a hash in full.
-pub(crate) fn full(hash: &str) -> Markup {
+pub(crate) fn full(hash: &str) -> Html {
     html! { code.hash { (hash) } }
 }
 
 /// Shows the name of a key, with its kind unless it is an Ed25519 key.
-pub(crate) fn signing_key(key: PublicKey) -> Markup {
+pub(crate) fn signing_key(key: PublicKey) -> Html {
     {
         use quorate_types::crypto::KeyKind;
         if let Some(address) = quorate_types::AccountId(key.0).wallet_address() {
@@ -49,17 +49,17 @@ pub(crate) fn shortened(hash: &str) -> String {
     }
 }
 
-pub(crate) fn transaction_link(id: TransactionId) -> Markup {
+pub(crate) fn transaction_link(id: TransactionId) -> Html {
     let id = id.to_string();
     html! { a href={ "/explorer/transactions/" (id) } { (short(&id)) } }
 }
 
-pub(crate) fn block_link(height: Height) -> Markup {
+pub(crate) fn block_link(height: Height) -> Html {
     html! { a href={ "/explorer/blocks/" (height) } { (height) } }
 }
 
 /// Shows the block whose resulting state a value was read from, or genesis for height 0.
-pub(crate) fn as_of(height: Height) -> Markup {
+pub(crate) fn as_of(height: Height) -> Html {
     match height {
         Height::ZERO => html! { "genesis" },
         height => html! { "block " (block_link(height)) },
@@ -67,18 +67,18 @@ pub(crate) fn as_of(height: Height) -> Markup {
 }
 
 /// Shows a transaction's `valid_until`.
-pub(crate) fn expiry(valid_until: Height) -> Markup {
+pub(crate) fn expiry(valid_until: Height) -> Html {
     html! { @if valid_until == Height::ZERO { "no expiry" } @else { "block height " (valid_until) } }
 }
 
 /// Shows an amount with its decimals. The stylesheet separates the groups of three digits, so a copied amount has no
 /// separators.
-pub(crate) fn decimal(amount: Amount, decimals: u8) -> Markup {
+pub(crate) fn decimal(amount: Amount, decimals: u8) -> Html {
     grouped(&amount.with_decimals(decimals))
 }
 
 /// Shows a decimal number as [`decimal`] does.
-pub(crate) fn grouped(text: &str) -> Markup {
+pub(crate) fn grouped(text: &str) -> Html {
     let whole = text.find('.').unwrap_or(text.len());
     let (first, rest) = text[..whole].split_at((whole + 2) % 3 + 1);
     html! {
@@ -97,22 +97,22 @@ pub(crate) fn clipped(text: &str, characters: usize) -> String {
 }
 
 /// Shows a memo as text, or nothing if it is empty.
-pub(crate) fn memo(bytes: &[u8]) -> Markup {
+pub(crate) fn memo(bytes: &[u8]) -> Html {
     html! { @if !bytes.is_empty() { bdi.memo { (display_text(bytes)) } } }
 }
 
 /// Shows a payment's reference, which is its idempotency key.
-pub(crate) fn reference(key: &impl ToString) -> Markup {
+pub(crate) fn reference(key: &impl ToString) -> Html {
     html! { bdi.reference { (shown(&key.to_string())) } }
 }
 
 /// Shows a payment's reference under its memo in a table cell, if it has one.
-pub(crate) fn reference_line(key: Option<&impl ToString>) -> Markup {
+pub(crate) fn reference_line(key: Option<&impl ToString>) -> Html {
     html! { @if let Some(key) = key { " " small.line { "Reference " (reference(key)) } } }
 }
 
 /// Renders a sentence, and formats the text between backticks as code.
-pub(crate) fn with_commands(sentence: &str) -> Markup {
+pub(crate) fn with_commands(sentence: &str) -> Html {
     html! { @for (place, part) in sentence.split('`').enumerate() { @if place % 2 == 1 { code { (part) } } @else { (part) } } }
 }
 
@@ -122,7 +122,7 @@ pub(crate) fn count(number: usize, one: &str) -> String {
 }
 
 /// Shows a time in UTC, to the millisecond.
-pub(crate) fn time(at: TimestampMs) -> Markup {
+pub(crate) fn time(at: TimestampMs) -> Html {
     let text = at.utc();
     html! { time datetime=(text.replacen(' ', "T", 1).replace(" UTC", "Z")) { (text) } }
 }
@@ -133,12 +133,12 @@ pub(crate) fn second(at: TimestampMs) -> String {
 }
 
 /// Shows a time in UTC to the second, for tables.
-pub(crate) fn moment(at: TimestampMs) -> Markup {
+pub(crate) fn moment(at: TimestampMs) -> Html {
     html! { time datetime=(at.utc().replacen(' ', "T", 1).replace(" UTC", "Z")) { (second(at)) } }
 }
 
 /// Shows a validator's name if the validator set of its epoch is given, and otherwise its index.
-pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Markup {
+pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Html {
     match set.and_then(|set| set.get(index)) {
         Some(validator) => html! { span title={ "Validator index " (index) } { (shown(&validator.name)) } },
         None => html! { "validator " (index) },

@@ -2,16 +2,16 @@
 
 use crate::components::labels::Labels;
 use crate::filters::Filters;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::Time;
 use quorate_types::{AssetId, Height};
 
 /// Wraps fields in a form that loads `action` with their values.
-pub(crate) fn form(action: &str, button: &str, fields: &Markup) -> Markup {
+pub(crate) fn form(action: &str, button: &str, fields: &Html) -> Html {
     html! { form.filters action=(action) method="get" { (fields) button { (button) } } }
 }
 
-pub(crate) fn text_field(filters: &Filters, name: &str, label: &str, example: &str) -> Markup {
+pub(crate) fn text_field(filters: &Filters, name: &str, label: &str, example: &str) -> Html {
     html! {
         label { (label) input name=(name) value=(filters.raw(name)) placeholder=(example) maxlength="1024"
             autocomplete="off" autocapitalize="off" spellcheck="false"; }
@@ -19,7 +19,7 @@ pub(crate) fn text_field(filters: &Filters, name: &str, label: &str, example: &s
 }
 
 /// Shows a date picker. A value from the URL that is not a day, such as a month or an instant, gets a text field.
-pub(crate) fn date_field(filters: &Filters, name: &str, label: &str) -> Markup {
+pub(crate) fn date_field(filters: &Filters, name: &str, label: &str) -> Html {
     let value = filters.raw(name);
     if value.is_empty() || (value.len() == "2026-03-31".len() && value.parse::<Time>().is_ok()) {
         return html! { label { (label) input type="date" name=(name) value=(value); } };
@@ -27,11 +27,11 @@ pub(crate) fn date_field(filters: &Filters, name: &str, label: &str) -> Markup {
     text_field(filters, name, label, "2026-03-31")
 }
 
-pub(crate) fn period_fields(filters: &Filters) -> Markup {
+pub(crate) fn period_fields(filters: &Filters) -> Html {
     html! { (date_field(filters, "from", "From")) (date_field(filters, "to", "To (inclusive)")) }
 }
 
-pub(crate) fn order_field(filters: &Filters) -> Markup {
+pub(crate) fn order_field(filters: &Filters) -> Html {
     html! {
         label { "Order" select name="order" {
             option value="" { "Newest first" }
@@ -47,7 +47,7 @@ pub(crate) fn asset_field(
     filters: &Filters,
     assets: Option<&[AssetId]>,
     any: Option<&str>,
-) -> Markup {
+) -> Html {
     let chosen = filters.parse::<AssetId>("asset").ok().flatten();
     let is_listed = |assets: &&[AssetId]| chosen.is_none_or(|chosen| assets.contains(&chosen));
     let Some(assets) = assets.filter(is_listed) else {
@@ -65,7 +65,7 @@ pub(crate) fn asset_field(
 }
 
 /// Warns that the results start at `first_block`, if earlier blocks are missing from them.
-pub(crate) fn missing_history(first_block: Option<Height>) -> Markup {
+pub(crate) fn missing_history(first_block: Option<Height>) -> Html {
     html! {
         @if let Some(first) = first_block {
             p.badge.warn {

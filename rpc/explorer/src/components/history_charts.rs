@@ -7,7 +7,7 @@ use crate::components::formatting::{as_of, count, decimal, moment, second};
 use crate::components::forms::missing_history;
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::history::{ActivityPoint, BalancePoint, Series};
 use quorate_types::{Amount, AssetId, TimestampMs};
 
@@ -22,7 +22,7 @@ fn axis_top(largest: u128) -> u128 {
 }
 
 /// Shows a value on the vertical axis without trailing zeros after the decimal point.
-fn axis_label(mut value: u128, mut decimals: u8) -> Markup {
+fn axis_label(mut value: u128, mut decimals: u8) -> Html {
     while decimals > 0 && value.is_multiple_of(10) {
         value /= 10;
         decimals -= 1;
@@ -42,14 +42,14 @@ struct Chart {
     decimals: u8,
     period: [TimestampMs; 2],
     /// The shapes, in which each interval is one unit wide.
-    shapes: Markup,
+    shapes: Html,
     /// The tool tip of each interval.
     tips: Vec<String>,
-    values: Markup,
+    values: Html,
 }
 
 impl Chart {
-    fn render(&self) -> Markup {
+    fn render(&self) -> Html {
         let width = self.tips.len();
         html! {
             figure.plot {
@@ -70,12 +70,12 @@ impl Chart {
     }
 }
 
-fn empty_period() -> Markup {
+fn empty_period() -> Html {
     html! { p { "The chain has no blocks in this period." } }
 }
 
 /// Draws a balance as steps. Changes between two points of the series are not visible.
-pub(crate) fn balance(labels: &Labels<'_>, asset: AssetId, series: &Series<BalancePoint>) -> Markup {
+pub(crate) fn balance(labels: &Labels<'_>, asset: AssetId, series: &Series<BalancePoint>) -> Html {
     let points = &series.points;
     let [first, .., last] = points.as_slice() else {
         return html! { (missing_history(series.first_block)) (empty_period()) };
@@ -113,7 +113,7 @@ pub(crate) fn balance(labels: &Labels<'_>, asset: AssetId, series: &Series<Balan
 }
 
 /// Draws the number of transactions in each interval as bars.
-pub(crate) fn activity(series: &Series<ActivityPoint>) -> Markup {
+pub(crate) fn activity(series: &Series<ActivityPoint>) -> Html {
     let points = &series.points;
     let Some((first, last)) = points.first().zip(points.last()) else {
         return html! { (missing_history(series.first_block)) (empty_period()) };

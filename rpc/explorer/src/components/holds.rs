@@ -2,22 +2,22 @@
 
 use crate::components::formatting::{second, short};
 use crate::components::labels::Labels;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::system_state::{HoldView, PartyView, deadline_time};
 use quorate_types::state::HoldState;
 use quorate_types::{TimestampMs, Word};
 
-pub(crate) fn hold_link(id: Word) -> Markup {
+pub(crate) fn hold_link(id: Word) -> Html {
     html! { a href={ "/explorer/holds/" (id) } { (short(&id.to_string())) } }
 }
 
 /// Links to the account that a system contract knows by its Ethereum address, if that account is known.
-pub(crate) fn party(labels: &Labels<'_>, party: PartyView) -> Markup {
+pub(crate) fn party(labels: &Labels<'_>, party: PartyView) -> Html {
     party.account.map_or_else(|| short(&party.ethereum_address.checksummed()), |id| labels.account(id))
 }
 
 /// Shows a deadline. The API reports all that are beyond the calendar as its last second.
-pub(crate) fn deadline(time: TimestampMs) -> Markup {
+pub(crate) fn deadline(time: TimestampMs) -> Html {
     html! { span.moment { (second(time)) } @if time == deadline_time(u64::MAX) { " or later" } }
 }
 
@@ -31,7 +31,7 @@ pub(crate) const fn state_name(state: HoldState) -> &'static str {
 }
 
 /// Shows a hold's decision and payment as of the block time `now`.
-pub(crate) fn state_tag(hold: &HoldView, now: TimestampMs) -> Markup {
+pub(crate) fn state_tag(hold: &HoldView, now: TimestampMs) -> Html {
     let name = state_name(hold.state);
     html! {
         @if hold.paid { span.tag.ok { (name) " and paid" } }

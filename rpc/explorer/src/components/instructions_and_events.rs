@@ -5,7 +5,7 @@
 use crate::components::formatting::{count, full, readable, short, signing_key};
 use crate::components::labels::Labels;
 use crate::components::{contracts, private_data};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_types::contracts::SERVICE;
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
@@ -51,7 +51,7 @@ pub(crate) fn kind_of_type(name: &str) -> String {
 
 /// Describes in a sentence what a transaction's instruction does on behalf of the account `actor`.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
-pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &Instruction) -> Markup {
+pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &Instruction) -> Html {
     match instruction {
         Instruction::RegisterOrganisation { organisation: id, name } => html! {
             "Register the organisation " strong { (shown(name)) } " with the id " a href={ "/explorer/organisations/" (id) } { (short(&id.to_string())) }
@@ -151,7 +151,7 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
     }
 }
 
-fn acting_keys(keys: &[AccountKey], threshold: u16) -> Markup {
+fn acting_keys(keys: &[AccountKey], threshold: u16) -> Html {
     html! {
         @if keys.is_empty() { "its original key (the public key that is its address)" } @else {
             "these keys, whose signatures must reach a total weight of " (threshold) ":"
@@ -160,7 +160,7 @@ fn acting_keys(keys: &[AccountKey], threshold: u16) -> Markup {
     }
 }
 
-fn seat_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Markup {
+fn seat_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Html {
     let name = |card: &Card| shown(&card.validator.name).to_string();
     match (leaves, card) {
         (Some(leaves), Some(card)) if leaves == card.validator.identity => html! {
@@ -184,7 +184,7 @@ fn approved(by: usize) -> String {
 
 /// Describes a transaction's precondition that a data entry (a key-value pair on the ledger) has the given
 /// digest or, without one, does not exist.
-fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
+fn has_digest(entry: Html, digest: Option<&Digest>) -> Html {
     match digest {
         Some(digest) => {
             html! { "the data entry " (entry) " has a value with the digest " (full(&digest.to_string())) }
@@ -195,7 +195,7 @@ fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
 
 /// Describes an event of a receipt in a sentence.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
-pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
+pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Html {
     match event {
         Event::OrganisationRegistered { organisation: id } => html! {
             "The organisation " (labels.organisation(*id)) " was registered"
@@ -282,7 +282,7 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
     }
 }
 
-fn of_organisation(labels: &Labels<'_>, id: Option<OrganisationId>) -> Markup {
+fn of_organisation(labels: &Labels<'_>, id: Option<OrganisationId>) -> Html {
     html! { @if let Some(id) = id { " in the organisation " (labels.organisation(id)) } }
 }
 
@@ -302,7 +302,7 @@ pub(crate) const fn state(status: AccountStatus) -> &'static str {
 }
 
 /// Shows the status of an account or organisation.
-pub(crate) fn status_tag(status: AccountStatus) -> Markup {
+pub(crate) fn status_tag(status: AccountStatus) -> Html {
     html! { span.tag.(if status == AccountStatus::Active { "ok" } else { "warn" }) { (state(status)) } }
 }
 

@@ -6,7 +6,7 @@
 use crate::account_names::Names;
 use crate::components::formatting::{decimal, readable, short, shortened};
 use crate::decoder::Decoder;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::account_names::AccountNameView;
 use quorate_rpc_types::address::visible;
@@ -117,7 +117,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Links to an account under its name and both ends of its address. A wallet or contract shows its Ethereum address.
-    pub(crate) fn account(&self, id: AccountId) -> Markup {
+    pub(crate) fn account(&self, id: AccountId) -> Html {
         if let Some(address) = id.wallet_address() {
             let contract = self.contract(id).map(|address| self.system_name(address).unwrap_or("contract"));
             let name = contract.map(str::to_owned).or_else(|| self.account_name(id));
@@ -136,7 +136,7 @@ impl<'a> Labels<'a> {
         }
     }
 
-    pub(crate) fn organisation(&self, id: OrganisationId) -> Markup {
+    pub(crate) fn organisation(&self, id: OrganisationId) -> Html {
         html! {
             a href={ "/explorer/organisations/" (id) } {
                 @match self.organisation_name(id) {
@@ -148,7 +148,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Links to a data entry (a key-value pair on the ledger), and to the account in whose namespace it is.
-    pub(crate) fn data(&self, namespace: AccountId, key: &[u8]) -> Markup {
+    pub(crate) fn data(&self, namespace: AccountId, key: &[u8]) -> Html {
         html! {
             a href={ "/explorer/data/" (namespace) "/" (hex::encode(key)) } { q.bytes { (readable(key)) } }
             " in the namespace of " (self.account(namespace))
@@ -186,7 +186,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Links to an asset under its symbol.
-    pub(crate) fn symbol(&self, id: AssetId) -> Markup {
+    pub(crate) fn symbol(&self, id: AssetId) -> Html {
         let symbol = self.unit(id).symbol;
         html! {
             @if id == AssetId::NATIVE && self.entry(StateKey::Asset(id)).is_none() { (symbol) } @else {
@@ -208,7 +208,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Shows an asset's symbol and issuer in a sentence.
-    pub(crate) fn asset(&self, id: AssetId) -> Markup {
+    pub(crate) fn asset(&self, id: AssetId) -> Html {
         html! {
             (self.symbol(id))
             @if let Some(issuer) = self.unit(id).issuer { " (issued by " (self.account(issuer)) ")" }
@@ -216,12 +216,12 @@ impl<'a> Labels<'a> {
     }
 
     /// Shows an amount with its symbol and issuer in a sentence.
-    pub(crate) fn amount(&self, amount: Amount, asset: AssetId) -> Markup {
+    pub(crate) fn amount(&self, amount: Amount, asset: AssetId) -> Html {
         html! { strong { (decimal(amount, self.unit(asset).decimals)) } " " (self.asset(asset)) }
     }
 
     /// Shows an asset's issuer as the second line of a table cell.
-    pub(crate) fn issuer_line(&self, asset: AssetId) -> Markup {
+    pub(crate) fn issuer_line(&self, asset: AssetId) -> Html {
         html! {
             @if let Some(issuer) = self.unit(asset).issuer {
                 " " small.line {
@@ -235,7 +235,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Shows an amount after its `sign`, with its symbol and issuer, in a table cell.
-    pub(crate) fn amount_cell(&self, sign: &str, amount: Amount, asset: AssetId) -> Markup {
+    pub(crate) fn amount_cell(&self, sign: &str, amount: Amount, asset: AssetId) -> Html {
         html! {
             strong { (sign) (decimal(amount, self.unit(asset).decimals)) } " " (self.symbol(asset))
             (self.issuer_line(asset))

@@ -2,7 +2,7 @@
 
 use crate::live_pages::Live;
 use crate::{limited, static_files};
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 use std::sync::Arc;
 
 /// The title of the navigation entry that appears only on a chain with private data (records that only some
@@ -42,7 +42,7 @@ const PLACES: &[(&str, &str)] = &[
 const LIMITED_PLACES: &[(&str, &str)] = &[("Your accounts", "/explorer")];
 
 /// Renders the title, the stylesheet and the other elements that the HTML head of every page has.
-pub(crate) fn metadata(title: &str) -> Markup {
+pub(crate) fn metadata(title: &str) -> Html {
     html! {
         meta charset="utf-8";
         meta name="viewport" content="width=device-width, initial-scale=1";
@@ -54,7 +54,7 @@ pub(crate) fn metadata(title: &str) -> Markup {
 }
 
 /// Renders a complete page around `body`, with the HTML head, navigation bar and search box.
-pub(crate) fn page(title: &str, body: &Markup) -> Markup {
+pub(crate) fn page(title: &str, body: &Html) -> Html {
     let has_private_data = HAS_PRIVATE_DATA.try_with(|has| *has).unwrap_or(false);
     let is_limited = limited::is_limited();
     let places = if is_limited { LIMITED_PLACES } else { PLACES };
@@ -100,29 +100,29 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
 }
 
 /// Renders a page whose sections update live while it is open.
-pub(crate) fn live_page(title: &str, live: Live, parts: &Markup) -> Markup {
+pub(crate) fn live_page(title: &str, live: Live, parts: &Html) -> Html {
     page(title, &html! { h1 { (title) } div data-live={ "/explorer/live/" (live.name()) } { (parts) } })
 }
 
 /// Renders one section of a live page. The browser replaces it, by its `id`, when it changes.
-pub(crate) fn part(id: &str, title: &str, body: &Markup) -> Markup {
+pub(crate) fn part(id: &str, title: &str, body: &Html) -> Html {
     let heading = format!("{id}-title");
     html! { section id=(id) aria-labelledby=(heading) { h2 id=(heading) { (title) } (body) } }
 }
 
 /// Renders content that a phone shows only after a tap on `summary`, unless `is_open`. Wider screens and printers always show it.
-pub(crate) fn fold(summary: &Markup, is_open: bool, content: &Markup) -> Markup {
+pub(crate) fn fold(summary: &Html, is_open: bool, content: &Html) -> Html {
     // The content is outside the `details` element, because only new browsers let a stylesheet show a closed one.
     html! { details.fold open[is_open] { summary { (summary) } } div { (content) } }
 }
 
 /// Renders a page that has only a title and a message.
-pub(crate) fn message_page(title: &str, message: &str) -> Markup {
+pub(crate) fn message_page(title: &str, message: &str) -> Html {
     page(title, &html! { h1 { (title) } p { (message) } p { a href="/explorer" { "Back to the overview" } } })
 }
 
 /// Renders a list of labels and their values.
-pub(crate) fn facts(rows: &[(&str, Markup)]) -> Markup {
+pub(crate) fn facts(rows: &[(&str, Html)]) -> Html {
     html! {
         dl.facts {
             @for (name, value) in rows { div { dt { (name) } dd { (value) } } }
@@ -151,8 +151,8 @@ pub(crate) const fn number(name: &'static str) -> Column {
 pub(crate) fn table<const N: usize>(
     caption: &str,
     columns: [Column; N],
-    rows: impl IntoIterator<Item = [Markup; N]>,
-) -> Markup {
+    rows: impl IntoIterator<Item = [Html; N]>,
+) -> Html {
     html! {
         table {
             @if !caption.is_empty() { caption { (caption) } }
@@ -163,12 +163,12 @@ pub(crate) fn table<const N: usize>(
 }
 
 /// Renders the header cells of a table.
-pub(crate) fn head(columns: &[Column]) -> Markup {
+pub(crate) fn head(columns: &[Column]) -> Html {
     html! { @for column in columns { th scope="col" class=[column.class] { (column.name) } } }
 }
 
 /// Renders the cells of a table row.
-pub(crate) fn cells<const N: usize>(columns: &[Column; N], row: [Markup; N]) -> Markup {
+pub(crate) fn cells<const N: usize>(columns: &[Column; N], row: [Html; N]) -> Html {
     html! {
         @for (column, cell) in columns.iter().zip(row) { td class=[column.class] data-column=(column.name) { (cell) } }
     }
@@ -176,7 +176,7 @@ pub(crate) fn cells<const N: usize>(columns: &[Column; N], row: [Markup; N]) -> 
 
 /// Renders the tabs for the pages about one subject, given as names and paths, and highlights the one named
 /// `current`.
-pub(crate) fn tabs(subject: &str, places: &[(&str, String)], current: &str) -> Markup {
+pub(crate) fn tabs(subject: &str, places: &[(&str, String)], current: &str) -> Html {
     html! {
         nav.tabs aria-label=(subject) { @for (name, path) in places {
             a href=(path) aria-current=[(*name == current).then_some("page")] { (name) }

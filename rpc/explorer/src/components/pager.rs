@@ -4,7 +4,7 @@
 
 use crate::components::formatting::count;
 use crate::filters::{Filters, PAGE, TRAIL};
-use maud::{Markup, Render, html};
+use maud::{Html, Output, ToHtml, html};
 
 /// The length in bytes above which a link drops the cursors of its earliest pages.
 const TRAIL_BYTES_MAX: usize = 2_000;
@@ -114,10 +114,10 @@ impl Pager {
     }
 }
 
-impl Render for Pager {
-    fn render(&self) -> Markup {
+impl ToHtml for Pager {
+    fn append_html_to(&self, output: &mut Output) {
         let [first, previous, next] = self.words;
-        html! {
+        output.push(html! {
             p.neighbours.pager {
                 @if let Some(url) = &self.first { a href=(url) { (first) } }
                 @if let Some(url) = &self.previous { a rel="prev" href=(url) { (previous) } }
@@ -127,7 +127,7 @@ impl Render for Pager {
                 @if let Some(url) = &self.next { a rel="next" href=(url) { (next) } }
                 @if let Some(total) = &self.total { span.note { (total) } }
             }
-        }
+        });
     }
 }
 
@@ -142,7 +142,7 @@ fn extended(earlier: &str, cursor: &str) -> String {
 }
 
 /// Links to the orders of a list. Each has a name, the URL of its first page, and whether it is the current one.
-pub(crate) fn order_links<'a>(orders: impl IntoIterator<Item = (&'a str, String, bool)>) -> Markup {
+pub(crate) fn order_links<'a>(orders: impl IntoIterator<Item = (&'a str, String, bool)>) -> Html {
     html! {
         p.neighbours.orders {
             span.note { "Sort:" }
@@ -154,7 +154,7 @@ pub(crate) fn order_links<'a>(orders: impl IntoIterator<Item = (&'a str, String,
 }
 
 /// Links to both directions of a list that is sorted by time.
-pub(crate) fn time_order_links(path: &str, filters: &Filters) -> Markup {
+pub(crate) fn time_order_links(path: &str, filters: &Filters) -> Html {
     let url = |order| filters.without_cursor().with("order", order).url(path);
     let is_oldest_first = filters.is_oldest_first();
     order_links([("Newest first", url(""), !is_oldest_first), ("Oldest first", url("asc"), is_oldest_first)])

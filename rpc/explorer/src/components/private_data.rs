@@ -6,7 +6,7 @@
 use crate::components::formatting::{count, full, short, time};
 use crate::components::labels::Labels;
 use crate::components::layout::{table, text};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_types::private::{Member, RecordEntry, Terms, VaultDescriptor, commitment};
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::state::{StateKey, StateValue};
@@ -22,13 +22,13 @@ pub(crate) fn record_path(collection: CollectionId, commitment: Commitment) -> S
 }
 
 /// Links to a private data collection under the given name.
-pub(crate) fn named_collection(id: CollectionId, name: &str) -> Markup {
+pub(crate) fn named_collection(id: CollectionId, name: &str) -> Html {
     html! { a href=(collection_path(id)) { bdi.name { (shown(name)) } " " (short(&id.to_string())) } }
 }
 
 /// Links to a private data collection under its current name. A collection that does not exist appears only
 /// as its id.
-pub(crate) fn collection(labels: &Labels<'_>, id: CollectionId) -> Markup {
+pub(crate) fn collection(labels: &Labels<'_>, id: CollectionId) -> Html {
     match labels.entry(StateKey::Collection(id)) {
         Some(StateValue::Collection(entry)) => named_collection(id, &entry.terms.name),
         _ => short(&id.to_string()),
@@ -36,17 +36,17 @@ pub(crate) fn collection(labels: &Labels<'_>, id: CollectionId) -> Markup {
 }
 
 /// Links to a private record that is known to be committed.
-pub(crate) fn record_link(collection: CollectionId, commitment: Commitment) -> Markup {
+pub(crate) fn record_link(collection: CollectionId, commitment: Commitment) -> Html {
     html! { a href=(record_path(collection, commitment)) { (short(&commitment.to_string())) } }
 }
 
 /// Names a private record and its collection in a sentence. A record that is not committed has no page, so it
 /// gets no link.
-fn record_in(labels: &Labels<'_>, id: CollectionId, commitment: Commitment) -> Markup {
+fn record_in(labels: &Labels<'_>, id: CollectionId, commitment: Commitment) -> Html {
     html! { (record(labels, id, commitment)) " in the collection " (collection(labels, id)) }
 }
 
-fn record(labels: &Labels<'_>, collection: CollectionId, commitment: Commitment) -> Markup {
+fn record(labels: &Labels<'_>, collection: CollectionId, commitment: Commitment) -> Html {
     match labels.entry(StateKey::PrivateRecord(collection, commitment)) {
         Some(_) => record_link(collection, commitment),
         None => short(&commitment.to_string()),
@@ -54,7 +54,7 @@ fn record(labels: &Labels<'_>, collection: CollectionId, commitment: Commitment)
 }
 
 /// Links to an organisation, and adds both ends of its id.
-pub(crate) fn member(labels: &Labels<'_>, id: OrganisationId) -> Markup {
+pub(crate) fn member(labels: &Labels<'_>, id: OrganisationId) -> Html {
     html! {
         (labels.organisation(id))
         @if labels.entry(StateKey::Organisation(id)).is_some() { " " (short(&id.to_string())) }
@@ -63,7 +63,7 @@ pub(crate) fn member(labels: &Labels<'_>, id: OrganisationId) -> Markup {
 
 /// Shows the state of a private record at the block time `now`. A replaced record can also be erased or
 /// expired.
-pub(crate) fn record_state(collection: CollectionId, record: &RecordEntry, now: TimestampMs) -> Markup {
+pub(crate) fn record_state(collection: CollectionId, record: &RecordEntry, now: TimestampMs) -> Html {
     html! {
         @if record.is_current(now) { span.tag.ok { "current" } }
         @else if record.erased { span.tag.bad { "erased" } " " }
@@ -103,7 +103,7 @@ pub(crate) fn lifetime(terms: &Terms) -> String {
 
 /// Describes which records of a private data collection a member organisation may read, and whether it may
 /// write.
-pub(crate) fn rights(member: &Member) -> Markup {
+pub(crate) fn rights(member: &Member) -> Html {
     html! {
         @if member.writes { "writes, and reads " } @else { "only reads " }
         @match member.since_ms {
@@ -114,7 +114,7 @@ pub(crate) fn rights(member: &Member) -> Markup {
 }
 
 /// Lists the keys and addresses of an organisation's vaults (its stores of private records).
-pub(crate) fn vault_table(descriptor: &VaultDescriptor) -> Markup {
+pub(crate) fn vault_table(descriptor: &VaultDescriptor) -> Html {
     let rows = descriptor.vaults.iter();
     table(
         &format!("Vault descriptor with the serial {}", descriptor.serial),
@@ -124,16 +124,16 @@ pub(crate) fn vault_table(descriptor: &VaultDescriptor) -> Markup {
 }
 
 /// Shows a whole id in a table cell. Unlike a hash, it wraps on a narrow screen.
-pub(crate) fn long_id(id: &str) -> Markup {
+pub(crate) fn long_id(id: &str) -> Html {
     html! { span.bytes { (id) } }
 }
 
-fn signers(labels: &Labels<'_>, all: impl Iterator<Item = OrganisationId>) -> Markup {
+fn signers(labels: &Labels<'_>, all: impl Iterator<Item = OrganisationId>) -> Html {
     html! { @for (place, id) in all.enumerate() { @if place > 0 { ", " } (member(labels, id)) } }
 }
 
 /// Describes an instruction for private data. For any other instruction, the result is empty.
-pub(crate) fn instruction(labels: &Labels<'_>, instruction: &Instruction) -> Markup {
+pub(crate) fn instruction(labels: &Labels<'_>, instruction: &Instruction) -> Html {
     match instruction {
         Instruction::RequirePrivate { collection, commitment } => html! {
             "Require that the private record " (record_in(labels, *collection, *commitment))
@@ -179,7 +179,7 @@ pub(crate) fn instruction(labels: &Labels<'_>, instruction: &Instruction) -> Mar
 }
 
 /// Describes an event about private data. For any other event, the result is empty.
-pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
+pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Html {
     match *event {
         Event::VaultsSet { organisation } => {
             html! { (member(labels, organisation)) " published a new vault descriptor" }

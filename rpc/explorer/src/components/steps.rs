@@ -6,7 +6,7 @@
 use crate::components::formatting::{count, reference};
 use crate::components::instructions_and_events::{instruction, kind};
 use crate::components::labels::Labels;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
 };
@@ -86,7 +86,7 @@ impl<'a> Steps<'a> {
     }
 
     /// Returns the rows of a details table that name the sender, or else the payer, and all references.
-    pub(crate) fn sender_rows(&self, labels: &Labels<'_>) -> Vec<(&'static str, Markup)> {
+    pub(crate) fn sender_rows(&self, labels: &Labels<'_>) -> Vec<(&'static str, Html)> {
         let mut rows = match self.carried_for {
             Some(payer) => vec![("Payer", labels.account(payer))],
             None => {
@@ -104,12 +104,12 @@ impl<'a> Steps<'a> {
     }
 
     /// Lists the steps that are not internal, under their numbers in the transaction.
-    pub(crate) fn list(&self, labels: &Labels<'_>) -> Markup {
+    pub(crate) fn list(&self, labels: &Labels<'_>) -> Html {
         self.numbered(labels, &self.split().0)
     }
 
     /// Shows the internal steps in a closed section, followed by `more`. The section is open if the step at `failed` is in it.
-    pub(crate) fn folded(&self, labels: &Labels<'_>, failed: Option<usize>, more: &Markup) -> Markup {
+    pub(crate) fn folded(&self, labels: &Labels<'_>, failed: Option<usize>, more: &Html) -> Html {
         let (_, internal) = self.split();
         html! {
             @if !internal.is_empty() {
@@ -132,7 +132,7 @@ impl<'a> Steps<'a> {
         }
     }
 
-    fn numbered(&self, labels: &Labels<'_>, steps: &[(usize, &Step)]) -> Markup {
+    fn numbered(&self, labels: &Labels<'_>, steps: &[(usize, &Step)]) -> Html {
         html! {
             ol.steps {
                 @for (position, step) in steps {

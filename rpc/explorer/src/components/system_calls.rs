@@ -3,7 +3,7 @@
 use crate::components::formatting::readable;
 use crate::components::holds::{deadline, hold_link, state_name};
 use crate::components::labels::Labels;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_abi::{Abi, Argument};
 use quorate_rpc_types::operations::explain_system_error;
 use quorate_rpc_types::system_state::deadline_time;
@@ -17,7 +17,7 @@ pub(crate) fn built_in_abi(labels: &Labels<'_>, address: Address) -> Option<&'st
 }
 
 /// Shows an argument of a built-in ABI with its meaning, or returns `None` if its plain value is enough.
-pub(crate) fn argument(labels: &Labels<'_>, argument: &Argument) -> Option<Markup> {
+pub(crate) fn argument(labels: &Labels<'_>, argument: &Argument) -> Option<Html> {
     let value = argument.value.as_str()?;
     let word = || value.parse::<Word>().ok();
     Some(match (argument.kind.as_str(), argument.name.as_str()) {
@@ -42,7 +42,7 @@ pub(crate) fn argument(labels: &Labels<'_>, argument: &Argument) -> Option<Marku
 }
 
 /// Explains revert data that built-in code has returned, as the continuation of a sentence.
-pub(crate) fn error_meaning(data: &[u8]) -> Markup {
+pub(crate) fn error_meaning(data: &[u8]) -> Html {
     html! {
         @if data == selector("TrialSucceeded()") { ", which is expected: the escrow has tested a payment and undone it" }
         @else if let Some(meaning) = explain_system_error(data) { ", which means that " (meaning) }

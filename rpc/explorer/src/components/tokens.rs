@@ -5,7 +5,7 @@ use crate::components::formatting::{clipped, count, grouped, shortened};
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::token_transfers::{Transfer, with_decimals};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{Address, Amount, Word};
 
@@ -15,13 +15,13 @@ const TRANSFERS_MAX: usize = 50;
 const SYMBOL_CHARACTERS: usize = 24;
 
 /// Shows the symbol that a token gives itself, if it is known.
-pub(crate) fn symbol(labels: &Labels<'_>, token: Address) -> Option<Markup> {
+pub(crate) fn symbol(labels: &Labels<'_>, token: Address) -> Option<Html> {
     let symbol = labels.decoder.tokens.get(&token)?.symbol.as_ref()?;
     Some(html! { bdi { (clipped(symbol, SYMBOL_CHARACTERS)) } })
 }
 
 /// Shows an amount of a Solidity token with its symbol. Without known decimals, it is in the smallest unit.
-pub(crate) fn amount(labels: &Labels<'_>, token: Address, value: Word) -> Markup {
+pub(crate) fn amount(labels: &Labels<'_>, token: Address, value: Word) -> Html {
     let decimals = labels.decoder.tokens.get(&token).and_then(|token| token.decimals);
     html! {
         strong { (grouped(&with_decimals(value, decimals.unwrap_or(0)))) }
@@ -31,7 +31,7 @@ pub(crate) fn amount(labels: &Labels<'_>, token: Address, value: Word) -> Markup
 }
 
 /// Returns the sender, the receiver and the amount of a transfer as table cells.
-pub(crate) fn cells(labels: &Labels<'_>, transfer: &Transfer) -> [Markup; 3] {
+pub(crate) fn cells(labels: &Labels<'_>, transfer: &Transfer) -> [Html; 3] {
     let party = |address: Address, otherwise: &str| {
         html! { @if address == Address::default() { span.tag { (otherwise) } } @else { (address_cell(labels, address)) } }
     };
@@ -51,16 +51,17 @@ pub(crate) fn cells(labels: &Labels<'_>, transfer: &Transfer) -> [Markup; 3] {
 }
 
 /// Shows the transfers that the logs of a transaction report, if there are any.
-pub(crate) fn transfers_section(labels: &Labels<'_>, receipt: &Receipt) -> Markup {
+pub(crate) fn transfers_section(labels: &Labels<'_>, receipt: &Receipt) -> Option<Html> {
     let logs = receipt.events.iter().flat_map(Event::logs);
     let mut transfers = logs.filter_map(Transfer::of);
     let rows: Vec<_> = transfers.by_ref().take(TRANSFERS_MAX).map(|one| cells(labels, &one)).collect();
-    let more = transfers.count();
-    html! {
-        @if !rows.is_empty() {
-            h2 #token-transfers { "Token transfers" }
-            (table("As reported by Transfer logs, in order", [text("From"), text("To"), number("Amount")], rows))
-            @if more > 0 { p { "The transaction's JSON has " (count(more, "more transfer")) "." } }
-        }
+    if rows.is_empty() {
+        return None;
     }
+    let more = transfers.count();
+    Some(html! {
+        h2 #token-transfers { "Token transfers" }
+        (table("As reported by Transfer logs, in order", [text("From"), text("To"), number("Amount")], rows))
+        @if more > 0 { p { "The transaction's JSON has " (count(more, "more transfer")) "." } }
+    })
 }

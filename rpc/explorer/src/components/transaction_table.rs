@@ -7,7 +7,7 @@ use crate::components::instructions_and_events::{CONDITION, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
 use crate::components::steps::Steps;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::movements::Action;
@@ -33,7 +33,7 @@ pub(crate) struct Summary {
     /// The sender, or the payer for which it carries a payment request.
     sender: AccountId,
     kinds: Vec<String>,
-    status: Markup,
+    status: Html,
     /// The reason why the transaction failed, if the list has it.
     error: Option<ExecutionError>,
     movements: Vec<Movement>,
@@ -97,11 +97,11 @@ impl Summary {
         }
     }
 
-    fn link(&self, label: &Markup) -> Markup {
+    fn link(&self, label: &Html) -> Html {
         html! { a href={ (self.directory) "/" (self.id) } { (label) } }
     }
 
-    fn leading_cells(&self) -> [Markup; 2] {
+    fn leading_cells(&self) -> [Html; 2] {
         // Clients add conditions to most transactions, so they are not counted.
         let mut kinds = self.kinds.iter().map(String::as_str).filter(|kind| *kind != CONDITION);
         let first = kinds.next().unwrap_or(CONDITION);
@@ -123,7 +123,7 @@ impl Summary {
 
     /// Returns the cells of each table row of this transaction. With a `viewpoint`, only the amounts moved to
     /// or from that account are shown.
-    fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Markup; 4]> {
+    fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Html; 4]> {
         let mut movements = identified(labels, &self.movements);
         movements.retain(|one| viewpoint.is_none_or(|account| one.involves(account)));
         let row = |one: &Movement| match viewpoint {
@@ -131,7 +131,7 @@ impl Summary {
             None => party_cells(labels, one),
         };
         let mut rows: Vec<_> = movements.iter().take(MOVEMENTS_MAX).map(row).collect();
-        let note = |note: Markup| [html! {}, html! {}, html! {}, note];
+        let note = |note: Html| [html! {}, html! {}, html! {}, note];
         if movements.len() > MOVEMENTS_MAX {
             rows.push(note(self.link(&html! { (count(movements.len() - MOVEMENTS_MAX, "more movement")) })));
         }
@@ -155,7 +155,7 @@ impl Summary {
     }
 
     /// Describes the transaction's actions. If some name the `viewpoint`, the others are left out.
-    fn actions(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Option<Markup> {
+    fn actions(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Option<Html> {
         let party = viewpoint.filter(|account| self.actions.iter().any(|action| action.names(*account)));
         let shown = self.actions.iter().filter(|action| party.is_none_or(|party| action.names(party)));
         (!self.actions.is_empty()).then(|| actions::cell(labels, shown))
@@ -196,12 +196,12 @@ impl From<&TransactionRow> for Summary {
     }
 }
 
-fn outcome(success: bool) -> Markup {
+fn outcome(success: bool) -> Html {
     html! { @if success { span.ok { "✓ success" } } @else { span.bad { "✗ failed" } } }
 }
 
 /// Links to the payer or payee of a movement. Without an account, it says why there is none.
-fn party(labels: &Labels<'_>, account: Option<AccountId>, movement: &Movement) -> Markup {
+fn party(labels: &Labels<'_>, account: Option<AccountId>, movement: &Movement) -> Html {
     let reason = match movement.from {
         _ if movement.remainder => "Contract call",
         None => "Minted",
@@ -210,11 +210,11 @@ fn party(labels: &Labels<'_>, account: Option<AccountId>, movement: &Movement) -
     account.map_or_else(|| html! { span.tag { (reason) } }, |account| labels.account(account))
 }
 
-fn memo_cell(movement: &Movement) -> Markup {
+fn memo_cell(movement: &Movement) -> Html {
     html! { (memo(&movement.memo)) (reference_line(movement.reference.as_ref())) }
 }
 
-fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
+fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Html; 4] {
     [
         party(labels, movement.from, movement),
         party(labels, movement.to, movement),
@@ -223,7 +223,7 @@ fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
     ]
 }
 
-fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) -> [Markup; 4] {
+fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) -> [Html; 4] {
     let (class, direction, sign, other) = match (movement.from == Some(account), movement.to == Some(account))
     {
         (true, true) => ("tag", "Self", "", movement.to),
@@ -247,7 +247,7 @@ fn identified(labels: &Labels<'_>, movements: &[Movement]) -> Vec<Movement> {
 }
 
 /// Shows all amounts that one transaction transferred, minted or burned.
-pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Markup {
+pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Html {
     table("", PARTIES, identified(labels, movements).iter().map(|movement| party_cells(labels, movement)))
 }
 
@@ -257,7 +257,7 @@ pub(crate) fn transactions(
     caption: &str,
     viewpoint: Option<AccountId>,
     summaries: impl IntoIterator<Item = Summary>,
-) -> Markup {
+) -> Html {
     let columns = if viewpoint.is_some() { COUNTERPARTY } else { PARTIES };
     let actions_of = |summary: &Summary| summary.actions(labels, viewpoint);
     html! {

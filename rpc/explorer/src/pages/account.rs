@@ -21,7 +21,7 @@ use crate::pages::hold_list;
 use crate::pages::{shared_folder, transaction_list, verify};
 use crate::usual_asset::usual_asset;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::At;
 use quorate_rpc_types::history::{BalanceHistory, BlockAt};
 use quorate_rpc_types::state::{Account, AccountView, BalanceView, StateAnswer};
@@ -32,7 +32,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(address): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let address: AccountId = parse_id("address", &address)?;
     let answer = explorer.backend.account(Account::new(address)).await?;
     let path = format!("/explorer/accounts/{address}");
@@ -113,7 +113,7 @@ async fn past_state(
 }
 
 /// Names the folded balances and details on a phone, and shows the current balance of one asset.
-fn main_balance(labels: &Labels<'_>, account: &AccountView, asset: AssetId) -> Markup {
+fn main_balance(labels: &Labels<'_>, account: &AccountView, asset: AssetId) -> Html {
     let shown = account.balances.iter().find(|balance| balance.asset == asset);
     let others = account.balances.len() - usize::from(shown.is_some());
     html! {
@@ -135,7 +135,7 @@ async fn chart(
     address: AccountId,
     asset: AssetId,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let mut call = BalanceHistory::default();
     call.address = address;
     call.asset = Some(asset);
@@ -163,7 +163,7 @@ async fn chart(
 }
 
 /// Links to an account's organisation. From protocol version 4, it also shows the account's consent.
-fn organisation(labels: &Labels<'_>, account: &AccountView, consent: Option<Consent>) -> Markup {
+fn organisation(labels: &Labels<'_>, account: &AccountView, consent: Option<Consent>) -> Html {
     let Some(id) = account.organisation else { return html! { "none" } };
     if let Some(consent) = consent.filter(|_| labels.has_system_contracts()) {
         return html! {
@@ -175,7 +175,7 @@ fn organisation(labels: &Labels<'_>, account: &AccountView, consent: Option<Cons
     labels.organisation(id)
 }
 
-fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option<Consent>) -> Markup {
+fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option<Consent>) -> Html {
     let account = &answer.value;
     let address = account.address;
     let rows = [
@@ -200,7 +200,7 @@ fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option
     }
 }
 
-fn keys(labels: &Labels<'_>, account: &AccountView) -> Markup {
+fn keys(labels: &Labels<'_>, account: &AccountView) -> Html {
     if let Some(hash) = contracts::code_hash(labels, account.address) {
         return html! { "none, because this is a contract. Its code has the hash " (full(&hash.to_string())) };
     } else if account.address.wallet_address().is_some() {
@@ -215,7 +215,7 @@ fn keys(labels: &Labels<'_>, account: &AccountView) -> Markup {
     }
 }
 
-pub(super) fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
+pub(super) fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Html {
     let account = &answer.value;
     let path = format!("/explorer/accounts/{}", account.address);
     let row = |balance: &BalanceView| {

@@ -11,7 +11,7 @@ use crate::filters::Filters;
 use crate::listing::{List, Sort};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::lists::{AccountRow, ListAccounts};
 use quorate_types::{AssetId, OrganisationId};
 
@@ -35,7 +35,7 @@ pub(crate) async fn list(
     path: &str,
     filters: &Filters,
     organisation: Option<OrganisationId>,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let mut call = ListAccounts::default();
     call.organisation = organisation;
     let list = List { path, noun: "account", key: "Id", sorts: &SORTS };

@@ -21,7 +21,7 @@ use crate::pages::contract::logs::{groups, transfer_table};
 use crate::token_transfers::with_decimals;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::state::Account;
 use quorate_types::contracts::account_address;
 use quorate_types::{AccountId, Address};
@@ -41,7 +41,7 @@ pub(crate) async fn page(
     Ok(with_form("Tokens", &top, lists(&explorer, path, holder, filters).await))
 }
 
-fn header_without_account(holder: Address) -> Markup {
+fn header_without_account(holder: Address) -> Html {
     html! {
         h1 { "Tokens" }
         p.subtitle { (full(&holder.checksummed())) }
@@ -54,7 +54,7 @@ async fn lists(
     path: String,
     holder: Address,
     filters: Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let call = transfers_of(holder, &filters)?;
     let (groups, page) = groups(explorer, &call, move |log| transfer_with(holder, log).is_some()).await?;
     let held = holdings(explorer, holder, &filters).await?;
@@ -83,7 +83,7 @@ async fn lists(
     explorer.render_decoded(decoder, render).await
 }
 
-fn balances(labels: &Labels<'_>, held: &Holdings) -> Markup {
+fn balances(labels: &Labels<'_>, held: &Holdings) -> Html {
     let row = |holding: &Holding| {
         let token = holding.address;
         [

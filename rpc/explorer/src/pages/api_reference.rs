@@ -4,11 +4,11 @@
 
 use crate::components::layout::{self, text as column};
 use crate::config::CallDescription;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Map, Value};
 
 /// Renders the page's content, without the navigation.
-pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) -> Markup {
+pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) -> Html {
     html! {
         h1 { "API" }
         p {
@@ -22,7 +22,7 @@ pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) ->
     }
 }
 
-fn call(entry: &CallDescription) -> Markup {
+fn call(entry: &CallDescription) -> Html {
     html! {
         h2 id=(entry.method) { (entry.method) }
         p { (text(&entry.params, "description")) }
@@ -47,7 +47,7 @@ fn is_required(entry: &CallDescription, name: &str) -> bool {
     required.is_some_and(|required| required.iter().any(|one| one == name))
 }
 
-fn schema_of(name: &str, schema: &Value) -> Markup {
+fn schema_of(name: &str, schema: &Value) -> Html {
     html! { details { summary { (name) } pre { (serde_json::to_string_pretty(schema).unwrap_or_default()) } } }
 }
 

@@ -15,7 +15,7 @@ use crate::pages::asset_controls;
 use crate::pages::{transaction_list, verify};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::lists::{HolderRow, ListHolders};
 use quorate_rpc_types::state::{Asset, AssetView, StateAnswer};
 use quorate_types::AssetId;
@@ -57,7 +57,7 @@ async fn header(
     explorer: &Explorer,
     answer: &StateAnswer<AssetView>,
     current: &str,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let asset = &answer.value;
     let controls = asset_controls::section(explorer, asset.id).await?;
     let labels = explorer.labels();
@@ -97,7 +97,7 @@ async fn holder_list(
     explorer: &Explorer,
     asset: &AssetView,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let mut call = ListHolders::default();
     call.id = asset.id;
     let path = format!("/explorer/assets/{}/holders", asset.id);

@@ -7,7 +7,7 @@ use crate::components::layout::{facts, number, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::pages::verify;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::system_state::{AssetControls, AssetControlsView, DelegateView};
 use quorate_types::AssetId;
 use quorate_types::state::{Power, Powers};
@@ -21,7 +21,7 @@ const MEANINGS: [(Power, &str); 5] = [
 ];
 
 /// Renders an asset's controls, or returns `None` if it has none.
-pub(super) async fn section(explorer: &Explorer, id: AssetId) -> Result<Option<Markup>, ExplorerError> {
+pub(super) async fn section(explorer: &Explorer, id: AssetId) -> Result<Option<Html>, ExplorerError> {
     if !explorer.labels().has_system_contracts() {
         return Ok(None);
     }
@@ -32,7 +32,7 @@ pub(super) async fn section(explorer: &Explorer, id: AssetId) -> Result<Option<M
     }
 }
 
-fn render(labels: &Labels<'_>, controls: &AssetControlsView) -> Markup {
+fn render(labels: &Labels<'_>, controls: &AssetControlsView) -> Html {
     let successor = html! {
         @if let Some(successor) = controls.successor {
             (party(labels, successor)) ", who has not accepted the office yet"
@@ -65,7 +65,7 @@ fn render(labels: &Labels<'_>, controls: &AssetControlsView) -> Markup {
     }
 }
 
-fn powers(powers: Powers) -> Markup {
+fn powers(powers: Powers) -> Html {
     html! {
         @if powers == Powers::default() { "none" }
         @for (power, meaning) in MEANINGS.into_iter().filter(|(power, _)| powers.has(*power)) {
@@ -74,7 +74,7 @@ fn powers(powers: Powers) -> Markup {
     }
 }
 
-fn delegates(labels: &Labels<'_>, controls: &AssetControlsView) -> Markup {
+fn delegates(labels: &Labels<'_>, controls: &AssetControlsView) -> Html {
     if controls.delegates.is_empty() {
         return html! { p { "The office has no delegates." } };
     }

@@ -13,7 +13,7 @@ use crate::filters::Filters;
 use crate::listing::{List, Listing, Sort};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::lists::ListAssets;
 use quorate_rpc_types::state::AssetView;
 
@@ -41,7 +41,7 @@ pub(crate) async fn load(
     List { path: PATH, noun: "asset", key: "Id", sorts: &SORTS }.load(explorer, &call, filters).await
 }
 
-pub(crate) fn results(labels: &Labels<'_>, page: &Listing<AssetView>) -> Markup {
+pub(crate) fn results(labels: &Labels<'_>, page: &Listing<AssetView>) -> Html {
     let columns =
         [text("Asset"), text("Issuer"), text("Properties"), number("Total supply"), text("Holders")];
     let row = |asset: &AssetView| {

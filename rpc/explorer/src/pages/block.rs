@@ -12,7 +12,7 @@ use crate::error::ExplorerError;
 use crate::extractors::Segment;
 use crate::pages::{epochs, verify};
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::TransactionAnswer;
@@ -24,10 +24,7 @@ use std::sync::Arc;
 /// The maximum number of transactions that a block's page lists. The API returns all.
 const TRANSACTIONS_MAX: usize = 500;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(at): Segment,
-) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>, Segment(at): Segment) -> Result<Html, PageError> {
     let at: At = at.parse().map_err(ExplorerError::BadParameters)?;
     let committed = explorer.backend.block(at).await?;
     let tip = explorer.reader().tip();
@@ -53,7 +50,7 @@ pub(crate) async fn page(
     ))
 }
 
-fn neighbours(height: Height, first: Height, tip: Height) -> Markup {
+fn neighbours(height: Height, first: Height, tip: Height) -> Html {
     html! { p.neighbours {
         @if height > first { a href={ "/explorer/blocks/" (height.previous()) } { "← Block " (height.previous()) } }
         @if height < tip { a href={ "/explorer/blocks/" (height.next()) } { "Block " (height.next()) " →" } }
@@ -62,7 +59,7 @@ fn neighbours(height: Height, first: Height, tip: Height) -> Markup {
     } }
 }
 
-fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
+fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Html {
     let header = &committed.block.header;
     let bytes: usize = committed.block.transactions.iter().map(|t| t.bytes().len()).sum();
     layout::facts(&[
@@ -78,7 +75,7 @@ fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
     ])
 }
 
-fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
+fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Html {
     let certificate = &committed.certificate;
     let signed = |index| certificate.signatures.iter().find(|one| one.validator == index);
     html! {
@@ -101,7 +98,7 @@ fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
     }
 }
 
-fn result(committed: &CommittedBlock) -> Markup {
+fn result(committed: &CommittedBlock) -> Html {
     let result = &committed.result;
     layout::facts(&[
         ("Result hash", full(&result.hash().to_string())),
@@ -111,7 +108,7 @@ fn result(committed: &CommittedBlock) -> Markup {
     ])
 }
 
-fn transactions(labels: &Labels<'_>, committed: &CommittedBlock) -> Markup {
+fn transactions(labels: &Labels<'_>, committed: &CommittedBlock) -> Html {
     let all = &committed.block.transactions;
     if all.is_empty() {
         return html! { p { "This block is empty. The chain produces empty blocks as heartbeats and at the start of an epoch." } };

@@ -11,7 +11,7 @@ use crate::extractors::UrlQuery;
 use crate::filters::Filters;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::lists::{BlockRow, ListBlocks};
 
 const PATH: &str = "/explorer/blocks";
@@ -24,7 +24,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     with_form("Blocks", &top, list(&explorer, &filters).await)
 }
 
-async fn list(explorer: &Explorer, filters: &Filters) -> Result<Markup, ExplorerError> {
+async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html, ExplorerError> {
     let mut call = ListBlocks::default();
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;

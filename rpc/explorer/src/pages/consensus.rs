@@ -10,17 +10,17 @@ use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::live_pages::Live;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::Tip;
 use quorate_rpc_types::node::{ConsensusView, EnteredView, InFlightView};
 use quorate_types::ValidatorIndex;
 use quorate_types::validator::ValidatorSet;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     Ok(layout::live_page("Consensus", Live::Consensus, &parts(&explorer).await?))
 }
 
-pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
+pub(crate) async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let tip = explorer.backend.validator_status().tip;
     let seen = explorer.backend.consensus_state().await?;
     let sets = explorer.backend.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
@@ -32,7 +32,7 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     })
 }
 
-fn view(seen: &ConsensusView, tip: &Tip) -> Markup {
+fn view(seen: &ConsensusView, tip: &Tip) -> Html {
     let (present, all) = (seen.present.len(), tip.validators.validators().len());
     layout::facts(&[
         ("Next height", html! { (seen.height) }),
@@ -44,7 +44,7 @@ fn view(seen: &ConsensusView, tip: &Tip) -> Markup {
     ])
 }
 
-fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Markup {
+fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Html {
     if seen.in_flight.is_empty() {
         return html! { p { "No block is being voted on at the moment." } };
     }
@@ -61,7 +61,7 @@ fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Markup {
 }
 
 /// Shows which validators have voted, and whether they form a quorum.
-fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Markup {
+fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Html {
     html! {
         @if of.len() >= quorum as usize { "✓ " }
         (count(of.len(), "vote")) " (" (quorum) " needed)"
@@ -70,7 +70,7 @@ fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Markup {
     }
 }
 
-fn changes(views: &[EnteredView], sets: &ValidatorSets, views_kept: usize) -> Markup {
+fn changes(views: &[EnteredView], sets: &ValidatorSets, views_kept: usize) -> Html {
     let row = |one: &EnteredView| {
         let set = sets.get(&one.epoch);
         [time(one.since_ms), html! { (one.epoch) }, html! { (one.view) }, validator(one.primary, set)]

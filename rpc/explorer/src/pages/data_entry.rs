@@ -13,7 +13,7 @@ use crate::pages::transaction_list::query_results;
 use crate::pages::verify;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::state::Data;
 use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
@@ -23,7 +23,7 @@ pub(crate) async fn page_for_empty_key(
     explorer: State<Explorer>,
     path: Result<Path<String>, PathRejection>,
     query: UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     page(explorer, path.map(|Path(namespace)| Path((namespace, String::new()))), query).await
 }
 
@@ -31,7 +31,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     path: Result<Path<(String, String)>, PathRejection>,
     UrlQuery(query): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let Path((namespace, key)) = path.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
     let namespace: AccountId = parse_id("namespace", &namespace)?;
     let bytes = hex::decode(&key).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;

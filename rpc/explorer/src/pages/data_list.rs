@@ -12,7 +12,7 @@ use crate::filters::Filters;
 use crate::listing::List;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::lists::{DataRow, ListData};
 use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
@@ -37,7 +37,7 @@ async fn list(
     path: &str,
     namespace: AccountId,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let invalid = |cause: String| ExplorerError::BadParameters(format!("prefix: {cause}"));
     let prefix = match filters.raw("prefix").strip_prefix("0x") {
         Some(digits) => hex::decode(digits).map_err(|error| invalid(error.to_string()))?,

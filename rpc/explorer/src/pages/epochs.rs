@@ -10,7 +10,7 @@ use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::epochs::{EpochView, Epochs};
 use quorate_types::Epoch;
 use serde::Deserialize;
@@ -31,7 +31,7 @@ pub(crate) fn place(epoch: Epoch) -> String {
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     UrlQuery(asked): UrlQuery<Older>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let history = history(&explorer, asked.before).await?;
     let content = html! {
         h1 { "Validator set changes" }
@@ -42,7 +42,7 @@ pub(crate) async fn page(
 }
 
 /// Renders a page of the epochs below `before`, or of the latest ones, with links to the other pages.
-pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Markup, ExplorerError> {
+pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Html, ExplorerError> {
     let found = explorer.backend.epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
     let columns = [
         number("Epoch"),

@@ -12,7 +12,7 @@ use crate::filters::Filters;
 use crate::pages::{transaction_list, verify};
 use axum::extract::State;
 use axum::http::StatusCode;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::state::StateAnswer;
 use quorate_rpc_types::system_state::{HoldOf, HoldView};
 use quorate_types::state::HoldState;
@@ -22,7 +22,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<(StatusCode, Markup), PageError> {
+) -> Result<(StatusCode, Html), PageError> {
     let id: Word = parse_id("id", &id)?;
     let (status, content) = match explorer.call(&HoldOf::new(id)).await {
         Ok(answer) => (StatusCode::OK, details(&explorer.labels(), &answer)),
@@ -54,7 +54,7 @@ pub(crate) async fn page(
     Ok((status, layout::page("Hold", &body)))
 }
 
-fn details(labels: &Labels<'_>, answer: &StateAnswer<HoldView>) -> Markup {
+fn details(labels: &Labels<'_>, answer: &StateAnswer<HoldView>) -> Html {
     let hold = &answer.value;
     let none = || html! { "none" };
     let word = |word: Word| full(&word.to_string());
@@ -79,7 +79,7 @@ fn details(labels: &Labels<'_>, answer: &StateAnswer<HoldView>) -> Markup {
 }
 
 /// Explains what can still happen to a hold at the block time `now`.
-fn outlook(hold: &HoldView, now: TimestampMs) -> Markup {
+fn outlook(hold: &HoldView, now: TimestampMs) -> Html {
     let receiver = if hold.state == HoldState::Refunded { "payer" } else { "beneficiary" };
     html! {
         @if hold.paid { "The escrow has paid the " (receiver) "." }

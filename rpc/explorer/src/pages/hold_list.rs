@@ -15,7 +15,7 @@ use crate::pages::verify;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::At;
 use quorate_rpc_types::state::StateAnswer;
 use quorate_rpc_types::system_state::{HOLDS_MAX, HoldView, HoldsOf, HoldsView};
@@ -35,7 +35,7 @@ pub(crate) async fn page(
 }
 
 /// Shows an account's first holds, if it has any.
-pub(super) async fn preview(explorer: &Explorer, address: AccountId) -> Markup {
+pub(super) async fn preview(explorer: &Explorer, address: AccountId) -> Html {
     if !explorer.labels().has_system_contracts() {
         return html! {};
     }
@@ -52,7 +52,7 @@ pub(super) async fn preview(explorer: &Explorer, address: AccountId) -> Markup {
     section("Cannot load the holds", preview)
 }
 
-async fn list(explorer: &Explorer, address: AccountId, filters: &Filters) -> Result<Markup, ExplorerError> {
+async fn list(explorer: &Explorer, address: AccountId, filters: &Filters) -> Result<Html, ExplorerError> {
     let latest = HoldsOf::new(address, filters.parse("offset")?.unwrap_or(0));
     // The order changes when a hold leaves the list, so later pages are read at the height of the first.
     let mut pinned = latest.clone();
@@ -76,7 +76,7 @@ async fn list(explorer: &Explorer, address: AccountId, filters: &Filters) -> Res
     explorer.render(render).await
 }
 
-fn links(answer: &StateAnswer<HoldsView>) -> Markup {
+fn links(answer: &StateAnswer<HoldsView>) -> Html {
     let HoldsView { address, offset, total, .. } = answer.value;
     let path = format!("/explorer/accounts/{address}/holds");
     let at = |offset: u64| Filters::default().with("height", answer.height).with("offset", offset);
@@ -91,7 +91,7 @@ fn links(answer: &StateAnswer<HoldsView>) -> Markup {
 }
 
 /// Shows a page that has at least one hold.
-fn hold_table(labels: &Labels<'_>, answer: &StateAnswer<HoldsView>) -> Markup {
+fn hold_table(labels: &Labels<'_>, answer: &StateAnswer<HoldsView>) -> Html {
     let HoldsView { offset, total, ref holds, .. } = answer.value;
     let caption =
         format!("Holds {} to {} of {total}, in no particular order", offset + 1, offset + holds.len() as u64);

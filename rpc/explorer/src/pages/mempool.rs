@@ -12,7 +12,7 @@ use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::live_pages::Live;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::node::UnconfirmedTxs;
 use serde::Deserialize;
 
@@ -27,7 +27,7 @@ pub(crate) struct PageQuery {
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     match query.page.unwrap_or(1) {
         0 | 1 => Ok(layout::live_page("Mempool", Live::Mempool, &parts(&explorer, 1).await?)),
         // Later pages change too fast for live updates to be useful.
@@ -35,7 +35,7 @@ pub(crate) async fn page(
     }
 }
 
-pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Markup, ExplorerError> {
+pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Html, ExplorerError> {
     let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
     let summaries = waiting.transactions.iter().map(Summary::pending);
     let per_page = u64::from(PER_PAGE);

@@ -7,16 +7,16 @@ use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
 use crate::live_pages::Live;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::links::{LinkView, LinksView, describe_tolerance};
 use quorate_rpc_types::node::PeerView;
 use quorate_types::ValidatorSet;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Markup {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Html {
     layout::live_page("Network", Live::Network, &parts(&explorer))
 }
 
-pub(crate) fn parts(explorer: &Explorer) -> Markup {
+pub(crate) fn parts(explorer: &Explorer) -> Html {
     let peers = explorer.backend.net_info().peers;
     let tip = explorer.backend.validator_status().tip;
     let row = |peer: &PeerView| {
@@ -56,7 +56,7 @@ pub(crate) fn parts(explorer: &Explorer) -> Markup {
     html! { (part("peers", "Peers", &body)) (part("links", "Links", &links)) (part("sync", "Sync status and stored data", &kept)) }
 }
 
-fn links(view: &LinksView, validators: &ValidatorSet) -> Markup {
+fn links(view: &LinksView, validators: &ValidatorSet) -> Html {
     let links = &view.links;
     let row = |link: &LinkView| {
         let peer = link

@@ -15,7 +15,7 @@ use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
 use crate::pages::{account_list, organisation_list, verify};
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::state::Organisation;
 use quorate_types::OrganisationId;
 use quorate_types::text::shown;
@@ -24,7 +24,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let id: OrganisationId = parse_id("id", &id)?;
     let tip = explorer.reader().tip();
     let seats = tip.validators.validators().iter().filter(|seat| seat.organisation == id);

@@ -13,7 +13,7 @@ use crate::filters::Filters;
 use crate::listing::{List, Sort};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::history::{ActivityPoint, OrganisationActivity, Series};
 use quorate_rpc_types::lists::ListOrganisations;
 use quorate_rpc_types::state::OrganisationView;
@@ -60,7 +60,7 @@ async fn activities(
     Ok(all)
 }
 
-async fn list(explorer: &Explorer, filters: &Filters) -> Result<Markup, ExplorerError> {
+async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html, ExplorerError> {
     let list = List { path: PATH, noun: "organisation", key: "Id", sorts: &SORTS };
     let page = list.load(explorer, &ListOrganisations::default(), filters).await?;
     let (series, note) = match activities(explorer, &page.items, filters).await {

@@ -14,7 +14,7 @@ use crate::error::ExplorerError;
 use crate::live_pages::Live;
 use crate::pages::previous_chain;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::{CommittedBlock, Reader, Tip};
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::node::{Health, HealthStatus, Status};
@@ -30,11 +30,11 @@ const TRANSACTIONS_MAX: usize = 10;
 /// The number of recent blocks for which the home page shows each validator's signatures.
 const SIGNED_MAX: usize = 50;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     Ok(layout::live_page("Overview", Live::Overview, &parts(&explorer).await?))
 }
 
-pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
+pub(crate) async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let (tip, blocks) = latest(explorer.reader())?;
     let sets =
         explorer.backend.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
@@ -63,7 +63,7 @@ fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), Explo
 }
 
 /// Renders the health badge, with the cause and the remedy if something is wrong.
-fn sentence(health: &Health, seats: usize) -> Markup {
+fn sentence(health: &Health, seats: usize) -> Html {
     let (class, word) = match health.status {
         HealthStatus::Ok => ("ok", "✓ Healthy"),
         HealthStatus::Degraded => ("warn", "⚠ Degraded"),
@@ -86,7 +86,7 @@ fn sentence(health: &Health, seats: usize) -> Markup {
     }
 }
 
-fn figures(explorer: &Explorer, status: &Status) -> Markup {
+fn figures(explorer: &Explorer, status: &Status) -> Html {
     let seconds = explorer.backend.recent_seconds();
     let rates: Vec<_> = seconds.iter().map(|second| second.transactions).collect();
     let latencies: Vec<_> = seconds.iter().map(|second| second.latency_ms.unwrap_or(0)).collect();
@@ -108,19 +108,19 @@ fn figures(explorer: &Explorer, status: &Status) -> Markup {
     }
 }
 
-fn tile(name: &str, value: &Markup, more: &Markup) -> Markup {
+fn tile(name: &str, value: &Html, more: &Html) -> Html {
     html! { div { h3 { (name) } p.figure { (value) } div.more { (more) } } }
 }
 
 /// Renders a bar chart with one value for each second of the last minute, and its peak.
-fn chart(subject: &str, unit: &str, values: &[u64]) -> Markup {
+fn chart(subject: &str, unit: &str, values: &[u64]) -> Html {
     let most = values.iter().copied().max().unwrap_or(0);
     let label =
         format!("Chart of {subject} in the last {} seconds, with a peak of {most} {unit}", values.len());
     html! { (bars(&label, values, most)) small { "peak in the last minute: " (most) " " (unit) } }
 }
 
-fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'_>) -> Markup {
+fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'_>) -> Html {
     let recent = explorer.backend.recent_signers().into_iter();
     let blocks: Vec<_> = recent.filter(|block| block.epoch == tip.epoch).take(SIGNED_MAX).collect();
     let columns = [text("Validator"), text("Organisation"), text("Status"), text("Blocks signed")];
@@ -147,7 +147,7 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
     }
 }
 
-fn transactions(labels: &Labels<'_>, blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
+fn transactions(labels: &Labels<'_>, blocks: &[Arc<CommittedBlock>], can_send: bool) -> Html {
     let of = |committed: &Arc<CommittedBlock>| {
         let header = &committed.block.header;
         let pairs = committed.block.transactions.iter().zip(&committed.receipts);
@@ -167,7 +167,7 @@ fn transactions(labels: &Labels<'_>, blocks: &[Arc<CommittedBlock>], can_send: b
     }
 }
 
-fn node(status: &Status, tip: &Tip) -> Markup {
+fn node(status: &Status, tip: &Tip) -> Html {
     layout::facts(&[
         ("Name", html! { (shown(&status.name)) }),
         ("Chain id", full(&status.chain_id.to_string())),

@@ -17,7 +17,7 @@ use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::{account, account_list, transaction_list};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::block::{TransactionAnswer, Tx};
 use quorate_rpc_types::state::Account;
 use quorate_types::AccountId;
@@ -38,7 +38,7 @@ pub(crate) async fn one(
     State(explorer): State<Explorer>,
     Segment(address): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let address: AccountId = parse_id("address", &address)?;
     let answer = explorer.call(&Account::new(address)).await?;
     let status = answer.value.status;
@@ -71,13 +71,13 @@ pub(crate) async fn one(
 pub(crate) async fn transaction(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let answer = explorer.call_with::<Tx>(json!({ "id": id })).await?.value;
     let body = explorer.render(move |labels| describe(labels, &answer)).await?;
     Ok(layout::page("Transaction", &body))
 }
 
-fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Markup {
+fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Html {
     let committed = &answer.committed;
     let moved = answer.movements();
     let outcome = html! {

@@ -9,10 +9,10 @@ use crate::components::layout::{self, number, table, text};
 use crate::context::Explorer;
 use crate::pages::verify;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::schemas::parameter_descriptions;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     let answer = explorer.backend.parameters().await?;
     let rules = explorer.backend.rules().await?.value;
     let values = serde_json::json!(answer.value);
@@ -47,7 +47,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
 }
 
 /// Describes the contract settings, and the registry's settings from protocol version 4.
-async fn settings(explorer: &Explorer) -> Result<Markup, PageError> {
+async fn settings(explorer: &Explorer) -> Result<Html, PageError> {
     use quorate_rpc_types::system_state::RegistrySettings;
     use quorate_types::contracts::{ESCROW, REGISTRY};
     let labels = explorer.labels();

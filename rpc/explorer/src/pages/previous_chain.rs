@@ -17,7 +17,7 @@ use crate::pages::transaction;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::TransactionRecord;
 use quorate_ledger::tools::{History, HistoryError, PastBlock};
 use quorate_rpc_types::block::TransactionAnswer;
@@ -78,7 +78,7 @@ pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
 }
 
 /// Renders the home page's note that this chain replaced another in a disaster recovery, or imported its state.
-pub(crate) fn mention(before: &PreviousChain) -> Markup {
+pub(crate) fn mention(before: &PreviousChain) -> Html {
     if before.is_import {
         return html! { p {
             "This chain started with the state of an Ethereum chain after its block " (before.last.height)
@@ -93,14 +93,14 @@ pub(crate) fn mention(before: &PreviousChain) -> Markup {
     } }
 }
 
-fn block_link(height: Height) -> Markup {
+fn block_link(height: Height) -> Html {
     html! { a href={ "/explorer/before/blocks/" (height) } { (height) } }
 }
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let before = predecessor(&explorer)?;
     let last = before.last;
     let headers =
@@ -155,7 +155,7 @@ pub(crate) async fn page(
 }
 
 /// Builds the response for an item of the previous chain, or a page that explains why it is missing.
-fn answer(title: &str, body: Result<Option<Markup>, String>) -> Response {
+fn answer(title: &str, body: Result<Option<Html>, String>) -> Response {
     let (status, page) = match body {
         Ok(Some(body)) => {
             let body = html! {
@@ -199,7 +199,7 @@ fn block_body(
     PastBlock { block, result, receipts }: &PastBlock,
     last: Height,
     from: usize,
-) -> Markup {
+) -> Html {
     let (header, height) = (&block.header, block.header.height);
     let facts = layout::facts(&[
         ("Hash", full(&block.hash().to_string())),

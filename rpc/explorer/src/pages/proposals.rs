@@ -5,11 +5,11 @@ use crate::components::formatting::{full, time};
 use crate::components::layout::{self, facts};
 use crate::context::Explorer;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::proposals::{ListProposals, PendingProposal};
 use quorate_types::text::shown;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     let found = explorer.call_large(&ListProposals::default()).await?;
     let content = html! {
         h1 { "Proposals" }
@@ -29,7 +29,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
     Ok(layout::page("Proposals", &content))
 }
 
-fn section(proposal: &PendingProposal) -> Markup {
+fn section(proposal: &PendingProposal) -> Html {
     let id = proposal.short_id();
     let names = |names: &[String]| html! { (shown(&names.join(", "))) };
     let effect = html! {

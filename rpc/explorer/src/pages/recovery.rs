@@ -11,16 +11,16 @@ use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::live_pages::Live;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::recovery::{RecoveryView, SeatRecovery, span};
 use quorate_types::TimestampMs;
 use quorate_types::text::shown;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     Ok(layout::live_page("Recovery", Live::Recovery, &parts(&explorer)?))
 }
 
-pub(crate) fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
+pub(crate) fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let view = explorer.backend.recovery()?;
     let seats = html! {
         p.note { "Key ages come from the ledger. All other values are reported by each validator and are not verified." }
@@ -32,7 +32,7 @@ pub(crate) fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
     )
 }
 
-fn window(view: &RecoveryView) -> Markup {
+fn window(view: &RecoveryView) -> Html {
     html! {
         p {
             "The chain stays safe as long as attackers compromise at most " (count(view.faulty as usize, "validator"))
@@ -49,7 +49,7 @@ fn window(view: &RecoveryView) -> Markup {
     }
 }
 
-fn seat(seat: &SeatRecovery, now: TimestampMs) -> Markup {
+fn seat(seat: &SeatRecovery, now: TimestampMs) -> Html {
     let mut rows = vec![("key age", span(now.0.saturating_sub(seat.keys_made_ms.0)))];
     match &seat.supervised {
         Some(supervised) => rows.extend(supervised.rows(now)),

@@ -8,7 +8,7 @@ use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::filters::Filters;
 use crate::pages::{asset_list, transaction_list};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::account_names::AccountNameView;
 use quorate_rpc_types::lists::{ListAccounts, ListOrganisations};
 use quorate_rpc_types::state::{OrganisationView, PER_PAGE_MAX};
@@ -26,7 +26,7 @@ pub(crate) struct Results {
     /// The path of each result below `/explorer/`.
     pub(crate) places: Vec<String>,
     /// The lists of results, and a note for each search that failed or stopped early.
-    pub(crate) sections: Vec<Markup>,
+    pub(crate) sections: Vec<Html>,
 }
 
 impl Results {

@@ -12,7 +12,7 @@ use axum::extract::State;
 use axum::extract::rejection::FormRejection;
 use axum::http::Extensions;
 use axum::response::Redirect;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
 use quorate_rpc_types::state::Account;
@@ -43,7 +43,7 @@ fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
     }
 }
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     let accounts = accounts(&explorer)?;
     let address = |one: &DemoAccount| AccountId::from(one.key.public());
     Ok(layout::page(

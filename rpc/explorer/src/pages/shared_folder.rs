@@ -16,7 +16,7 @@ use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
-use maud::{Markup, html};
+use maud::{Html, html};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quorate_ledger::{Reader, StateAt};
 use quorate_rpc_types::block::TransactionAnswer;
@@ -91,7 +91,7 @@ pub(crate) async fn page(
     Segment(address): Segment,
     UrlQuery(FolderQuery { path, after, before }): UrlQuery<FolderQuery>,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let for_listing = filters.clone();
     let (folder, asked) = (parse_id("folder", &address)?, path.clone());
     let look = move |reader: &Reader| {
@@ -147,7 +147,7 @@ fn listing(
     path: &FolderPath,
     after: &str,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let page = read(reader, folder, |entries| {
         let Some(all) = children(entries, directory)? else { return Ok(None) };
         let some = all.into_iter().filter(|child| child.name.as_str() > after).take(PER_PAGE + 1);
@@ -181,7 +181,7 @@ fn listing(
     })
 }
 
-fn written(reader: &Reader, height: Height) -> Result<Markup, ExplorerError> {
+fn written(reader: &Reader, height: Height) -> Result<Html, ExplorerError> {
     let block = if height >= reader.first_block() { reader.certified(height)? } else { None };
     Ok(
         html! { @if let Some(block) = block { (moment(block.header.timestamp_ms)) ", " } "block " (block_link(height)) },
@@ -194,7 +194,7 @@ fn file(
     path: &FolderPath,
     inode: &Inode,
     height: Height,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let (contents, path) = (&inode.contents, path.to_string());
     let rows = [
         (
@@ -227,7 +227,7 @@ async fn history(
     inode: InodeNumber,
     before: Option<Cursor>,
     filters: &Filters,
-) -> Markup {
+) -> Html {
     let key = Key::Inode(inode).bytes();
     let wanted = format!("account = {folder} AND data = {}", hex::encode(&*key));
     let call = TxSearch { query: wanted, page: 1, per_page: VERSIONS, before };

@@ -22,7 +22,7 @@ use crate::pages::{transaction_list, verify};
 use crate::usual_asset::usual_asset;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::Time;
 use quorate_rpc_types::state::Account;
 use quorate_rpc_types::statement::{
@@ -70,7 +70,7 @@ pub(crate) async fn page(
 
 /// Links to the account statements for the month and the year of the latest block, and to the month before,
 /// unless the chain is too young for them.
-fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: TimestampMs) -> Markup {
+fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: TimestampMs) -> Html {
     let leading = |time: TimestampMs, characters| time.utc().chars().take(characters).collect::<String>();
     let month = leading(now, 7);
     let start = month.parse().map_or(now, Time::start);
@@ -101,7 +101,7 @@ async fn statement(
     explorer: &Explorer,
     address: AccountId,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let mut call = StatementOf::default();
     call.address = address;
     call.asset = filters.parse("asset")?;
@@ -160,7 +160,7 @@ fn document(
     filters: &Filters,
     statement: &Statement,
     slice: &Slice<'_>,
-) -> Markup {
+) -> Html {
     let is_whole = slice.is_first && slice.next.is_none();
     let path = format!("/explorer/accounts/{}/statement", statement.account);
     let selection = filters.only(&SELECTION);
@@ -207,7 +207,7 @@ fn document(
     }
 }
 
-fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Markup {
+fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Html {
     let from = statement.from_ms.map_or_else(|| "genesis".to_owned(), second);
     let to =
         statement.to_ms.map_or_else(|| "the latest block".to_owned(), |to| format!("before {}", second(to)));
@@ -221,8 +221,8 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Markup {
 
 /// Shows an account statement's opening and closing balances. The sums of debits and credits appear only if
 /// `statement` has all movements of its period.
-fn totals(statement: &Statement, is_whole: bool) -> Markup {
-    let tile = |name: &str, amount: Amount, more: Markup| {
+fn totals(statement: &Statement, is_whole: bool) -> Html {
+    let tile = |name: &str, amount: Amount, more: Html| {
         html! { div { h2 { (name) } p.figure { (decimal(amount, statement.decimals)) } div.more { (more) } } }
     };
     let balance = |name, at: &BalanceAt| tile(name, at.balance, html! { "as of " (as_of(at.height)) });
@@ -242,12 +242,7 @@ fn totals(statement: &Statement, is_whole: bool) -> Markup {
     }
 }
 
-fn downloads(
-    labels: &Labels<'_>,
-    address: AccountId,
-    filters: &Filters,
-    print_view: Option<String>,
-) -> Markup {
+fn downloads(labels: &Labels<'_>, address: AccountId, filters: &Filters, print_view: Option<String>) -> Html {
     let file = format!("/v1/accounts/{address}/statement");
     let csv = format!("{file}.csv");
     let (proof, verify) = verify::statement_urls(&filters.clone().with("address", address));
@@ -267,7 +262,7 @@ fn downloads(
     }
 }
 
-fn counterparty(labels: &Labels<'_>, line: &Line) -> Markup {
+fn counterparty(labels: &Labels<'_>, line: &Line) -> Html {
     html! {
         @if let Some(account) = line.counterparty { (labels.account(account)) }
         @else if let Some(address) = line.counterparty_text() { (short(&address)) }
@@ -277,7 +272,7 @@ fn counterparty(labels: &Labels<'_>, line: &Line) -> Markup {
     }
 }
 
-fn movements(labels: &Labels<'_>, statement: &Statement, slice: &Slice<'_>) -> Markup {
+fn movements(labels: &Labels<'_>, statement: &Statement, slice: &Slice<'_>) -> Html {
     let amount = |amount| decimal(amount, statement.decimals);
     let balance_row = |name: &str, balance: Amount| {
         [

@@ -17,7 +17,7 @@ use crate::filters::Filters;
 use crate::pages::contract::calls::with_calls;
 use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::{Event, ExecutionError, ReceiptStatus};
@@ -32,7 +32,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
     filters: &Filters,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let id = parse_id_or_hash(&id)?;
     let (record, at) = match explorer.backend.transaction(id).await {
         Ok(found) => found,
@@ -63,8 +63,8 @@ pub(crate) fn body(
     labels: &Labels<'_>,
     record: &TransactionRecord,
     at: Option<TimestampMs>,
-    link: fn(Height) -> Markup,
-) -> Markup {
+    link: fn(Height) -> Html,
+) -> Html {
     let body = record.transaction.body();
     let steps = Steps::of(body);
     let moved = Movement::all_of(body, &record.receipt.events);
@@ -72,13 +72,13 @@ pub(crate) fn body(
     let actions = actions::section(labels, body.account, &record.receipt.events);
     html! {
         (status(record, &steps))
-        (actions)
+        @if let Some(actions) = &actions { (actions) }
         @if !moved.is_empty() {
             h2 { "Amounts moved" }
             (movements(labels, &moved))
         }
-        (transfers)
-        @if !moved.is_empty() || !transfers.0.is_empty() || !actions.0.is_empty() { h2 { "Details" } }
+        @if let Some(transfers) = &transfers { (transfers) }
+        @if !moved.is_empty() || transfers.is_some() || actions.is_some() { h2 { "Details" } }
         (origin(labels, record, &steps, at, link))
         h2 { "Instructions" }
         p.note { "The instructions run in this order. Either all of them take effect, or none does." }
@@ -87,7 +87,7 @@ pub(crate) fn body(
     }
 }
 
-fn status(record: &TransactionRecord, steps: &Steps<'_>) -> Markup {
+fn status(record: &TransactionRecord, steps: &Steps<'_>) -> Html {
     match record.receipt.status {
         ReceiptStatus::Success => html! { p.badge.ok { "✓ Success: every instruction took effect." } },
         ReceiptStatus::Failed { instruction, error } => html! {
@@ -105,7 +105,7 @@ fn status(record: &TransactionRecord, steps: &Steps<'_>) -> Markup {
 }
 
 /// Suggests the next step after an error, if there is a specific one.
-fn advice(error: ExecutionError) -> Markup {
+fn advice(error: ExecutionError) -> Html {
     if let Some(advice) = private_data::advice(error) {
         return html! { p { (with_commands(advice)) } };
     }
@@ -117,8 +117,8 @@ fn origin(
     record: &TransactionRecord,
     steps: &Steps<'_>,
     at: Option<TimestampMs>,
-    link: fn(Height) -> Markup,
-) -> Markup {
+    link: fn(Height) -> Html,
+) -> Html {
     let (transaction, body) = (&record.transaction, record.transaction.body());
     let is_carrier = |key: &PublicKey| steps.carried_for.is_some() && AccountId::from(*key) == body.account;
     let signers = transaction.signers().filter(|key| !is_carrier(key));
@@ -141,7 +141,7 @@ fn origin(
 }
 
 /// Shows the events, and then the internal steps with theirs.
-fn events(labels: &Labels<'_>, record: &TransactionRecord, steps: &Steps<'_>) -> Markup {
+fn events(labels: &Labels<'_>, record: &TransactionRecord, steps: &Steps<'_>) -> Html {
     let (internal, own): (Vec<_>, Vec<_>) =
         record.receipt.events.iter().partition(|one| steps.is_internal(one));
     let list = |events: &[&Event]| {

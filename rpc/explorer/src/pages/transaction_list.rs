@@ -16,7 +16,7 @@ use crate::extractors::UrlQuery;
 use crate::filters::{Filters, PAGE, TRAIL};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
@@ -194,7 +194,7 @@ pub(crate) async fn results(
     filters: &Filters,
     page: Page<TransactionRow>,
     viewpoint: Option<AccountId>,
-) -> Markup {
+) -> Html {
     let (path, filters, shared) = (path.to_owned(), filters.clone(), explorer.clone());
     let render = move |labels: &Labels<'_>| {
         let summaries = page.items.iter().map(|row| summary(shared.reader(), &filters, row)).collect();
@@ -229,7 +229,7 @@ fn list(
     summaries: Vec<Summary>,
     next: Option<&str>,
     viewpoint: Option<AccountId>,
-) -> Markup {
+) -> Html {
     let pager = Pager::by_time(path, filters, next, !summaries.is_empty());
     let pager = pager.total_if_alone(summaries.len(), "transaction");
     let caption =
@@ -254,7 +254,7 @@ pub(crate) async fn query_results(
     filters: &Filters,
     query: &str,
     viewpoint: Option<AccountId>,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let filters = filters.only(&["query", "before", PAGE, TRAIL]);
     let before = filters.parse("before")?;
     let call = TxSearch { query: query.to_owned(), page: 1, per_page: PER_PAGE, before };
@@ -284,7 +284,7 @@ pub(crate) async fn history(
     found: Result<Page<TransactionRow>, ExplorerError>,
     query: &str,
     viewpoint: Option<AccountId>,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     match found {
         Ok(page) => Ok(results(explorer, path, filters, page, viewpoint).await),
         Err(error @ ExplorerError::BadParameters(_)) => Err(error),

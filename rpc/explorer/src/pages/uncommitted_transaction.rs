@@ -6,7 +6,7 @@ use crate::components::layout;
 use crate::components::steps::Steps;
 use crate::components::transaction_table::movements;
 use crate::context::Explorer;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::status::{TxState, TxStatusView};
 use quorate_types::TransactionId;
@@ -17,7 +17,7 @@ pub(crate) async fn status(explorer: &Explorer, id: TransactionId) -> Option<TxS
     status.filter(|status| status.transaction.is_some())
 }
 
-pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Markup {
+pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Html {
     let labels = explorer.labels();
     let (class, title) = match status.status {
         TxState::Committed => ("badge", "Committed"),

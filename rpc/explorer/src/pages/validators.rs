@@ -13,7 +13,7 @@ use crate::error::ExplorerError;
 use crate::live_pages::Live;
 use crate::pages::epochs;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::{Reader, Tip};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_types::proof::Pin;
@@ -27,11 +27,11 @@ const SHORT_STRIP_BLOCKS: usize = 100;
 /// Number of blocks in the second chart of signatures.
 const LONG_STRIP_BLOCKS: usize = 1_000;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     Ok(layout::live_page("Validators", Live::Validators, &parts(&explorer).await?))
 }
 
-pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
+pub(crate) async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let node = explorer.backend.validator_status();
     let tip = &node.tip;
     let seats = seats(explorer.reader(), &explorer.labels(), &node, explorer.config.genesis_time)?;
@@ -49,7 +49,7 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     })
 }
 
-fn epoch(tip: &Tip) -> Markup {
+fn epoch(tip: &Tip) -> Html {
     let (set, quorum) = (&tip.validators, tip.validators.quorum());
     let size = html! {
         (quorum.q()) " of " (count(set.validators().len(), "validator")) " must sign each block. The chain tolerates "
@@ -66,7 +66,7 @@ fn epoch(tip: &Tip) -> Markup {
     }
 }
 
-fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Markup {
+fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Html {
     if blocks.is_empty() {
         return html! { p { "No block has been committed yet." } };
     }
@@ -100,7 +100,7 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ma
 }
 
 /// Renders a chart of how many of the last `most` blocks a validator signed, with one bar per `each` blocks.
-fn strip(blocks: &[bool], most: usize, each: usize) -> Markup {
+fn strip(blocks: &[bool], most: usize, each: usize) -> Html {
     let last: Vec<_> = blocks.iter().take(most).rev().copied().collect();
     let signed = |some: &[bool]| some.iter().filter(|signed| **signed).count() as u64;
     let all = signed(&last);
@@ -114,7 +114,7 @@ fn seats(
     labels: &Labels<'_>,
     node: &ValidatorStatus,
     began: Option<TimestampMs>,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let columns = [
         number("Index"),
         text("Name"),
@@ -146,7 +146,7 @@ fn seats(
     Ok(table("Validators that vote on the next block", columns, rows?))
 }
 
-fn convictions(evidence: &[EvidenceView], sets: &ValidatorSets) -> Markup {
+fn convictions(evidence: &[EvidenceView], sets: &ValidatorSets) -> Html {
     if evidence.is_empty() {
         return html! { p { "This node has no evidence that any validator has signed conflicting messages." } };
     }

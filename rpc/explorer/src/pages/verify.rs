@@ -16,7 +16,7 @@ use axum::http::StatusCode;
 use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use quorate_rpc_types::statement::{StatementOf, split_time};
 use quorate_rpc_types::{ALLOW_OTHER_PAYMENTS, Call, Time};
 use quorate_types::AccountId;
@@ -39,7 +39,7 @@ pub(crate) fn statement_urls(filters: &Filters) -> (String, String) {
 }
 
 /// Links to the proof of a call and to its verification.
-pub(crate) fn links(method: &str, query: &str) -> Markup {
+pub(crate) fn links(method: &str, query: &str) -> Html {
     let (proof, verify) = urls(method, query);
     html! {
         a href=(proof) download={ "quorate-" (method) ".json" } { "Proof" }
@@ -151,7 +151,7 @@ pub(crate) async fn page() -> impl IntoResponse {
 }
 
 /// Renders the verification form that the explorer's page and the standalone verifier share.
-fn form() -> Markup {
+fn form() -> Html {
     html! {
         form.fields #verify {
             label for="genesis" { "Trusted genesis document" }
@@ -184,8 +184,12 @@ pub(crate) async fn standalone() -> Response {
 }
 
 fn file() -> String {
-    let inline = |asset: &Asset| PreEscaped(String::from_utf8_lossy(asset.content).into_owned());
-    let module = PreEscaped(format!("const quorateModule = \"{}\";", BASE64_STANDARD.encode(MODULE.content)));
+    let inline =
+        |asset: &Asset| Html::from_already_escaped(String::from_utf8_lossy(asset.content).into_owned());
+    let module = Html::from_already_escaped(format!(
+        "const quorateModule = \"{}\";",
+        BASE64_STANDARD.encode(MODULE.content)
+    ));
     let page = html! {
         (DOCTYPE)
         html lang="en" {

@@ -8,7 +8,7 @@ use axum::http::{StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use dav_server::davpath::DavPath;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quorate_rpc_types::folder::{Kind, Name};
 use quorate_types::text::shown;
@@ -37,7 +37,7 @@ pub(super) async fn answer(request: &Request, uri: &Uri) -> Response {
                 meta name="color-scheme" content="light dark";
                 title { (title) " · Quorate" }
                 link rel="icon" href="data:,";
-                style nonce=(nonce) { (PreEscaped(include_str!("page.css"))) }
+                style nonce=(nonce) { (Html::from_already_escaped_const(include_str!("page.css"))) }
             }
             body { main {
                 h1 { "Shared folder " (title) }
@@ -47,7 +47,7 @@ pub(super) async fn answer(request: &Request, uri: &Uri) -> Response {
                     Ok(()) => {
                         p { label for="files" { "Upload files " } input #files type="file" multiple; }
                         p #progress role="status" {}
-                        script nonce=(nonce) { (PreEscaped(include_str!("page.js"))) }
+                        script nonce=(nonce) { (Html::from_already_escaped_const(include_str!("page.js"))) }
                     }
                     Err(why) => p { "Uploads are disabled: " (why) "." },
                 }
@@ -58,7 +58,7 @@ pub(super) async fn answer(request: &Request, uri: &Uri) -> Response {
     ([(header::CONTENT_SECURITY_POLICY, policy)], page).into_response()
 }
 
-fn table(children: &[(Name, Attributes)]) -> Markup {
+fn table(children: &[(Name, Attributes)]) -> Html {
     let is_file = |attributes: &Attributes| attributes.kind != Kind::Directory;
     let directories_first =
         [false, true].map(|wanted| children.iter().filter(move |(_, one)| is_file(one) == wanted));

@@ -6,12 +6,11 @@ use super::{Mount, Requests, errno};
 use crate::error::{FileError, Result, name};
 use crate::folder::{Attributes, Place};
 use fuser::{
-    Errno, FileAttr, FileHandle, FileType, Generation, INodeNo, LockOwner, OpenFlags, ReplyAttr, ReplyData,
-    ReplyEmpty, ReplyEntry, Request,
+    Errno, FileAttr, FileHandle, FileType, Generation, INodeNo, LockOwner, LockType, OpenFlags, ReplyAttr,
+    ReplyData, ReplyEmpty, ReplyEntry, Request,
 };
 use quorate_rpc_types::folder::{InodeNumber, Kind};
 use rustix::fs::OFlags;
-use rustix::process::FlockType;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
@@ -57,17 +56,10 @@ pub(super) fn range(
     owner: LockOwner,
     is_flock: bool,
     (first, last): (u64, u64),
-    kind: i32,
+    kind: LockType,
     process: u32,
 ) -> Range {
-    Range {
-        owner: owner.0,
-        is_flock,
-        first,
-        last,
-        is_exclusive: kind == FlockType::WriteLock as i32,
-        process,
-    }
+    Range { owner: owner.0, is_flock, first, last, is_exclusive: kind == LockType::Write, process }
 }
 
 impl Requests {
@@ -112,12 +104,12 @@ impl Requests {
         request: &Request,
         handle: FileHandle,
         range: Range,
-        kind: i32,
+        kind: LockType,
         waits: bool,
         reply: ReplyEmpty,
     ) {
         let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
-        if kind != FlockType::Unlocked as i32 {
+        if kind != LockType::Unlock {
             let answer = |_: &Mount, reply: ReplyEmpty, mut taken: Taken| {
                 taken.0 = None;
                 reply.ok();

@@ -9,21 +9,20 @@ use crate::relay::{Access, Amendment};
 use crate::threads::apart;
 use crate::{lock, now};
 use fuser::{
-    BsdFileFlags, Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
-    KernelConfig, LockOwner, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
+    Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags, KernelConfig,
+    LockOwner, LockType, Mode, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
     ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyLock, ReplyOpen, ReplyStatfs, ReplyWrite, Request,
-    RequestId, TimeOrNow, WriteFlags,
+    RequestId, SecurityContext, SetAttr, TimeOrNow, WriteFlags,
 };
 use quorate_rpc_types::folder::{FILE_NAME_BYTES_MAX, InodeNumber};
 use quorate_system::timestamp;
 use rustix::fs::OFlags;
-use rustix::process::FlockType;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 impl Filesystem for Requests {
     fn init(&mut self, _: &Request, config: &mut KernelConfig) -> std::io::Result<()> {
@@ -37,6 +36,8 @@ impl Filesystem for Requests {
         ] {
             let _ = config.add_capabilities(wanted);
         }
+        // The parts of a large write must arrive in their order.
+        config.remove_capabilities(InitFlags::FUSE_ASYNC_DIO);
         Ok(())
     }
 
@@ -76,26 +77,17 @@ impl Filesystem for Requests {
         &self,
         request: &Request,
         node: INodeNo,
-        mode: Option<u32>,
-        _owner: Option<u32>,
-        _group: Option<u32>,
-        size: Option<u64>,
-        _accessed: Option<TimeOrNow>,
-        modified: Option<TimeOrNow>,
-        _: Option<SystemTime>,
+        changes: SetAttr,
         handle: Option<FileHandle>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<BsdFileFlags>,
         _: bool,
         reply: ReplyAttr,
     ) {
-        let modified_ms = modified.and_then(|time| match time {
+        let size = changes.size;
+        let modified_ms = changes.mtime.and_then(|time| match time {
             TimeOrNow::SpecificTime(time) => Some(timestamp(time)),
             TimeOrNow::Now => size.is_none().then(now),
         });
-        let amendment = Amendment { mode: mode.map(|mode| mode as u16), modified_ms, size };
+        let amendment = Amendment { mode: changes.mode.map(|mode| mode.bits()), modified_ms, size };
         let locked = if size.is_none() { &[node.0][..] } else { &[] };
         self.0.later(
             request,
@@ -115,16 +107,18 @@ impl Filesystem for Requests {
         request: &Request,
         parent: INodeNo,
         text: &OsStr,
-        mode: u32,
-        _: u32,
+        kind: FileType,
+        mode: Mode,
+        _: Mode,
         _: u32,
         _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
-        if rustix::fs::FileType::from_raw_mode(mode) != rustix::fs::FileType::RegularFile {
+        if kind != FileType::RegularFile {
             return reply.error(Errno::EPERM);
         }
-        let marks = Marks { mode: Some(mode as u16 & 0o777), modified_ms: None };
+        let marks = Marks { mode: Some(mode.bits() & 0o777), modified_ms: None };
         self.make(request, (parent, text), reply, move |mount, place| {
             mount.relay.attributes(mount.relay.create_committed(place, marks)?)
         });
@@ -135,13 +129,14 @@ impl Filesystem for Requests {
         request: &Request,
         parent: INodeNo,
         text: &OsStr,
-        mode: u32,
-        _: u32,
+        mode: Mode,
+        _: Mode,
         _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         self.make(request, (parent, text), reply, move |mount, place| {
-            mount.relay.make_directory(place.directory, &place.name, mode as u16)
+            mount.relay.make_directory(place.directory, &place.name, mode.bits())
         });
     }
 
@@ -152,6 +147,7 @@ impl Filesystem for Requests {
         text: &OsStr,
         target: &Path,
         _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         let target = target.as_os_str().as_bytes().to_vec();
@@ -199,22 +195,24 @@ impl Filesystem for Requests {
         request: &Request,
         parent: INodeNo,
         text: &OsStr,
-        mode: u32,
-        _: u32,
-        flags: i32,
+        mode: Mode,
+        _: Mode,
+        flags: OpenFlags,
         _: bool,
         _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
-        let (place, flags, process) = (place(parent, text), OpenFlags(flags), request.pid());
+        let place = place(parent, text);
+        let process = request.pid();
         let create = move |mount: &Mount| {
             let (place, relay) = (place?, &mount.relay);
             if has(flags, OFlags::EXCL) {
-                relay.create_exclusive(&place, mode as u16)
+                relay.create_exclusive(&place, mode.bits())
             } else if has(flags, OFlags::APPEND) && !has(flags, OFlags::TRUNC) {
-                relay.create_for_appends(&place, mode as u16)
+                relay.create_for_appends(&place, mode.bits())
             } else {
-                relay.create(place.directory, &place.name, mode as u16)
+                relay.create(place.directory, &place.name, mode.bits())
             }
         };
         let refusal = move |error| match error {
@@ -380,11 +378,11 @@ impl Filesystem for Requests {
         owner: LockOwner,
         first: u64,
         last: u64,
-        kind: i32,
-        process: u32,
+        kind: LockType,
         reply: ReplyLock,
     ) {
-        let (mount, wanted) = (Arc::clone(&self.0), range(owner, false, (first, last), kind, process));
+        let mount = Arc::clone(&self.0);
+        let wanted = range(owner, false, (first, last), kind, 0);
         let rival = move || {
             let open = mount.file(handle)?;
             mount.locks.of(open.handle.number()).rival(&mount.relay, &open.handle, &wanted)
@@ -394,11 +392,11 @@ impl Filesystem for Requests {
                 reply.locked(
                     first,
                     last,
-                    if is_exclusive { FlockType::WriteLock } else { FlockType::ReadLock } as i32,
+                    if is_exclusive { LockType::Write } else { LockType::Read },
                     process,
                 );
             }
-            Ok(None) => reply.locked(first, last, FlockType::Unlocked as i32, 0),
+            Ok(None) => reply.locked(first, last, LockType::Unlock, 0),
             Err(error) => reply.error(errno(error)),
         });
     }
@@ -411,7 +409,7 @@ impl Filesystem for Requests {
         owner: LockOwner,
         first: u64,
         last: u64,
-        kind: i32,
+        kind: LockType,
         process: u32,
         waits: bool,
         reply: ReplyEmpty,
@@ -425,7 +423,7 @@ impl Filesystem for Requests {
         _: INodeNo,
         handle: FileHandle,
         owner: LockOwner,
-        kind: i32,
+        kind: LockType,
         process: u32,
         waits: bool,
         reply: ReplyEmpty,

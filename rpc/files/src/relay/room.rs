@@ -26,7 +26,7 @@ impl Room {
         let full =
             "the relay's 512 MiB buffer for uncommitted writes is full. Close some files and try again";
         self.all
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, resized)
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, resized)
             .map_err(|_| FileError::NoRoom(full))?;
         self.own = bytes;
         Ok(())

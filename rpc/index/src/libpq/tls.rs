@@ -5,7 +5,7 @@ use crate::error::IndexError;
 use quorate_input::{FileKind, pem};
 use quorate_tls::{Authorities, Check};
 use rustls::SupportedProtocolVersion;
-use rustls::crypto::ring::sign::any_supported_type;
+use rustls::crypto::aws_lc_rs::sign::any_supported_type;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};

@@ -210,8 +210,8 @@ fn instruction(transaction: &Value, gas: u64) -> Result<Instruction, Error> {
         return Ok(Instruction::CallContract { address, value, gas, input: Bytes::new(input)? });
     }
     let mut salt = Word::ZERO;
-    for part in salt.0.chunks_exact_mut(8) {
-        part.copy_from_slice(&EffectHost.random().to_be_bytes());
+    for part in salt.0.as_chunks_mut().0 {
+        *part = EffectHost.random().to_be_bytes();
     }
     deployment(&input, salt, value, gas).map_err(Error::invalid)
 }

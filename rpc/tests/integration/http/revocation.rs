@@ -90,7 +90,8 @@ impl Files {
         let chain = vec![params.signed_by(&key, authority).unwrap().der().clone()];
         let mut roots = RootCertStore::empty();
         roots.add(self.bank.der().clone()).unwrap();
-        let builder = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+        let builder =
+            ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
         let builder = builder.with_safe_default_protocol_versions().unwrap().with_root_certificates(roots);
         Client(
             builder

@@ -113,7 +113,7 @@ impl Kernel {
         let vector =
             must("read the auxiliary vector", std::fs::read(format!("/proc/{}/auxv", self.current.0)));
         let words: Vec<_> = vector.as_chunks().0.iter().map(|word| u64::from_le_bytes(*word)).collect();
-        let entry = words.chunks_exact(2).find(|entry| entry[0] == libc::AT_RANDOM);
+        let entry = words.as_chunks::<2>().0.iter().find(|entry| entry[0] == libc::AT_RANDOM);
         let bytes = self.process().entropy.bytes(16);
         entry.map_or(Ok(()), |entry| self.current.write(entry[1], &bytes))
     }

@@ -70,7 +70,7 @@ pub fn leaf_digest(pairs: &[Pair]) -> Option<Digest> {
         return None;
     }
     let mut message = [0; LEAF_KEYS_MAX * PAIR_BYTES];
-    for (slot, (key, value)) in message.chunks_exact_mut(PAIR_BYTES).zip(pairs) {
+    for (slot, (key, value)) in message.as_chunks_mut::<PAIR_BYTES>().0.iter_mut().zip(pairs) {
         slot[..32].copy_from_slice(&key.0);
         slot[32..].copy_from_slice(&value.0);
     }

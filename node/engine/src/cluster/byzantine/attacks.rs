@@ -94,7 +94,7 @@ impl Means {
     }
 
     async fn forged_gossip(&self) {
-        for bytes in 0.. {
+        for bytes in 0..usize::MAX {
             let _ = self.network.publish(encode(&self.forged(10, bytes % (BATCH_BYTES_MAX / 12))).into());
             sleep(PAUSE).await;
         }
@@ -217,7 +217,7 @@ impl Means {
 
     async fn chatter(&self) {
         let mut random = self.random();
-        for sequence in 0.. {
+        for sequence in 0..u64::MAX {
             let (epoch, view) = (Epoch(0), View(random.random_range(0..4)));
             let counter = AskCounter { start: 1, sequence };
             self.say(Unsigned::Ask(Ask { epoch, target: view, counter }));

@@ -11,7 +11,7 @@ use crate::error::ExplorerError;
 use crate::filters::Filters;
 use crate::token_transfers::Transfer;
 use axum::http::StatusCode;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::At;
 use quorate_rpc_types::traces::{TraceTx, TraceView};
@@ -28,8 +28,8 @@ pub(crate) async fn with_calls(
     explorer: &Explorer,
     record: TransactionRecord,
     filters: &Filters,
-    body: impl FnOnce(&Labels<'_>, &TransactionRecord) -> Markup + Send + 'static,
-) -> Result<Markup, ExplorerError> {
+    body: impl FnOnce(&Labels<'_>, &TransactionRecord) -> Html + Send + 'static,
+) -> Result<Html, ExplorerError> {
     let steps = &record.transaction.body().instructions;
     if !steps.iter().any(runs_contract) {
         return Ok(body(&explorer.labels(), &record));
@@ -98,7 +98,7 @@ async fn is_cheap(explorer: &Explorer, record: &TransactionRecord) -> bool {
     gas.sum::<u64>() + TRANSACTION_GAS * u64::from(record.index) <= UNASKED_GAS_MAX
 }
 
-fn calls(labels: &Labels<'_>, trace: &Result<TraceView, ExplorerError>) -> Markup {
+fn calls(labels: &Labels<'_>, trace: &Result<TraceView, ExplorerError>) -> Html {
     match trace {
         Ok(trace) if trace.steps.iter().all(|step| step.frames.is_empty()) => {
             html! { p { "No contract code ran." } }

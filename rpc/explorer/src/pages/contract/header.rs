@@ -8,7 +8,7 @@ use crate::contract_data::code::Contract;
 use crate::error::ExplorerError;
 use crate::extractors::parse_id;
 use crate::filters::Filters;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_types::Address;
 
@@ -23,7 +23,7 @@ pub(super) async fn open(explorer: &Explorer, segment: &str) -> Result<Contract,
 
 /// Shows the contract's address, and marks the tab that is named `current`. The tabs keep the chosen
 /// publisher of the contract's ABI.
-pub(super) fn header(explorer: &Explorer, address: Address, filters: &Filters, current: &str) -> Markup {
+pub(super) fn header(explorer: &Explorer, address: Address, filters: &Filters, current: &str) -> Html {
     let pages = [
         ("Overview", ""),
         ("Logs", "/logs"),

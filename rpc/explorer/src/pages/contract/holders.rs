@@ -17,7 +17,7 @@ use crate::filters::Filters;
 use crate::token_transfers::with_decimals;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_types::{Address, Word};
 use std::cmp::Reverse;
 
@@ -33,7 +33,7 @@ pub(crate) async fn page(
     Ok(with_form("Holders", &header(&explorer, token, &filters, "Holders"), list(&explorer, token).await))
 }
 
-async fn list(explorer: &Explorer, token: Address) -> Result<Markup, ExplorerError> {
+async fn list(explorer: &Explorer, token: Address) -> Result<Html, ExplorerError> {
     let found = holders(explorer, token).await?;
     let tokens = if found.transfers > 0 { vec![token] } else { Vec::new() };
     let decoder = Finder::new(explorer, None).decoder(Vec::new(), tokens).await;
@@ -60,7 +60,7 @@ async fn list(explorer: &Explorer, token: Address) -> Result<Markup, ExplorerErr
     explorer.render_decoded(decoder, render).await
 }
 
-fn ranking(labels: &Labels<'_>, token: Address, found: &Holders) -> Markup {
+fn ranking(labels: &Labels<'_>, token: Address, found: &Holders) -> Html {
     let mut all: Vec<_> =
         found.balances.by_holder.iter().filter(|(_, value)| **value != Word::ZERO).collect();
     all.sort_by_key(|(_, value)| Reverse(**value));

@@ -18,7 +18,7 @@ use crate::filters::Filters;
 use crate::token_transfers::Transfer;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::TransactionRow;
@@ -65,7 +65,7 @@ async fn list(
     address: Address,
     filters: &Filters,
     only_transfers: bool,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let finder = Finder::new(explorer, filters.parse("publisher")?);
     let mut call = transactions_of(address, filters.order()?, filters.cursor());
     call.topic = only_transfers.then_some(TRANSFER_TOPIC);
@@ -109,11 +109,11 @@ pub(crate) async fn groups(
     explorer.read(read).await
 }
 
-fn more(group: &Group, noun: &str) -> Markup {
+fn more(group: &Group, noun: &str) -> Html {
     html! { a href={ "/explorer/transactions/" (group.transaction.id) } { (count(group.more, noun)) } }
 }
 
-fn log_list(labels: &Labels<'_>, groups: &[Group]) -> Markup {
+fn log_list(labels: &Labels<'_>, groups: &[Group]) -> Html {
     html! {
         @for group in groups {
             @let row = &group.transaction;
@@ -129,7 +129,7 @@ fn log_list(labels: &Labels<'_>, groups: &[Group]) -> Markup {
     }
 }
 
-pub(crate) fn transfer_table(labels: &Labels<'_>, groups: &[Group]) -> Markup {
+pub(crate) fn transfer_table(labels: &Labels<'_>, groups: &[Group]) -> Html {
     let mut rows = Vec::new();
     for group in groups {
         let row = &group.transaction;

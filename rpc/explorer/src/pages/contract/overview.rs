@@ -18,7 +18,7 @@ use crate::filters::Filters;
 use crate::pages::{account, transaction_list, verify};
 use axum::extract::State;
 use axum::response::{IntoResponse, Redirect, Response};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::state::Account;
 use quorate_types::contracts::PREINSTALLED;
 use quorate_types::state::AccountStatus;
@@ -57,11 +57,7 @@ pub(crate) async fn page(
     Ok(layout::page("Contract", &body).into_response())
 }
 
-async fn summary(
-    explorer: &Explorer,
-    contract: Contract,
-    filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+async fn summary(explorer: &Explorer, contract: Contract, filters: &Filters) -> Result<Html, ExplorerError> {
     let answer = explorer.backend.account(Account::new(contract.address.account())).await?;
     let created = creation(explorer, contract.address).await.ok().flatten();
     let found = Finder::new(explorer, filters.parse("publisher")?).find_source(&contract).await;
@@ -116,7 +112,7 @@ async fn summary(
     explorer.render(render).await
 }
 
-fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>) -> Markup {
+fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>) -> Html {
     let is_installed = labels.system_name(contract.address).is_some()
         || PREINSTALLED.iter().any(|(address, _)| *address == contract.address);
     html! {
@@ -134,7 +130,7 @@ fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>
     }
 }
 
-fn publication(labels: &Labels<'_>, found: &Found, source: &str) -> Markup {
+fn publication(labels: &Labels<'_>, found: &Found, source: &str) -> Html {
     html! {
         @if let Some(used) = &found.used {
             a href=(source) { @if used.matches_hash() { "Matches the hash in the code" } @else { "Not checked" } }

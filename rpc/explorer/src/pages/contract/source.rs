@@ -18,7 +18,7 @@ use crate::extractors::{Segment, UrlQuery};
 use crate::filters::Filters;
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_abi::Abi;
 use quorate_abi::published::{HashCheck, Metadata, Sources};
 use quorate_ledger::Reader;
@@ -43,7 +43,7 @@ pub(crate) async fn page(
     Ok(with_form("ABI and source", &top, body(&explorer, contract, filters).await))
 }
 
-async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Result<Markup, ExplorerError> {
+async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Result<Html, ExplorerError> {
     if let Some(abi) = Abi::built_in(contract.address) {
         return Ok(html! {
             p { "Protocol version 4 defines this contract and its ABI, so the explorer ignores publications for it." }
@@ -91,7 +91,7 @@ fn publication(
     contract: &Contract,
     used: &Published,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let mut rows = vec![("Publisher", labels.account(used.publisher))];
     let Some((metadata, check)) = &used.metadata else {
         return Ok(html! {
@@ -136,7 +136,7 @@ fn publication(
     })
 }
 
-fn not_checked(reason: &str) -> Markup {
+fn not_checked(reason: &str) -> Html {
     html! {
         p.badge.warn {
             strong { "⚠ Not checked. " } "This publication is only its publisher's claim, and can be misleading. " (reason)
@@ -144,7 +144,7 @@ fn not_checked(reason: &str) -> Markup {
     }
 }
 
-fn declarations(abi: &Abi, is_open: bool) -> Markup {
+fn declarations(abi: &Abi, is_open: bool) -> Html {
     let items = abi.items();
     html! {
         h2 #abi { "ABI" }
@@ -166,7 +166,7 @@ fn files(
     metadata: &Metadata,
     sources: &Sources,
     filters: &Filters,
-) -> Result<Markup, ExplorerError> {
+) -> Result<Html, ExplorerError> {
     let paths: Vec<_> = metadata.paths().collect();
     let main = paths.iter().position(|path| *path == metadata.target().0);
     let chosen: usize = filters.parse("file")?.or(main).unwrap_or(0);
@@ -200,7 +200,7 @@ fn files(
     })
 }
 
-fn publishers(labels: &Labels<'_>, contract: &Contract, found: &Found, filters: &Filters) -> Markup {
+fn publishers(labels: &Labels<'_>, contract: &Contract, found: &Found, filters: &Filters) -> Html {
     let page = format!("{}/source", contract_path(contract.address));
     let row = |row: &PublisherRow| {
         let is_shown = found.used.as_ref().is_some_and(|used| used.publisher == row.publisher);

@@ -19,7 +19,7 @@ use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::verify;
 use axum::extract::State;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::private::{Member, RecordEntry, Terms};
 use quorate_types::state::{PrivateReader, StateError};
@@ -41,7 +41,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let id: CollectionId = parse_id("id", &id)?;
     let filters = filters.only(&["before", PAGE, TRAIL]);
     let first: Option<Commitment> = filters.parse("before")?;
@@ -94,7 +94,7 @@ fn read(
     Ok(Some(Collection { id, terms: entry.terms, count: head.count, records, height, time_ms }))
 }
 
-fn facts(found: &Collection) -> Markup {
+fn facts(found: &Collection) -> Html {
     let Collection { id, terms, count, height, .. } = found;
     let rows = [
         ("Collection id", full(&id.to_string())),
@@ -116,7 +116,7 @@ fn facts(found: &Collection) -> Markup {
     }
 }
 
-fn members(labels: &Labels<'_>, terms: &Terms) -> Markup {
+fn members(labels: &Labels<'_>, terms: &Terms) -> Html {
     let row = |member: &Member| {
         [labels.organisation(member.organisation), long_id(&member.organisation.to_string()), rights(member)]
     };
@@ -124,7 +124,7 @@ fn members(labels: &Labels<'_>, terms: &Terms) -> Markup {
     table("Every member has signed these terms with its identity key", columns, terms.members.iter().map(row))
 }
 
-fn records(labels: &Labels<'_>, found: &Collection, filters: &Filters) -> Markup {
+fn records(labels: &Labels<'_>, found: &Collection, filters: &Filters) -> Html {
     let Some((_, oldest)) = found.records.last() else {
         return html! { p { "No record has been committed yet." } };
     };

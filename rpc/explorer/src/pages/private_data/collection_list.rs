@@ -12,7 +12,7 @@ use crate::filters::Filters;
 use crate::listing::{List, Sort};
 use axum::extract::State;
 use axum::response::Response;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
 
 const PATH: &str = "/explorer/collections";
@@ -39,7 +39,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
 
 /// Shows one page of the private data collections that match the filters. Its links to further pages lead to
 /// the list's own URL.
-pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Markup, ExplorerError> {
+pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Html, ExplorerError> {
     let mut call = ListCollections::default();
     call.member = filters.parse("member")?;
     let list = List { path: PATH, noun: "collection", key: "Id", sorts: &SORTS };

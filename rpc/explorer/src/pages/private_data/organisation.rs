@@ -7,12 +7,12 @@ use crate::components::private_data::vault_table;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::filters::Filters;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_types::OrganisationId;
 use quorate_types::state::{StateKey, StateValue};
 
 /// Shows an organisation's private data vaults and collections, or nothing on a chain without private data.
-pub(crate) async fn sections(explorer: &Explorer, id: OrganisationId) -> Markup {
+pub(crate) async fn sections(explorer: &Explorer, id: OrganisationId) -> Html {
     if !explorer.has_private_data() {
         return html! {};
     }
@@ -25,7 +25,7 @@ pub(crate) async fn sections(explorer: &Explorer, id: OrganisationId) -> Markup 
     }
 }
 
-fn vaults(explorer: &Explorer, id: OrganisationId) -> Result<Markup, ExplorerError> {
+fn vaults(explorer: &Explorer, id: OrganisationId) -> Result<Html, ExplorerError> {
     Ok(match explorer.reader().get(&StateKey::Vaults(id))? {
         Some(StateValue::Vaults(entry)) if entry.descriptor.vaults.is_empty() => {
             html! { p { "This organisation has revoked all its vault keys." } }

@@ -15,7 +15,7 @@ use crate::filters::Filters;
 use crate::pages::{transaction_list, verify};
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::private::RecordEntry;
 use quorate_types::state::PrivateReader;
@@ -34,7 +34,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     path: Result<Path<(String, String)>, PathRejection>,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Markup, PageError> {
+) -> Result<Html, PageError> {
     let Path((id, commitment)) = path.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
     let collection: CollectionId = parse_id("id", &id)?;
     let commitment: Commitment = parse_id("commitment", &commitment)?;
@@ -77,7 +77,7 @@ fn read(reader: &Reader, collection: CollectionId, commitment: Commitment) -> Re
     })
 }
 
-fn facts(labels: &Labels<'_>, record: &Record) -> Markup {
+fn facts(labels: &Labels<'_>, record: &Record) -> Html {
     let Record { collection, commitment, ref entry, height, time_ms } = *record;
     let previous = entry.previous.some().map(|previous| record_link(collection, previous));
     // The script adds an age to each `time` element, which would be wrong for a time in the future.

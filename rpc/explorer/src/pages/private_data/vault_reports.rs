@@ -9,14 +9,14 @@ use crate::components::formatting::short;
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::components::private_data::member;
-use maud::{Markup, html};
+use maud::{Html, html};
 use quorate_rpc_types::private::MemberVault;
 use quorate_types::CollectionId;
 use quorate_types::private::Terms;
 
 /// Shows the status reports of the private data vaults of a collection's members, or explains why this node
 /// has none.
-pub(super) fn reports(backend: &dyn Backend, labels: &Labels<'_>, id: CollectionId, terms: &Terms) -> Markup {
+pub(super) fn reports(backend: &dyn Backend, labels: &Labels<'_>, id: CollectionId, terms: &Terms) -> Html {
     let elsewhere =
         "Only members' vaults exchange reports, so open this page on a member's node to see them.";
     let Some(own) = backend.vault_organisation() else {
@@ -67,7 +67,7 @@ pub(super) fn reports(backend: &dyn Backend, labels: &Labels<'_>, id: Collection
     }
 }
 
-fn state(vault: &MemberVault, exchanges: bool) -> Markup {
+fn state(vault: &MemberVault, exchanges: bool) -> Html {
     let (class, words) = match &vault.report {
         None if vault.key.is_none() => ("warn", "has no vault"),
         None if !exchanges => ("faint", "not asked"),
