@@ -9,8 +9,8 @@ work=$(realpath -m "$1")/go
 cd "$(dirname "$0")/../../rpc/sdk"
 # Outside the module, so that a damaged go.mod fails the checks below and does not skip them.
 version=$(cd / && go env GOVERSION 2>/dev/null) || version=
-if [[ ! $version =~ go1\.([0-9]+) ]] || ((BASH_REMATCH[1] < 25)); then
-    echo "skipped: the Go SDK needs Go 1.25 or later, but found ${version:-none}"
+if [[ ! $version =~ go1\.([0-9]+) ]] || ((BASH_REMATCH[1] < 27)); then
+    echo "skipped: the Go SDK needs Go 1.27 or later, but found ${version:-none}"
     exit 77
 fi
 

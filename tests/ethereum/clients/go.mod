@@ -1,9 +1,9 @@
 module quorate/geth-client
 
-go 1.25.0
+go 1.27.0
 
 require (
-	github.com/ethereum/go-ethereum v1.17.11
+	github.com/ethereum/go-ethereum v1.17.12
 	github.com/holiman/uint256 v1.3.2
 )
 

@@ -186,8 +186,7 @@ func payOnce(me *quorate.Account, to quorate.Address, reference string) error {
 		if err == nil {
 			replies.print(object{"paid": reference})
 		}
-		var failure *quorate.Error
-		if !errors.As(err, &failure) || !failure.RetrySafe || !failure.Temporary {
+		if failure, ok := errors.AsType[*quorate.Error](err); !ok || !failure.RetrySafe || !failure.Temporary {
 			return err
 		}
 	}
