@@ -1,4 +1,3 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -27,6 +26,7 @@ import org.web3j.tx.gas.ContractGasProvider;
 import org.web3j.tx.gas.DefaultGasProvider;
 import org.web3j.utils.Convert;
 import org.web3j.utils.Numeric;
+import tools.jackson.databind.ObjectMapper;
 
 /** The web3j client of clients.test.js. */
 public class Web3jClient {
@@ -48,7 +48,7 @@ public class Web3jClient {
     public static void main(String[] args) throws Exception {
         var web3j = Web3j.build(new HttpService(args[0]));
         try {
-            run(web3j, Credentials.create(args[1]), new ObjectMapper().readTree(new File(args[2])).get("bytecode").asText());
+            run(web3j, Credentials.create(args[1]), new ObjectMapper().readTree(new File(args[2])).get("bytecode").asString());
         } catch (Exception error) {
             error.printStackTrace();
             System.exit(1);

@@ -4,11 +4,10 @@
   <artifactId>web3j-client</artifactId>
   <version>0</version>
   <dependencies>
-    <!-- The last version that runs on Java 17. -->
     <dependency>
       <groupId>org.web3j</groupId>
       <artifactId>core</artifactId>
-      <version>4.13.0</version>
+      <version>6.1.0</version>
     </dependency>
   </dependencies>
 </project>

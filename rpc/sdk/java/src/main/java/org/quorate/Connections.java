@@ -15,7 +15,7 @@ import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 
 /**
  * The connections to one node. No request is sent twice or redirected, because that could hide a payment from the core.
- * The JDK's clients do not fit: HttpURLConnection ignores interrupts, and Java 17's HttpClient starts slowly and cannot be closed.
+ * The JDK's clients do not fit: HttpURLConnection ignores interrupts, and HttpClient starts slowly.
  */
 final class Connections {
     /** A response is copied several times and each of its JSON values takes far more than its text. A full heap stops the core. */

@@ -65,7 +65,7 @@ final class KeyFiles {
             Thread.currentThread().interrupt();
             throw failed("the thread was interrupted");
         } catch (IOException | ExecutionException | TimeoutException e) {
-            throw failed("the command " + command.get(0) + " failed: " + Objects.requireNonNullElse(e.getCause(), e));
+            throw failed("the command " + command.getFirst() + " failed: " + Objects.requireNonNullElse(e.getCause(), e));
         }
     }
 
