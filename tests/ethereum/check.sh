@@ -12,7 +12,7 @@
 #   tests/ethereum/check.sh suite PROGRAM NAME CHECKOUT   another project's tests (see docs/internals/testing.md)
 #   tests/ethereum/check.sh lint                          ESLint, and the type checker on the examples
 #
-# PROGRAM is the binary `quorate`. Exits with 77 if Node.js 22.13 or later cannot be found or installed.
+# PROGRAM is the binary `quorate`. Exits with 77 if Node.js is missing or too old.
 set -euo pipefail
 root=$(realpath "$(dirname "$0")/../..")
 target=$(cd "$root" && realpath -m "${CARGO_TARGET_DIR:-target}")
@@ -25,19 +25,7 @@ case $task:$# in
     *) sed -n '2,15s/^# \?//p' "$0" >&2; exit 2 ;;
 esac
 
-has_node() {
-    command -v npm >/dev/null 2>&1 &&
-        node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+(major * 1000 + +minor < 22013))'
-}
-if ! has_node; then
-    prefix=$target/tools/nodejs-24.16.0
-    if [ ! -x "$prefix/bin/node" ] && command -v micromamba >/dev/null 2>&1; then
-        echo "== installing Node.js from conda-forge"
-        micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge nodejs=24.16.0 >/dev/null
-    fi
-    PATH=$prefix/bin:$PATH
-    has_node || { echo "skipped: Hardhat needs Node.js 22.13 or later with npm, or micromamba to install it"; exit 77; }
-fi
+"$root/tests/runner/require-node.sh"
 
 # The tests run in a copy, because packages and build output must stay out of docs/, which mdBook publishes as a whole.
 mkdir -p "$work"

@@ -12,7 +12,7 @@ skip() { echo "skipped: $1"; exit 77; }
 for tool in chromium chromedriver openssl; do
     command -v "$tool" >/dev/null 2>&1 || skip "$tool is needed (Debian: apt-get install chromium chromium-driver openssl)"
 done
-command -v npm >/dev/null 2>&1 || skip "the provider needs Node.js 20.19 or later with npm"
+tests/runner/require-node.sh
 
 # The test runs in a copy, so that its packages stay out of the checkout.
 work=$(realpath -m "${CARGO_TARGET_DIR:-target}")/sso

@@ -1,5 +1,5 @@
 // Runs `oidc-provider` over TLS on a loopback address, with users, services and signing keys that the test controls.
-import { createPrivateKey, generateKeyPairSync, randomUUID } from "node:crypto";
+import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:https";
 import Provider from "oidc-provider";
@@ -9,9 +9,8 @@ export const AUDIENCE = "https://ledger.example";
 export const SECRET = "a secret: 100% +/~";
 
 export function signingKey() {
-  // Node.js 20 deadlocks if it collects garbage while it exports a key object that it has just generated, so this exports a copy.
-  const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048, privateKeyEncoding: { type: "pkcs8", format: "pem" } });
-  return { ...createPrivateKey(privateKey).export({ format: "jwk" }), kid: randomUUID(), use: "sig" };
+  const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048, privateKeyEncoding: { format: "jwk" } });
+  return { ...privateKey, kid: randomUUID(), use: "sig" };
 }
 
 /** `people` has the additional claims of each user and service, by name. */
