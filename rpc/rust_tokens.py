@@ -1,7 +1,6 @@
 """Reduces a crate's sources to the tokens that the compiler turns into code, without comments, layout and tests."""
 
-from __future__ import annotations
-
+import itertools
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -46,7 +45,7 @@ def split_off_tests(source: str) -> tuple[list[str], list[str]]:
         index = end_of_item(tokens, index)
         if tokens[index - 3] == "mod" and tokens[index - 1] == ";":
             test_modules.append(tokens[index - 2])
-    compiled_modules = {name for word, name in zip(kept, kept[1:]) if word == "mod"}
+    compiled_modules = {name for word, name in itertools.pairwise(kept) if word == "mod"}
     return kept, [name for name in test_modules if name not in compiled_modules]
 
 

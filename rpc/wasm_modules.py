@@ -9,8 +9,6 @@ The file beside each module, `NAME.wasm.txt`, records the compiler, a digest of 
 The same inputs give the same bytes on every machine, because all paths are remapped.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import os

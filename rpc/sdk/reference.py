@@ -4,8 +4,6 @@ With `--check`, it changes nothing, and fails if a page is out of date. Griffe r
 TypeScript sources. `tests/sdk/install.sh` installs both.
 """
 
-from __future__ import annotations
-
 import importlib
 import os
 import re

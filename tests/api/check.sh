@@ -11,9 +11,8 @@ program=$1
 examples=${2:-5}
 skip() { echo "skipped: $1"; exit 77; }
 
-command -v python3 >/dev/null 2>&1 || skip "python3 is needed (Debian: apt-get install python3 python3-venv)"
 venv=${CARGO_TARGET_DIR:-target}/api-check
-[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+tests/runner/venv.sh "$venv" || exit
 "$venv/bin/pip" install -q -r tests/api/requirements.txt || skip "schemathesis can't be installed"
 
 folder=$(mktemp -d)
@@ -41,7 +40,7 @@ python3 tests/api/examples.py "$url" "$address" >"$folder/openapi.json" || exit 
 "$venv/bin/openapi-spec-validator" "$folder/openapi.json" || exit 1
 # The stream of events does not end; waits for outcomes are long.
 # A poll for events takes up to 10 s, which is also the default timeout.
-# Most of the time is spent waiting for `min_height`, so processes share the routes. `--workers` crashes in Python 3.11.
+# Most of the time is spent waiting for `min_height`, so processes share the routes.
 printf '%s\n' '^/v1/[ab]' '^/v1/c' '^/v1/[d-h]' '^(?!/v1/[a-h])' | xargs -P 4 -I ROUTES \
     "$venv/bin/schemathesis" run "$folder/openapi.json" --url "$url" --seed 1 --max-examples "$examples" --include-path-regex ROUTES \
     --checks not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance \

@@ -8,8 +8,6 @@ It indexes into SQLite and PostgreSQL, runs the queries of docs/building/sql-ind
 needs the `sqlite3` shell and the PostgreSQL server, which it starts itself (Debian: apt-get install sqlite3 postgresql).
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import random

@@ -1,7 +1,5 @@
 """Compares the SQL tables with a node's statements, proven balances, blocks and lists, and with the workload's records."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json
@@ -10,7 +8,7 @@ import re
 import urllib.request
 from collections import Counter
 from collections.abc import Container, Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
@@ -158,7 +156,7 @@ def check_records(workload: Workload, tables: Tables) -> None:
 
 
 def sql_time(ms: int) -> str:
-    return f"{datetime.fromtimestamp(ms // 1000, timezone.utc):%Y-%m-%d %H:%M:%S}.{ms % 1000:03}"
+    return f"{datetime.fromtimestamp(ms // 1000, UTC):%Y-%m-%d %H:%M:%S}.{ms % 1000:03}"
 
 
 def check_manual(databases: list[Database], tables: Tables) -> int:

@@ -1,7 +1,5 @@
 """Runs a PostgreSQL server, and reads the SQLite and PostgreSQL databases of `quorate index` in one common form."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
@@ -12,9 +10,9 @@ import sqlite3
 import subprocess
 import tempfile
 from collections.abc import Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, Union
+from typing import Any
 
 from devnet import ENVIRONMENT, run, until
 
@@ -36,7 +34,7 @@ def plain(row: Row) -> Row:
             return int(value) if column in AMOUNTS else value.hex()
         if column == "time":
             seconds, _, fraction = value.removesuffix("+00:00").partition(".")
-            whole = datetime.fromisoformat(seconds).replace(tzinfo=timezone.utc).timestamp()
+            whole = datetime.fromisoformat(seconds).replace(tzinfo=UTC).timestamp()
             return int(whole) * 1000 + int(fraction.ljust(3, "0"))
         if column in AMOUNTS:
             return int(value)
@@ -121,7 +119,7 @@ class Postgres:
             self.psql = None
 
 
-Database = Union[Sqlite, Postgres]
+Database = Sqlite | Postgres
 
 
 def postgres_programs() -> Path:

@@ -1,7 +1,5 @@
 """Starts a devnet and calls its API and the `quorate` program. The scripts in other directories use it too."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json
@@ -12,9 +10,8 @@ import time
 from collections.abc import Callable
 from functools import cached_property
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, Self
 
-D = TypeVar("D", bound="Devnet")
 NATIVE = "00" * 32
 #: The first port to try. `tests/run` gives each script a range of its own.
 FIRST_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
@@ -85,7 +82,7 @@ class Devnet:
         #: Whether the nodes run release 0.6.0, which checks no payees.
         self.is_released = False
 
-    def __enter__(self: D) -> D:  # noqa: PYI019 (typing.Self needs Python 3.11)
+    def __enter__(self) -> Self:
         self.start()
         return self
 

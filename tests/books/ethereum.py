@@ -1,7 +1,5 @@
 """Ethereum transactions and contract code for test accounts, with only the standard library. It is not constant-time."""
 
-from __future__ import annotations
-
 import struct
 
 CREATE2_FACTORY = "0x4e59b44847b379578588920ca78fbf26c0b4956c"

@@ -6,8 +6,6 @@
 It reads the pages as a browser without scripts does, and compares them with the workload's own record of the movements.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import http.client

@@ -4,8 +4,6 @@
 tests/books/explorer_books.py PROGRAM
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

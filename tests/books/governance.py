@@ -4,8 +4,6 @@
     tests/books/governance.py PROGRAM [--port PORT]
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import http.server

@@ -1,7 +1,5 @@
 """Checks that exactly the approved payments of an inbox are paid. Usage: inbox.py PROGRAM [SEED]"""
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

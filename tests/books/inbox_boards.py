@@ -1,7 +1,5 @@
 """Checks the boards, the server and the commands of the inbox. `inbox.py` runs these checks."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json
@@ -81,8 +79,8 @@ def the_list_shows_what_awaits_a_key(office: Office) -> None:
     for answer, state in [("no", "waiting"), ("yes", "paid")]:
         keyboard, terminal = pty.openpty()
         os.write(keyboard, f"{answer}\n".encode())
-        command = [office.net.program, "inbox", "approve", request["short_id"], "--board", office.board, "--rpc", office.net.url]
-        command += ["--key", locked, "--passphrase-file", passphrase]
+        command: list[str | Path] = [office.net.program, "inbox", "approve", request["short_id"], "--board", office.board]
+        command += ["--rpc", office.net.url, "--key", locked, "--passphrase-file", passphrase]
         asked = subprocess.run(command, stdin=terminal, capture_output=True, text=True, env=ENVIRONMENT, check=False, timeout=120)
         os.close(keyboard)
         os.close(terminal)

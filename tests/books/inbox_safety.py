@@ -1,7 +1,5 @@
 """Checks that a request can be approved and stopped although a board, a node or a colleague misbehaves."""
 
-from __future__ import annotations
-
 import json
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer

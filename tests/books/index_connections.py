@@ -8,8 +8,6 @@ encryption, and nowhere else. Where it differs on purpose, the test states the e
 shows who has logged in. The test needs OpenSSL and PostgreSQL (Debian: apt-get install openssl postgresql).
 """
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import re

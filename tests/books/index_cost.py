@@ -7,8 +7,6 @@ It alternates between three new chains: without an index, with the default index
 turns the lists off, so the first chain has a file in place of each index's directory. Each figure is a median.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

@@ -1,7 +1,5 @@
 """Checks how `quorate index` handles wrong chains, false blocks, pruned nodes, other schemas and unusable databases."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import shutil

@@ -8,8 +8,6 @@ then reads the whole chain from one of the idle validators into an empty databas
 Each figure is a median. The script starts PostgreSQL with the settings of docker/compose.yml, and uses TMPDIR for all data.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Kills indexers and PostgreSQL with SIGKILL while the chain grows."""
 
-from __future__ import annotations
-
 import random
 import signal
 import subprocess

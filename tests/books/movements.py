@@ -7,8 +7,6 @@ After random operations, events, webhooks, lists, statements, CSV, SQL and the e
 `--released`, the previous release runs the chain and the SQL index for the first half, and must verify all proof files.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import io

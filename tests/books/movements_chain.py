@@ -1,7 +1,5 @@
 """Sends random operations of every kind that moves an amount, and books them in the model."""
 
-from __future__ import annotations
-
 import json
 import urllib.request
 from pathlib import Path

@@ -1,7 +1,6 @@
 """Generates random payments and inputs for `Script.sol`, and predicts each account's statement lines without reading a receipt."""
 
-from __future__ import annotations
-
+import itertools
 import random
 from collections import Counter
 from dataclasses import dataclass, field
@@ -95,7 +94,7 @@ class Model:
 
     def transfer_along(self, frame: Frame, script: str, earlier: list[Payment], path: list[str], amount: int) -> None:
         token = self.random.choice(self.tokens)
-        for payer, payee in zip(path, path[1:]):
+        for payer, payee in itertools.pairwise(path):
             head = TRANSFER if payer == script else TRANSFER_FROM + words(self.addresses[payer])
             frame.add(CALL, token_of(token), 0, head + words(self.addresses[payee], amount))
             self.pay(frame, earlier, Payment(token, payer, payee, amount))

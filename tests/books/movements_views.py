@@ -1,7 +1,5 @@
 """Reads the lines of the model's accounts from every place that shows them, without any option."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -6,8 +6,6 @@
 It needs the PostgreSQL server, which it starts itself (Debian: apt-get install postgresql).
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import html

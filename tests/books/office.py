@@ -1,7 +1,5 @@
 """Sets up a back office: a devnet, a clerk, a 2-of-3 paying account with euros, an inbox server and two approvers' machines."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import shutil

@@ -6,8 +6,6 @@
 The dialects of CSV are covered by the reader's unit tests, and a large file with crashes by payroll.py.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import json

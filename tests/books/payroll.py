@@ -6,8 +6,6 @@
 Each payee must receive its salary exactly once. The printed seconds include the restarts of the client and the node.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import csv

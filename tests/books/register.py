@@ -1,7 +1,5 @@
 """Checks the SQL index on protocol version 4: forced transfers, holds, membership, the migration and a successor chain."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """Ed25519 signing for test accounts, so that the scripts need only the standard library. It is not constant-time."""
 
-from __future__ import annotations
-
 import hashlib
 
 PRIME = 2**255 - 19

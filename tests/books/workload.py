@@ -6,8 +6,6 @@
 A round has up to eight concurrent transactions. The seed determines the choices, but not their order within a round.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import random

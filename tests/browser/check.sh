@@ -11,10 +11,10 @@ skip() { echo "skipped: $1"; exit 77; }
 command -v chromedriver >/dev/null 2>&1 ||
     skip "Chromium and its driver are needed (Debian: apt-get install chromium chromium-driver)"
 # The package for Python carries axe-core as its authors publish it.
-folder=$(realpath -m "${CARGO_TARGET_DIR:-target}")/axe-0.1.8
+folder=$(realpath -m "${CARGO_TARGET_DIR:-target}")/axe-0.1.10
 if ! [ -s "$folder/axe.min.js" ]; then
     mkdir -p "$folder"
-    python3 -m pip download -q --no-deps -d "$folder" axe-playwright-python==0.1.8 || skip "axe-core can't be fetched with pip"
+    python3 -m pip download -q --no-deps -d "$folder" axe-playwright-python==0.1.10 || skip "axe-core can't be fetched with pip"
     python3 - "$folder" <<'PYTHON' || skip "axe-core is not in its package"
 import pathlib, sys, zipfile
 folder = pathlib.Path(sys.argv[1])

@@ -6,8 +6,6 @@
 The bugs are injected into a copy of the checkout, which has a build directory of its own under `target/`.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

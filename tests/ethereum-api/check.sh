@@ -7,7 +7,7 @@
 #
 # --foundry installs anvil and cast with npm, and reads SEED and TRANSACTIONS (default 1 and 1000).
 # CHECKOUT is a clone of https://github.com/ethereum/execution-apis, and defaults to $EXECUTION_APIS. The tests use 11 ports
-# from $QUORATE_TEST_PORT (default 20000). Exits with 77 if Python, its packages or OpenSSL are not available.
+# from $QUORATE_TEST_PORT (default 20000). Exits with 77 if Python 3.13, its packages or OpenSSL are not available.
 set -uo pipefail
 QUORATE_PROGRAM=$(realpath "$1")
 export QUORATE_PROGRAM
@@ -22,11 +22,10 @@ if [ "${1:-}" = --schemas ]; then
     packages=(jsonschema==4.26.0 PyYAML==6.0.5)
 fi
 cd "$(dirname "$0")/../.." || exit 1
-for tool in python3 openssl; do
-    command -v "$tool" >/dev/null 2>&1 || skip "$tool is needed (Debian: apt-get install $tool)"
-done
+command -v openssl >/dev/null 2>&1 || skip "openssl is needed (Debian: apt-get install openssl)"
 venv=${CARGO_TARGET_DIR:-target}/ethereum-api-check
-[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+# coincurve has no build for a later Python.
+tests/runner/venv.sh "$venv" 3.13 || exit
 "$venv/bin/pip" install --quiet --disable-pip-version-check --requirement tests/ethereum-api/requirements.txt "${packages[@]}" ||
     skip "the Python packages cannot be installed"
 if [ "${1:-}" = --schemas ]; then

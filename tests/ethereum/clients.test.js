@@ -15,7 +15,7 @@ import { Project, run } from "./project.js";
 const LOAD_PER_SECOND = 50;
 
 const cwd = "clients";
-await run("python3", ["-m", "venv", "../venv"], { cwd });
+await run(`${process.env.QUORATE_ROOT}/tests/runner/venv.sh`, ["../venv"], { cwd });
 await run("../venv/bin/pip", ["install", "--quiet", "--requirement", "requirements.txt"], { cwd });
 await run("go", ["build", "-o", "../geth-client", "."], { cwd });
 await run("mvn", ["--quiet", "dependency:build-classpath", "-Dmdep.outputFile=../classpath"], { cwd });

@@ -1,7 +1,5 @@
 """A TCP proxy on loopback between a relay and a node, which can be cut."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import threading

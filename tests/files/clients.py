@@ -1,7 +1,5 @@
 """The same file operations over FUSE, WebDAV and NFS. Each raises `OSError` if it is not acknowledged."""
 
-from __future__ import annotations
-
 import errno
 import http.client
 import os

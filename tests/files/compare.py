@@ -4,8 +4,6 @@
 Each relay has a devnet of four validators of its own release, and their runs alternate.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

@@ -3,8 +3,6 @@
 Every write has a unique first line. An append is only that line, and a whole version may have more bytes after it.
 """
 
-from __future__ import annotations
-
 import random
 import threading
 from dataclasses import dataclass, field

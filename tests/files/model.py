@@ -5,8 +5,6 @@ In each round, every member picks FUSE, WebDAV or NFS, and a relay or validator 
 members' choices and the failures, but not the timing. `history.py` has the rules, and `workload.py` the operations.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import itertools

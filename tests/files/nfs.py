@@ -1,7 +1,5 @@
 """A minimal NFSv3 client without a cache (RFC 1813 and RFC 5531), for kernels that have none."""
 
-from __future__ import annotations
-
 import os
 import socket
 import struct

@@ -5,8 +5,6 @@ A failed assertion is accepted only if it uses a feature that the manual lists a
 failure has left in another state than the suite expects. Build the suite from https://github.com/pjd/pjdfstest first.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shutil

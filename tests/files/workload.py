@@ -1,7 +1,5 @@
 """The random operations of one member in `model.py`."""
 
-from __future__ import annotations
-
 import errno
 import random
 import time
@@ -9,7 +7,6 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TypeVar
 
 from clients import Client, WebDav
 from history import History, Write
@@ -18,7 +15,6 @@ from history import History, Write
 DOCUMENTS, SHELVES = 6, 3
 #: The sizes of versions. The largest has several chunks, which are uploaded before it is published.
 PADDINGS = [0] * 6 + [300, 300, 5_000, 50_000]
-T = TypeVar("T")
 
 
 @dataclass
@@ -49,7 +45,7 @@ class Workload:
             if error.errno not in (errno.ESTALE, errno.EEXIST):
                 time.sleep(0.05)
 
-    def counted(self, client: Client, operation: Callable[[], T]) -> T:
+    def counted[T](self, client: Client, operation: Callable[[], T]) -> T:
         """Runs a file operation and counts it."""
         outcome = "done"
         try:

@@ -5,8 +5,6 @@
 
 The chain must survive the loss of each validator together with each relay. It needs root, and exits with 77 without it."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Sets up and runs four validators, each with a remote signer, by the commands that their operators would use."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Searches the files and the memory of the test's own processes for secrets. It needs Linux."""
 
-from __future__ import annotations
-
 import hashlib
 import mmap
 import re

@@ -3,8 +3,6 @@
 They go through genesis, load, a governance vote, a key rotation, a proactive recovery and the loss of a token.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

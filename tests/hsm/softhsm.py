@@ -1,7 +1,5 @@
 """A SoftHSM token that belongs to one test."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import io

@@ -3,8 +3,6 @@
     chart.py DIRECTORY     called by helm.sh
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any

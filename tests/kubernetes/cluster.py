@@ -1,7 +1,5 @@
 """Starts the programs of a Kubernetes cluster on this machine, and calls kubectl and Helm for it."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

@@ -5,8 +5,6 @@
 dnsmasq stands in for CoreDNS. The bridge plugin enforces no network policies.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import signal

@@ -42,7 +42,7 @@ def create_secret_and_config_maps() -> str:
     return token.strip()
 
 
-def reported_key(node: "subprocess.Popen[bytes]", token: str) -> str:
+def reported_key(node: subprocess.Popen[bytes], token: str) -> str:
     """Waits until the vault reports its status over TLS, and returns its key."""
     command = [str(program), "private", "status", "--json", "--rpc", f"https://{ADDRESS}:21000", "--vault-token", token]
     deadline = time.monotonic() + 120

@@ -4,8 +4,6 @@ The links are checked twice, in the built site and in the Markdown files as a co
 are installed under `target/` if they are missing, from conda-forge if micromamba is available, and otherwise by Cargo.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

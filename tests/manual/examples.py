@@ -4,8 +4,6 @@ Each page runs from top to bottom in one Bash shell and an empty directory. docs
 format of the examples. A devnet uses ports from QUORATE_TEST_PORT, so it does not meet a contributor's own devnet.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import os

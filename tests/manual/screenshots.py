@@ -6,8 +6,6 @@
 The default directory is docs/images. The script needs Chromium (Debian: apt-get install chromium chromium-driver fonts-dejavu-core).
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import json

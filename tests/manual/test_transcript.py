@@ -1,7 +1,5 @@
 """Checks that no example is overlooked, and that wrong output does not match."""
 
-from __future__ import annotations
-
 import unittest
 
 from transcript import Example, parse

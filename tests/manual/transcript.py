@@ -1,7 +1,5 @@
 """Reads the commands and their expected output from the `console` blocks of a Markdown page."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

@@ -17,8 +17,8 @@ for tool in python3 curl openssl; do
     command -v "$tool" >/dev/null 2>&1 || skip "$tool is needed (Debian: apt-get install $tool)"
 done
 venv=${CARGO_TARGET_DIR:-target}/proxy-check
-[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
-"$venv/bin/pip" install -q websockets==16.0 || skip "the package websockets can't be installed"
+tests/runner/venv.sh "$venv" || exit
+"$venv/bin/pip" install -q websockets==17.4 || skip "the package websockets can't be installed"
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 "$venv/bin/python" tests/proxy/check.py "$program" "$folder"

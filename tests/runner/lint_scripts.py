@@ -4,8 +4,6 @@ on the Ethereum tests and examples.
 Files in `unlinted.txt` are left out. Ruff and mypy are installed under `target/`, in the versions of `requirements.txt`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil
@@ -47,7 +45,7 @@ def is_script(path: Path, suffix: str, interpreter: bytes) -> bool:
 
 def check_python(files: list[Path]) -> bool:
     """Runs Ruff and mypy, and returns whether both passed."""
-    results = [succeeds(VENV / "bin/ruff", "check", "--no-cache", "--target-version", "py39", *files)]
+    results = [succeeds(VENV / "bin/ruff", "check", "--no-cache", "--config", HERE / "ruff.toml", *files)]
     mypy = ["--strict", "--allow-untyped-calls", "--follow-imports=silent", "--scripts-are-modules"]
     # Scripts import their neighbours by name, and two directories may use the same name.
     typed = [file for file in files if not str(file).startswith(UNTYPED)]
@@ -65,7 +63,7 @@ def main() -> int:
         return SKIPPED_STATUS
     files = candidates()
     results = []
-    has_venv = (VENV / "bin/pip").exists() or succeeds(sys.executable, "-m", "venv", VENV)
+    has_venv = succeeds(HERE / "venv.sh", VENV)
     if has_venv and succeeds(VENV / "bin/pip", "install", "--quiet", "--requirement", HERE / "requirements.txt"):
         results.append(check_python([file for file in files if is_script(file, ".py", rb"python3?")]))
     else:
@@ -78,7 +76,7 @@ def main() -> int:
     if (status := subprocess.run(["tests/ethereum/check.sh", "lint"], check=False).returncode) != SKIPPED_STATUS:
         results.append(status == 0)
     else:
-        print("JavaScript is skipped: ESLint and tsc need Node.js 22.13 or later")
+        print("JavaScript is skipped: ESLint and tsc need Node.js 26 or later")
     if not results:
         print("skipped: none of Ruff, mypy, ShellCheck and ESLint is available")
         return SKIPPED_STATUS

@@ -5,8 +5,6 @@ the tests in its binaries, and `tiers.py` selects those of the tier. `scheduler.
 its own process, `verdicts.py` judges the results, and `report.py` prints them.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import random

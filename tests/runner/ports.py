@@ -1,7 +1,5 @@
 """Reserves a range of loopback ports for each script, so that scripts and whole runs can overlap."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 

@@ -1,7 +1,5 @@
 """Records which jobs have passed, so that `--resume` can continue an interrupted or failed run."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Prints failures as they happen, the progress, and the summary with the time of each step."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter, defaultdict
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds the Rust tests in the binaries that cargo has built. No crate or test binary is listed by hand."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Runs commands side by side, each with a log file, a deadline and its own process group."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

@@ -1,7 +1,5 @@
 """Reads the command line of `tests/run`."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterable
 from dataclasses import dataclass

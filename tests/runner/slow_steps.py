@@ -1,7 +1,5 @@
 """Lists the steps that `tests/run all` adds to the full tier. They take too long for CI."""
 
-from __future__ import annotations
-
 from step import PREVIOUS_RELEASE, SDK_PACKAGES, Step
 
 HOURS = 3600
@@ -254,7 +252,6 @@ SLOW_STEPS = {
         "the tests of the CometBFT application, and short runs of compare.py and erc20.py",
         "tests/speed/check.sh {optimised}",
         lanes=("scripts", "clusters"),
-        packages="python3-venv",
         deadline_seconds=HOURS,
     ),
     "private-recovery": Step(

@@ -1,7 +1,5 @@
 """Defines what a step is, and the lanes that limit how many jobs run at once. `steps.py` lists the steps."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex
@@ -15,7 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 
 BROWSER = "chromium chromium-driver fonts-dejavu-core"
-SDK_PACKAGES = f"{BROWSER} curl g++ jq make opensc openssl python3-venv softhsm2 xxd"
+SDK_PACKAGES = f"{BROWSER} curl g++ jq make opensc openssl softhsm2 xxd"
 
 #: The commit of the release from which a network can upgrade node by node.
 PREVIOUS_RELEASE = "a008312d"

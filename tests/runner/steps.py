@@ -1,7 +1,5 @@
 """Lists the steps of the quick and the full tier. `slow_steps.py` lists those that only `tests/run all` adds."""
 
-from __future__ import annotations
-
 from slow_steps import SLOW_STEPS
 from step import BROWSER, SDK_PACKAGES, Step
 
@@ -97,7 +95,6 @@ FULL_STEPS = {
         "full",
         "a devnet against its OpenAPI document",
         "tests/api/check.sh {optimised}",
-        packages="python3-venv",
         deadline_seconds=2700,
     ),
     "files": Step(
@@ -112,7 +109,7 @@ FULL_STEPS = {
         "tests/browser/check.sh",
         lanes=("scripts", "clusters"),
         needs=("build",),
-        packages=f"{BROWSER} python3-pip",
+        packages=BROWSER,
         environment={"QUORATE_PROGRAM": "{optimised}"},
     ),
     "ethereum": Step(
@@ -172,7 +169,7 @@ FULL_STEPS = {
         "the Ethereum API: methods, errors, traces, filters, subscriptions and access controls",
         "tests/ethereum-api/check.sh {optimised}",
         lanes=("scripts", "ethereum-api"),
-        packages="openssl python3-venv",
+        packages="openssl",
     ),
     "sso": Step(
         "full",
@@ -186,7 +183,7 @@ FULL_STEPS = {
         "webhooks with TLS, bad input, pruning, state sync, backups and proactive recovery",
         "tests/webhooks/check.sh {optimised}",
         lanes=("scripts", "webhooks"),
-        packages="openssl python3-venv",
+        packages="openssl",
     ),
     "explorer": Step(
         "full",
@@ -204,7 +201,7 @@ FULL_STEPS = {
         "python3 -B tests/hsm/run.py {optimised}",
         packages="opensc openssl softhsm2",
     ),
-    "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {optimised}", packages="python3-venv"),
+    "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {optimised}"),
     "helm": Step("full", "the Helm chart on a Kubernetes API server", "tests/kubernetes/helm.sh", packages="openssl"),
     "relays": Step(
         "full",
@@ -212,7 +209,7 @@ FULL_STEPS = {
         "python3 -B tests/hosts/relays.py {optimised}",
         packages="iproute2 iptables",
     ),
-    "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {optimised}", packages="curl openssl python3-venv"),
+    "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {optimised}", packages="curl openssl"),
     "sim": Step("full", "200 seeds of the protocol simulator", "{sim} --seeds 200 --from 1", lanes=("tests",), nice=5),
     "wasm": Step("full", "the WebAssembly modules match their inputs", "rpc/wasm_modules.py check", lanes=("tests",)),
     "notices": Step("full", "every dependency has a licence notice", "tests/package/check.sh --notices", lanes=("tests",)),
@@ -221,7 +218,7 @@ FULL_STEPS = {
         "Ruff, mypy, ShellCheck, ESLint and tsc",
         "python3 -B tests/runner/lint_scripts.py",
         lanes=("checks", "ethereum"),
-        packages="python3-venv shellcheck",
+        packages="shellcheck",
         nice=5,
     ),
     # With an empty Go cache, `go vet` first downloads and compiles CometBFT, which takes minutes.

@@ -1,7 +1,5 @@
 """Checks that the runner never reports a failed, hanging or skipped test as passed, and that it loses no test."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import os
@@ -184,6 +182,6 @@ class Selecting(unittest.TestCase):
             self.assertEqual(parse_arguments(words).profile, profile, words)
 
     def test_a_step_that_is_left_out_is_named_in_the_summary(self) -> None:
-        selection = parse_arguments(["api", "fmt", "--except", "optimised"])
+        selection = parse_arguments(["books", "fmt", "--except", "optimised"])
         self.assertEqual(selection.steps, ["fmt", "tools"])
-        self.assertIn("It left out api, optimised.", selection.coverage)
+        self.assertIn("It left out books, optimised.", selection.coverage)

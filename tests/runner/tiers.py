@@ -4,8 +4,6 @@ The patterns are shell-style globs over test ids, which have the form `crate dir
 `times.tsv` of a run lists the ids with their times.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import Enum, auto
 from fnmatch import fnmatchcase

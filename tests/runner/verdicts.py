@@ -1,7 +1,5 @@
 """Decides from a job's exit status and output whether it passed, failed or was skipped."""
 
-from __future__ import annotations
-
 import re
 import signal
 from dataclasses import dataclass

@@ -8,10 +8,10 @@ cd "$(dirname "$0")/../.."
 venv=${CARGO_TARGET_DIR:-target}/sdk/venv
 skip() { echo "skipped: $1"; exit 77; }
 
-python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' || skip "the Python SDK needs Python 3.10 or later"
-command -v npm >/dev/null 2>&1 || skip "the TypeScript SDK needs Node.js 20 or later with npm"
+python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))' || skip "the Python SDK needs Python 3.15 or later"
+tests/runner/require-node.sh
 
-[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+tests/runner/venv.sh "$venv"
 "$venv/bin/pip" install --quiet --disable-pip-version-check --requirement tests/sdk/requirements.txt
 
 cd rpc/sdk/typescript

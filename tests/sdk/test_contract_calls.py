@@ -1,7 +1,7 @@
 """Native accounts deploy and call contracts, through the command line and the SDKs."""
 
 import json
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from quorate import Signer, encoding, errors, steps
@@ -92,7 +92,7 @@ def test_the_command_line_names_the_cause_of_a_mistake(tmp_path):
 
 def test_the_sdk_calls_atomically_and_exactly_once(devnet, client, me):
     address, payment = encoding.contract_address(INIT_CODE, salt=2), steps.transfer(devnet.other, client.native(10))
-    deadline = steps.require_time_before(datetime.now(timezone.utc) + timedelta(hours=1))
+    deadline = steps.require_time_before(datetime.now(UTC) + timedelta(hours=1))
     together = [deadline, payment, steps.deploy_contract(INIT_CODE, salt=2), steps.call_contract(address, input=bytes.fromhex(WORD), value=5)]
     receipt = me.send(together, idempotency_key="together")
     assert [(log["data"], log["topics"][0][-40:]) for log in receipt.logs] == [(WORD, me.address.evm[2:].lower())]

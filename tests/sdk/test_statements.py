@@ -3,7 +3,7 @@
 import asyncio
 import json
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 from typing import Any
 
@@ -38,7 +38,7 @@ def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_p
         claimed = trusting.statement(books.me, books.chf)
     assert (claimed.verified, claimed.movements) == (False, whole.movements)
 
-    start, end = (datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=time) for time in books.times[1:])
+    start, end = (datetime.fromtimestamp(0, UTC) + timedelta(milliseconds=time) for time in books.times[1:])
     part = client.statement(books.me, books.chf, from_=start, to=end)
     assert (part.opening.units, part.movements, part.period_ended) == (1250, whole.movements[1:2], True)
     client.proof("statement", address=books.me, asset=books.chf.id, from_=start, to=end).save(tmp_path / "part.proof")

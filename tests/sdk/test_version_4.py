@@ -5,7 +5,7 @@ import json
 import secrets
 import shutil
 from collections.abc import Iterator
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -39,7 +39,7 @@ def test_the_guide_pays_a_hold(devnet: SdkDevnet, client: Client) -> None:
 
 
 def test_a_short_deadline_needs_an_option(devnet: SdkDevnet, client: Client) -> None:
-    deadline = datetime.now(timezone.utc) + timedelta(minutes=9)
+    deadline = datetime.now(UTC) + timedelta(minutes=9)
     create = steps.create_hold(client.native(5), devnet.other, deadline, digest=hashlib.sha256(PREIMAGE).hexdigest())
     claim = steps.claim_hold(encoding.hold_id(create, devnet.admin), PREIMAGE)
     careful = client.account(devnet.admin)

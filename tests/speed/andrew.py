@@ -11,8 +11,6 @@ It needs root, which Ganesha needs to open files by handle, and the Debian packa
 nfs-ganesha-vfs and strace. Data goes to $TMPDIR, which must be on ext4, XFS or Btrfs.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The five phases of the Andrew benchmark, on a generated tree of 50 C files and 20 headers in 24 directories."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Mapping
 from functools import cache

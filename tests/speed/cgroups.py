@@ -1,7 +1,5 @@
 """Runs programs in new Linux control groups that limit their memory, as a container does."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress

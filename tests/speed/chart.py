@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Draws the results of compare.py as an SVG bar chart: chart.py RESULTS.json > CHART.svg"""
 
-from __future__ import annotations
-
 import argparse
 import json
 from collections.abc import Mapping

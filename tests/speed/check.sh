@@ -9,7 +9,7 @@
 set -euo pipefail
 skip() { echo "skipped: $1"; exit 77; }
 [ $# = 1 ] || { echo "usage: $0 --lint | PROGRAM" >&2; exit 2; }
-command -v go >/dev/null 2>&1 || skip "Go 1.26 or later is needed"
+command -v go >/dev/null 2>&1 || skip "Go 1.27 or later is needed"
 here=$(realpath "$(dirname "$0")")
 
 if [ "$1" = --lint ]; then
@@ -26,9 +26,10 @@ COMETBFT_PROGRAM=$tools/cometbft
 go test -C "$here/cometbft" -tags pebbledb .
 go build -C "$here/cometbft" -tags pebbledb -o "$COMETBFT_PROGRAM" .
 
-[ -x "$tools/bin/pip" ] || python3 -m venv "$tools" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
-"$tools/bin/pip" install --quiet --disable-pip-version-check --requirement tests/ethereum-api/requirements.txt ||
+# coincurve has no build for a later Python.
+tests/runner/venv.sh "$tools/venv" 3.13
+"$tools/venv/bin/pip" install --quiet --disable-pip-version-check --requirement tests/ethereum-api/requirements.txt ||
     skip "the Python packages cannot be installed"
 npm install --silent --ignore-scripts --prefix "$tools/foundry" @foundry-rs/anvil@1.7.1 || skip "anvil cannot be installed with npm"
 for directory in "$tools"/foundry/node_modules/@foundry-rs/anvil-*/bin; do PATH=$directory:$PATH; done
-exec "$tools/bin/python" -B -m unittest discover --start-directory tests/speed --pattern short_runs.py
+ERC20_PYTHON=$tools/venv/bin/python exec python3 -B -m unittest discover --start-directory tests/speed --pattern short_runs.py

@@ -1,7 +1,5 @@
 """The two applications that CometBFT runs in the comparison, each with its transactions. `cometbft/` has the program."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

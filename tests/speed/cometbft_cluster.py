@@ -1,7 +1,5 @@
 """Four CometBFT validators with settings for speed, and their JSON-RPC clients."""
 
-from __future__ import annotations
-
 import binascii
 import json
 import re

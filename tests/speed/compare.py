@@ -6,8 +6,6 @@ are upper bounds. A short trial of each candidate setting first finds the best o
 systems then take turns, each time with a new cluster. The method is described in docs/reference/comparison.md.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

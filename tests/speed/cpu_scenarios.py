@@ -1,7 +1,5 @@
 """The scenarios of targets.py that show how a validator uses threads and cores, and what an issuer's controls cost."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import os

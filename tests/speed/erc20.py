@@ -99,7 +99,7 @@ def main() -> None:
         # Only signing needs other packages, so --help and the tests work without them.
         from erc20_holders import Holders
     except ModuleNotFoundError as error:
-        raise Failed(f"{error}. Install the packages with `pip install --requirement tests/ethereum-api/requirements.txt`") from error
+        raise Failed(f"{error}. With Python 3.13, run `pip install --requirement tests/ethereum-api/requirements.txt`") from error
     network = Network(options.rpc, options.clients, options.in_flight)
     holders = Holders(network, options.key, options.accounts, gas_price(network, options.gas_price))
     singles = method.WARM_UP_SINGLES + options.count

@@ -1,7 +1,5 @@
 """Three members of etcd, and a minimal gRPC client whose requests are encoded in advance so that it needs little CPU time."""
 
-from __future__ import annotations
-
 import os
 import select
 import socket

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from functools import partial
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 import method
@@ -18,7 +18,6 @@ from closed_loop import ClosedLoop, Lane
 from method import Figures
 from processes import Failed, until
 
-T = TypeVar("T")
 #: The calls in one JSON-RPC batch. By default, Besu allows 1,024 and Quorate 1,000.
 BATCH = 100
 #: The pause between two requests for a receipt is a hundredth of the time waited so far, and at least this long.
@@ -36,7 +35,7 @@ class Signed(NamedTuple):
     raw: str
 
 
-def chunks(items: Sequence[T], size: int) -> Iterator[Sequence[T]]:
+def chunks[T](items: Sequence[T], size: int) -> Iterator[Sequence[T]]:
     """Returns consecutive slices of at most the size."""
     return (items[start : start + size] for start in range(0, len(items), size))
 

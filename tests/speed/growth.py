@@ -1,7 +1,5 @@
 """Measures the disk space and memory of a devnet's validators, over time and at the end."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The scenarios of targets.py that measure the capacity with a state of any size, and loads below and above it."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The scenarios of targets.py that show how a validator behaves over millions of transactions."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

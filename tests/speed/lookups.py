@@ -9,8 +9,6 @@ Each figure is the median over five blocks. The same blocks are read before and 
 Data goes to $TMPDIR.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

@@ -1,7 +1,5 @@
 """An NFS version 3 client on top of the synchronous API of libnfs, which caches no file data and no name lookups."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import stat

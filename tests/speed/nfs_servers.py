@@ -1,7 +1,5 @@
 """The NFS servers that andrew.py compares: the relay of a shared folder on four validators, and NFS-Ganesha."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Records the NFS calls that a server receives and the syncs that it makes, to check when it acknowledges a change."""
 
-from __future__ import annotations
-
 import re
 import socket
 import struct

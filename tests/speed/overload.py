@@ -6,8 +6,6 @@ It needs the right to create control groups, which root has, and exits with stat
 without it. Data goes to $TMPDIR.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

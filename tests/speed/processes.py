@@ -16,9 +16,8 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, Self
 
-T = TypeVar("T")
 MIB = 2**20
 #: A program that ignores SIGTERM for this long is killed.
 STOP_SECONDS = 120
@@ -35,7 +34,7 @@ class Sandbox:
         self.directory = Path(tempfile.mkdtemp(prefix="quorate-speed-"))
         self.started: list[subprocess.Popen[bytes]] = []
 
-    def __enter__(self) -> Sandbox:  # noqa: PYI034 (typing.Self needs Python 3.11)
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, failure: object, *_: object) -> None:
@@ -109,7 +108,7 @@ def require_free_ports(ports: Iterable[int]) -> None:
                 raise Failed(f"port {port} is not free ({error}). Choose other ports with --port") from error
 
 
-def until(what: str, attempt: Callable[[], T | None], seconds: float = 60) -> T:
+def until[T](what: str, attempt: Callable[[], T | None], seconds: float = 60) -> T:
     """Repeats an attempt until its result is true, and returns that result. Network errors count as a false result."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:

@@ -1,7 +1,5 @@
 """A Quorate devnet with chosen settings, and `quorate bench` as its client."""
 
-from __future__ import annotations
-
 import json
 import math
 import signal

@@ -1,7 +1,5 @@
 """The scenarios of targets.py for a replicated service. Their program is one of the node's examples."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import time

@@ -1,7 +1,5 @@
 """Runs compare.py and erc20.py briefly against real programs. `check.sh PROGRAM` installs those and runs these tests."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys
@@ -25,7 +23,7 @@ def erc20(sandbox: Sandbox, nodes: int, *options: object, key: str = DEVELOPMENT
     key_file.write_text(key)
     urls = [f"--rpc=http://127.0.0.1:{ETHEREUM_PORT + index}" for index in range(nodes)]
     sizes = ["--accounts", 100, "--in-flight", 100, "--seconds", 1, "--count", 3]
-    return json.loads(output_of(sys.executable, HERE / "erc20.py", *urls, "--key", key_file, *sizes, "--json", *options))
+    return json.loads(output_of(os.environ["ERC20_PYTHON"], HERE / "erc20.py", *urls, "--key", key_file, *sizes, "--json", *options))
 
 
 class ShortRuns(unittest.TestCase):

@@ -23,8 +23,6 @@ Each run is appended to the results file at once. Runs in that file with the sam
 Data goes to $TMPDIR. Use measure.py for the latency of a single transfer and for fixed rates.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

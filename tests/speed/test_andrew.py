@@ -1,7 +1,5 @@
 """Tests of the checks in andrew.py. They need neither libnfs nor a server."""
 
-from __future__ import annotations
-
 import unittest
 from unittest.mock import patch
 

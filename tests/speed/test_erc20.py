@@ -1,7 +1,5 @@
 """Tests of erc20.py and its closed loop against a simulated Ethereum node. They need no packages and open no sockets."""
 
-from __future__ import annotations
-
 import io
 import json
 import tempfile

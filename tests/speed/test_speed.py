@@ -1,7 +1,5 @@
 """Tests of the logic of compare.py and targets.py. They need none of the programs that those scripts measure."""
 
-from __future__ import annotations
-
 import base64
 import io
 import json

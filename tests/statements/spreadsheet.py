@@ -7,8 +7,6 @@ The import uses the defaults of LibreOffice's dialog, which splits at commas, se
 A file for the other locale must show its amounts as text or correctly, and never as other numbers.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math
@@ -16,7 +14,7 @@ import shutil
 import sys
 import tempfile
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -131,7 +129,7 @@ def check_sheet(cells: list[list[Cell]], statement: Any, is_own_locale: bool) ->
     for row, line in zip(rows, statement["movements"]):
         check_amount(row, "amount", int(line["amount"]) * (1 if line["credit"] else -1), decimals, is_own_locale)
         check_amount(row, "balance", int(line["balance"]), decimals, is_own_locale)
-        time = datetime.fromtimestamp(line["timestamp_ms"] // 1000, timezone.utc)
+        time = datetime.fromtimestamp(line["timestamp_ms"] // 1000, UTC)
         assert (row["date"].kind, row["date"].value) == ("date", f"{time:%Y-%m-%d}"), row["date"]
         assert (row["time_utc"].value, row["transaction"].value) == (f"{time:%H:%M:%S}", line["transaction"]), row
         memo = bytes.fromhex(line["memo"]).decode()

@@ -1,7 +1,5 @@
 """Verifies a disclosure file by the eight steps in docs/reference/formats.md. It shares no code with the node."""
 
-from __future__ import annotations
-
 import base64
 import functools
 import json

@@ -1,7 +1,5 @@
 """Checks that a node delivers every event in order over TLS, through an outage, pruning and lost blocks. Run it with `check.sh`."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

@@ -10,11 +10,9 @@ shift
 cd "$(dirname "$0")/../.." || exit 1
 skip() { echo "skipped: $1"; exit 77; }
 
-for tool in python3 openssl; do
-    command -v "$tool" >/dev/null 2>&1 || skip "$tool is needed (Debian: apt-get install $tool)"
-done
+command -v openssl >/dev/null 2>&1 || skip "openssl is needed (Debian: apt-get install openssl)"
 venv=${CARGO_TARGET_DIR:-target}/webhooks-check
-[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+tests/runner/venv.sh "$venv" || exit
 "$venv/bin/pip" install -q standardwebhooks==1.4.2 || skip "the package standardwebhooks cannot be installed"
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT

@@ -1,7 +1,5 @@
 """A node that the webhook tests start, load and configure as an operator would."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
@@ -10,9 +8,9 @@ import subprocess
 import threading
 import time
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))

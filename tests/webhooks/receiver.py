@@ -1,15 +1,14 @@
 """A webhook receiver that verifies every request with the `standardwebhooks` library."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import ssl
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 from standardwebhooks import Webhook, WebhookVerificationError  # type: ignore[import-not-found]
 

@@ -1,7 +1,5 @@
 """The organisations of `quorate devnet --private`, and the helpers that both samples use."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator, Sequence

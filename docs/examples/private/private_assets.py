@@ -6,8 +6,6 @@ This follows the scenario of `asset-transfer-private-data` in hyperledger/fabric
     python private_assets.py .quorate/devnet
 """
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass
 from itertools import pairwise

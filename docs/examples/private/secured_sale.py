@@ -7,8 +7,6 @@ parties share no collection. They prove records to each other with disclosures.
     python secured_sale.py .quorate/devnet
 """
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads the OpenAPI document into the types, methods and instructions that both languages need."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass

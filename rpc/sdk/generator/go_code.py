@@ -1,7 +1,5 @@
 """Writes the generated files of the Go SDK. Blank lines separate all fields, so that gofmt has nothing to align."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 

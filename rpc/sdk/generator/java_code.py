@@ -1,7 +1,5 @@
 """Writes the generated classes of the Java SDK. Each type is a view of a JSON object, so it keeps unknown fields."""
 
-from __future__ import annotations
-
 import html
 import itertools
 import json

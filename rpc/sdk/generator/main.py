@@ -3,8 +3,6 @@
 With `--check`, it changes nothing, and fails if a generated file is out of date.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

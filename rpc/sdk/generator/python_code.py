@@ -1,7 +1,5 @@
 """Writes the generated modules of the Python SDK."""
 
-from __future__ import annotations
-
 import json
 import keyword
 import re
@@ -51,7 +49,7 @@ def annotation(schema: Schema, prefix: str = "") -> str:
 
 def docstring(text: str, indent: str) -> str:
     """Returns a wrapped docstring, or nothing for an empty text."""
-    lines = textwrap.wrap(f'"""{text.replace(chr(34), chr(39))}"""', 120, initial_indent=indent, subsequent_indent=indent)
+    lines = textwrap.wrap(f'"""{text.replace('"', "'")}"""', 120, initial_indent=indent, subsequent_indent=indent)
     return "\n".join(lines) + "\n" if text else ""
 
 
@@ -80,7 +78,7 @@ def types(api: Api) -> str:
 
     for name in api.schemas:
         write(name)
-    imports = "from typing import Any, Literal, TypeAlias\n\nfrom typing_extensions import NotRequired, TypedDict\n"
+    imports = "from typing import Any, Literal, NotRequired, TypeAlias, TypedDict\n"
     return f'{HEAD}"""The types of the API\'s requests and responses."""\n\n{imports}\n' + "\n\n".join(written.values())
 
 
@@ -102,8 +100,6 @@ def _iterator(method: Method, items: Field, parameters: str, params: str) -> str
 def methods(api: Api) -> str:
     """Returns the module with a typed function for each method."""
     text = f"""{HEAD}\"\"\"The methods of a node's API.\"\"\"
-
-from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from typing import Any, Literal, cast
@@ -160,8 +156,6 @@ def _entry(argument: Argument) -> str:
 def steps(api: Api) -> str:
     """Returns the module with a builder for each instruction."""
     text = f"""{HEAD}\"\"\"A builder for the step of each instruction. A step acts for the sender, unless `actor` names another account.\"\"\"
-
-from __future__ import annotations
 
 from datetime import date
 

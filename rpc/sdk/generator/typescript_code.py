@@ -1,7 +1,5 @@
 """Writes the generated modules of the TypeScript SDK."""
 
-from __future__ import annotations
-
 import json
 import re
 

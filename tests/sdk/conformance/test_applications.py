@@ -3,7 +3,7 @@
 import hashlib
 import json
 import secrets
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from quorate import encoding, steps
@@ -39,7 +39,7 @@ def test_a_contract_is_deployed_called_and_read(sdk, payer, key):
 
 def test_a_hold_with_a_short_deadline_needs_an_option(adapter, service_chain):
     key, preimage = service_chain.keys[0], secrets.token_bytes(32)
-    deadline = datetime.now(timezone.utc) + timedelta(hours=1)
+    deadline = datetime.now(UTC) + timedelta(hours=1)
     with service_chain.client() as client:
         create = steps.create_hold(client.native(5), service_chain.other, deadline, digest=hashlib.sha256(preimage).digest())
     adapter.use(service_chain)

@@ -13,7 +13,7 @@ from network import Proxy, needs, run
 def test_tls_checks_the_authority_and_the_host(sdk, devnet, payer, tmp_path):
     needs("openssl")
     create = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
-    run(*create, "-subj", "/CN=ca", "-keyout", "ca.key", "-out", "ca.pem", cwd=tmp_path)
+    run(*create, "-subj", "/CN=ca", "-addext", "keyUsage=critical,keyCertSign", "-keyout", "ca.key", "-out", "ca.pem", cwd=tmp_path)
     issued = ["-CA", "ca.pem", "-CAkey", "ca.key", "-addext", "basicConstraints=CA:FALSE", "-addext", "subjectAltName=IP:127.0.0.1"]
     run(*create, *issued, "-subj", "/CN=node", "-keyout", "node.key", "-out", "node.pem", cwd=tmp_path)
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)

@@ -2,7 +2,7 @@
 
 import itertools
 import lzma
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http import HTTPStatus
 from pathlib import Path
 
@@ -25,7 +25,7 @@ def test_a_statement_is_verified_whole_and_in_parts(sdk, devnet, payer, receipts
         response = forward()
         if request["method"] != "statement" or len(movements := response["result"]["movements"]) < 3:
             return response
-        time = datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=movements[2]["timestamp_ms"])
+        time = datetime.fromtimestamp(0, UTC) + timedelta(milliseconds=movements[2]["timestamp_ms"])
         message = f"Split the period at {time.isoformat(timespec='milliseconds').replace('+00:00', 'Z')} and prove each part"
         return {"jsonrpc": "2.0", "id": 1, "error": {"code": -32602, "message": message, "data": {"reason": "bad_parameters"}}}
 

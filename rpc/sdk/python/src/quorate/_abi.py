@@ -1,7 +1,5 @@
 """Converts Solidity arguments and the compiler's output to the forms that the core takes."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

@@ -1,14 +1,10 @@
 """The client, its accounts and their receipts."""
 
-from __future__ import annotations
-
 import os
 import ssl
 from collections.abc import AsyncIterator, Iterable, Sequence
 from datetime import date, timedelta
-from typing import Any, cast
-
-from typing_extensions import Self
+from typing import Any, Self, cast
 
 from . import api
 from . import steps as builders

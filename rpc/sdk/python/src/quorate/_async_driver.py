@@ -1,10 +1,12 @@
 """Performs the core's effects with asyncio."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Awaitable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import asyncio
+
+# It takes a third of a second to import, which users of the blocking client are spared.
+lazy import aiohttp
 
 from ._core import Core, Task, failure
 from ._driver import signer_of
@@ -12,9 +14,6 @@ from ._http import RESPONSE_BYTES, Node, proxy_for
 from ._signatures import key_signature
 from ._signers import Signer
 from .errors import InvalidInput
-
-if TYPE_CHECKING:
-    import aiohttp
 
 
 class AsyncDriver:
@@ -44,8 +43,6 @@ class AsyncDriver:
 
     def open_events(self, query: str) -> Awaitable[Any]:
         """Returns the first page of a stream that starts now, even if the event loop is busy or does not run yet."""
-        import asyncio
-
         opening = self._finish(self._core.task("open_events", {"query": query}), (), is_stream=True)
         try:
             task = asyncio.get_running_loop().create_task(opening)
@@ -64,17 +61,10 @@ class AsyncDriver:
                 return {"signatures": [key_signature(signer.public_key, one) for one in await signer.sign_many_async(messages)]}, b""
             except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
                 return failure(error), b""
-        import asyncio
-
         await asyncio.sleep(effect["sleep_ms"] / 1000)
         return {}, b""
 
     async def _post(self, request: dict[str, Any], body: bytes) -> tuple[dict[str, Any], bytes]:
-        # The imports take a third of a second, which users of the blocking client are spared.
-        import asyncio
-
-        import aiohttp
-
         if (session := self._sessions.get(os.getpid())) is None:
             session = self._sessions[os.getpid()] = aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar())
         node, proxy, content = self._nodes[request["node"]], self._proxies[request["node"]], bytearray()
@@ -93,7 +83,7 @@ class AsyncDriver:
                     content += chunk
                     if len(content) > RESPONSE_BYTES:
                         return {"failure": "the response is too large"}, b""
-        except (aiohttp.ClientError, OSError, asyncio.TimeoutError) as error:
+        except (aiohttp.ClientError, OSError) as error:
             return failure(error), b""
         return {"status": response.status}, bytes(content)
 

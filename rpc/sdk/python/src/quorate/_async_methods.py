@@ -1,8 +1,6 @@
 # Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
 """The methods of a node's API."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from typing import Any, Literal, cast
 

@@ -1,9 +1,7 @@
 """The vault of your own organisation, and its collections of private records."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
-from typing import Any, Literal, Protocol, TypeVar, cast
+from typing import Any, Literal, Protocol, cast
 
 from . import api
 from ._async_driver import AsyncDriver
@@ -11,15 +9,13 @@ from ._private_records import Erasure, Fields, PrivateRecord, StoredRecord, Unex
 from ._proofs import Proof
 from ._values import Address, AddressLike
 
-_Receipt_co = TypeVar("_Receipt_co", covariant=True)
 
-
-class _Sender(Protocol[_Receipt_co]):
+class _Sender[R](Protocol):
     """An account that sends transactions."""
 
     address: Address
 
-    async def send(self, steps: Sequence[api.StepInput]) -> _Receipt_co: ...
+    async def send(self, steps: Sequence[api.StepInput]) -> R: ...
 
 
 class AsyncVault:
@@ -69,7 +65,7 @@ class AsyncCollection:
         """
         return StoredRecord(**await self._run("private_put", fields=fields_json(fields), actor=actor, replaces=replaces, until_ms=until_ms))
 
-    async def write(self, account: _Sender[_Receipt_co], fields: Fields, *, replaces: str | None = None) -> tuple[str, _Receipt_co]:
+    async def write[R](self, account: _Sender[R], fields: Fields, *, replaces: str | None = None) -> tuple[str, R]:
         """Stores a record and commits it in a transaction of its own, which an `Account` sends. Returns its commitment and the `Receipt`.
 
         Each call creates another record. To commit a record exactly once in spite of crashes, store the step that `put`

@@ -1,7 +1,5 @@
 """A contract with its ABI, which builds calls, reads, and decodes and proves what the contract did."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from . import api

@@ -1,7 +1,5 @@
 """Stores the position of an event stream."""
 
-from __future__ import annotations
-
 import os
 import re
 from typing import Protocol

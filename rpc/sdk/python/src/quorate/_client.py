@@ -1,15 +1,11 @@
 # Generated from _async_client.py by rpc/sdk/build.sh. Do not edit.
 """The client, its accounts and their receipts."""
 
-from __future__ import annotations
-
 import os
 import ssl
 from collections.abc import Iterator, Iterable, Sequence
 from datetime import date, timedelta
-from typing import Any, cast
-
-from typing_extensions import Self
+from typing import Any, Self, cast
 
 from . import api
 from . import steps as builders

@@ -3,8 +3,6 @@
 The optimising compiler takes several seconds. If its result cannot be kept, each process uses the baseline compiler instead.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import hashlib

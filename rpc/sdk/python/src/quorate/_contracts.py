@@ -1,7 +1,5 @@
 """Deployment through the CREATE2 factory, and the hexadecimal arguments of contract calls."""
 
-from __future__ import annotations
-
 from typing import Any, cast
 
 from . import api

@@ -1,7 +1,5 @@
 """Runs the Rust SDK's WebAssembly module. `rpc/sdk/wasm` describes the frames that pass in and out."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import itertools

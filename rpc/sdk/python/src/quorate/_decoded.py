@@ -1,7 +1,5 @@
 """Events, errors and storage variables of contracts, as Python values."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Performs the core's effects with blocking I/O."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Reads files within a size limit, and writes them atomically."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

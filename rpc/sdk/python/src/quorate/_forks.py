@@ -1,7 +1,5 @@
 """Locks that no other thread holds at the moment of a fork, so that the child inherits consistent state."""
 
-from __future__ import annotations
-
 import os
 import threading
 import weakref

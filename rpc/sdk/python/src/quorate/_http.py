@@ -3,8 +3,6 @@
 The module uses sockets and `httptools`, because `http.client` takes longer for a request than the node does.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import socket

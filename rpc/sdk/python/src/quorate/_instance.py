@@ -1,7 +1,5 @@
 """One instance of the WebAssembly core, and its memory."""
 
-from __future__ import annotations
-
 import ctypes
 import mmap
 import struct

@@ -1,7 +1,5 @@
 """The position of an iterator in a list that has pages."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

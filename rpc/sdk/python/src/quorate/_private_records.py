@@ -1,7 +1,5 @@
 """The values that private calls take and return. No `repr` and no error shows a field's name or value."""
 
-from __future__ import annotations
-
 import base64
 import builtins
 from collections.abc import Mapping

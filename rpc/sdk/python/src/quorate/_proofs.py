@@ -1,7 +1,5 @@
 """Proofs that can be saved and verified offline."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, cast

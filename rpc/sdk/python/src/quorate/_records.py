@@ -1,7 +1,5 @@
 """The payments that go into a batch, and the events that come out of a stream."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import KW_ONLY, dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Payment requests, which wait side by side for approval. `quorate inbox` uses the same files."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, Literal
 

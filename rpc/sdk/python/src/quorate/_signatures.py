@@ -1,10 +1,6 @@
 """Key names, and the inputs and results of signing with each kind of key."""
 
-from __future__ import annotations
-
-from typing import Literal, TypeAlias, cast
-
-from typing_extensions import Self
+from typing import Literal, Self, TypeAlias, cast
 
 from . import api
 from ._core import shared

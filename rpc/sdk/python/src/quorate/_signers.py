@@ -1,7 +1,5 @@
 """Signers: keys in memory, in an HSM, behind an external command or behind a function."""
 
-from __future__ import annotations
-
 import getpass
 import importlib
 import os
@@ -10,6 +8,7 @@ import sys
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from typing import Any
+lazy import asyncio
 
 from . import _files
 from ._core import Core, shared
@@ -44,9 +43,6 @@ class Signer(ABC):
 
     async def sign_many_async(self, messages: Sequence[bytes]) -> list[bytes]:
         """Signs for the async client. By default, it runs `sign_many` on another thread."""
-        # Programs that use only the blocking client start faster without this import.
-        import asyncio
-
         return await asyncio.to_thread(self.sign_many, messages)
 
     def __repr__(self) -> str:

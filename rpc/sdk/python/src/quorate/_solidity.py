@@ -1,8 +1,6 @@
 # Generated from _async_solidity.py by rpc/sdk/build.sh. Do not edit.
 """A contract with its ABI, which builds calls, reads, and decodes and proves what the contract did."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from . import api

@@ -1,7 +1,5 @@
 """Account statements with exact amounts."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

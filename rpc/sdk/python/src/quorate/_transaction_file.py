@@ -1,7 +1,5 @@
 """The file that carries a transaction from one signer to the next. `quorate tx sign` uses the same format."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

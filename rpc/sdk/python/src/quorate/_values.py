@@ -1,7 +1,5 @@
 """Addresses, assets and exact amounts, and their conversion into the fields of steps."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any, Protocol, cast

@@ -1,9 +1,7 @@
 # Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
 """The types of the API's requests and responses."""
 
-from typing import Any, Literal, TypeAlias
-
-from typing_extensions import NotRequired, TypedDict
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
 
 HealthStatus: TypeAlias = Literal["ok", "degraded", "no_quorum", "catching_up", "record_lost", "halted"]
 

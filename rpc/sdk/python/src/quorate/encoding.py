@@ -1,7 +1,5 @@
 """Encodes and decodes transactions without a node. Most applications need only `Account.send`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import cast
 

@@ -1,7 +1,5 @@
 """The SDK's errors. Each one states whether it is safe to repeat the call that raised it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from . import _decoded

@@ -1,8 +1,6 @@
 # Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
 """A builder for the step of each instruction. A step acts for the sender, unless `actor` names another account."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from . import api

@@ -1,7 +1,5 @@
 """Providers through which web3.py sends as a native account. This module needs the package `web3`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 # The markers let the type checker pass both with and without web3.py.
