@@ -9,12 +9,14 @@ use std::process::Command;
 /// # Errors
 /// Fails if the path of the running program cannot be read.
 pub(crate) fn profile_directory() -> io::Result<PathBuf> {
-    let mut directory = std::env::current_exe()?;
-    directory.pop();
-    if directory.ends_with("deps") || directory.ends_with("examples") {
-        directory.pop();
-    }
-    Ok(directory)
+    let program = std::env::current_exe()?;
+    // Cargo runs a test from `build/PACKAGE/HASH/out`.
+    let levels = match program.parent() {
+        Some(directory) if directory.ends_with("out") => 5,
+        Some(directory) if directory.ends_with("examples") => 2,
+        _ => 1,
+    };
+    Ok(program.ancestors().nth(levels).ok_or(io::ErrorKind::NotFound)?.to_owned())
 }
 
 /// Builds a target of the node's package, such as `--example NAME`, into [`profile_directory`].
