@@ -35,6 +35,8 @@ const PING_EVERY: Duration = Duration::from_secs(60);
 const STREAMS_MAX: u32 = 128;
 /// The size to which an HTTP/1 connection's read buffer may grow, in bytes. It holds the longest URL and ordinary headers.
 const READ_BUFFER_BYTES: usize = 80 * 1024;
+/// The size to which the headers of an HTTP/2 request may grow, in bytes. It holds the longest token of single sign-on.
+const HEADER_LIST_BYTES: u32 = 40 * 1024;
 
 /// The reason why the server cannot start.
 #[derive(Debug, thiserror::Error)]
@@ -229,6 +231,7 @@ async fn serve(
         .max_buf_size(READ_BUFFER_BYTES);
     let mut of_http2 = builder.http2();
     of_http2.timer(TokioTimer::new()).keep_alive_interval(PING_EVERY).max_concurrent_streams(STREAMS_MAX);
+    of_http2.max_header_list_size(HEADER_LIST_BYTES);
     let service = TowerToHyperService::new(AddExtension::new(routes, certificate));
     let connection = builder.serve_connection_with_upgrades(TokioIo::new(stream), service).into_owned();
     if let Err(error) = watcher.watch(connection).await {

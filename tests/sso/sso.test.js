@@ -44,8 +44,7 @@ before(async () => {
 
   const role = (name) => ({ realm_access: { roles: ["default-roles", name] } });
   const people = {
-    // This token is large, but within the header limit of HTTP/2, which `fetch` uses.
-    teller: { ...role("teller"), name: "Ann <b>Teller</b>", groups: Array(272).fill("a group with a name as long as a UUID") },
+    teller: { ...role("teller"), name: "Ann <b>Teller</b>", groups: Array(300).fill("a group with a name as long as a UUID") },
     customer: { ...role("customer"), accounts: [accounts[0].address] },
     operator: role("operator"),
     guest: role("guest"),
