@@ -57,12 +57,13 @@ signed other-host localhost root subjectAltName=DNS:other
 signed expired localhost root '' "$ec" -1
 signed signed-by-a-server localhost version-1 ''
 signed p-521 localhost root '' '-newkey ec -pkeyopt ec_paramgen_curve:P-521'
+signed ed448 localhost root '' '-newkey ed448'
 signed client indexer root ''
 cat intermediate.crt >> chain.crt
 cat version-1.crt >> signed-by-a-server.crt
 chmod 600 *.key
 """
-KINDS = ["self-signed", "version-1", "chain", "incomplete-chain", "alternative-name", "other-host", "expired", "signed-by-a-server"]
+KINDS = ["self-signed", "version-1", "p-521", "chain", "incomplete-chain", "alternative-name", "other-host", "expired", "signed-by-a-server"]
 
 
 class Bench:
@@ -136,7 +137,7 @@ def check_certificates(bench: Bench) -> None:
         for mode in MODES:
             protocol = bench.compare({"sslmode": mode, "sslrootcert": root})
             if mode == "verify-full":
-                assert (protocol is not None) == (kind in ("self-signed", "version-1", "chain", "alternative-name")), kind
+                assert (protocol is not None) == (kind in ("self-signed", "version-1", "p-521", "chain", "alternative-name")), kind
             bench.compare({"sslmode": mode, "sslrootcert": "stranger.crt"}, sources=["variables"])
             bench.compare({"sslmode": mode}, sources=["URL"])
     bench.serve("chain")
@@ -144,9 +145,9 @@ def check_certificates(bench: Bench) -> None:
     assert not bench.compare({"sslmode": "verify-full", "sslrootcert": "root.crt", "host": "127.0.0.1"})
     for version in ("TLSv1.2", "TLSv1.3"):
         assert bench.compare({"sslmode": "verify-full", "sslrootcert": "root.crt", "ssl_max_protocol_version": version}) == version
-    bench.serve("p-521")
+    bench.serve("ed448")
     for mode in ("prefer", "require"):
-        assert bench.compare({"sslmode": mode}, "Only these are supported")
+        bench.compare({"sslmode": mode}, "Only these are supported")
 
 
 def check_server_rules(bench: Bench) -> None:

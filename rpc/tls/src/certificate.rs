@@ -49,7 +49,7 @@ impl Certificate {
         let key_type = Any::encode_from(&key.algorithm)?;
         let algorithm = algorithms.iter().find(|one| *one.public_key_alg_id() == *key_type.value());
         let algorithm = algorithm.ok_or_else(|| {
-            self.rejected("has a key type that is not supported. Use RSA, P-256, P-384 or Ed25519")
+            self.rejected("has a key type that is not supported. Use RSA, P-256, P-384, P-521 or Ed25519")
         })?;
         algorithm.verify_signature(key.subject_public_key.raw_bytes(), message, signature).map_err(|_| {
             self.rejected("has a key that does not match the signature, as after a renewal, or an RSA key of under 2,048 bits")

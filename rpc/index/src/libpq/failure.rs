@@ -79,7 +79,7 @@ impl From<tokio_postgres::Error> for Failure {
             }
             ("error performing TLS handshake", cause) => {
                 let supported =
-                    "TLS 1.2 and 1.3, with RSA keys of at least 2,048 bits, P-256, P-384 and Ed25519";
+                    "TLS 1.2 and 1.3, with RSA keys of at least 2,048 bits, P-256, P-384, P-521 and Ed25519";
                 rejected(
                     &format!("the TLS handshake failed: {cause}. Only these are supported: {supported}"),
                     true,

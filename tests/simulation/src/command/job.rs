@@ -107,6 +107,8 @@ fn kernel(options: &Options, seed: u64, plan_file: &Path, cpu: Option<usize>) ->
     command.args(options.keep.iter().map(|path| format!("--keep={}", path.display())));
     command.args(options.trace.iter().map(|path| format!("--trace={}", path.display())));
     let mut environment = options.env.clone();
+    // This hides the instruction `rdrand` from the TLS library, because the kernel cannot replace its results.
+    environment.push("OPENSSL_ia32cap=~0x4000000000000000".to_owned());
     if let Some(profiles) = &options.profiles {
         // The counters are not atomic, so each job has its own.
         let directory = profiles.join(cpu.unwrap_or_default().to_string());
