@@ -210,8 +210,7 @@ impl Client {
             |source| ClientError::Unreachable { url: self.url.clone(), source: Box::new(source) };
         let mut response = answer.map_err(unreachable)?;
         let status = response.status().as_u16();
-        // ureq rejects a body whose length equals the limit, so add one byte.
-        let body = response.body_mut().with_config().limit(ANSWER_BYTES_MAX + 1).read_to_vec();
+        let body = response.body_mut().with_config().limit(ANSWER_BYTES_MAX).read_to_vec();
         let body = body.map_err(|error| match error {
             ureq::Error::BodyExceedsLimit(_) => {
                 self.not_a_node(status, format!("the response is larger than {ANSWER_BYTES_MAX} bytes"))
