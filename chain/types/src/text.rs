@@ -1,6 +1,7 @@
 //! Decoding of text files, and safe display of untrusted text.
 
 use std::borrow::Cow;
+use unicode_normalization::char::is_combining_mark;
 
 /// The number of combining marks that one character may carry. Ordinary writing needs no more, and a taller stack would
 /// cover the lines above and below.
@@ -123,7 +124,7 @@ fn shown_but(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
             stays(character)
                 || (marks < MARKS_MAX && before.is_some_and(|before| is_spelling(before, character, after)))
         } else {
-            marks = if is_mark(character) { marks + 1 } else { 0 };
+            marks = if is_combining_mark(character) { marks + 1 } else { 0 };
             marks <= MARKS_MAX
         };
         before = is_kept.then_some(character);
@@ -165,14 +166,6 @@ const fn is_virama(character: char) -> bool {
 const fn is_pictograph(character: char) -> bool {
     matches!(character,
         '\u{2194}' | '\u{2195}' | '\u{2600}'..='\u{27bf}' | '\u{2b1b}' | '\u{1f300}'..='\u{1faff}')
-}
-
-/// Checks whether a character is drawn on the one before it (the Unicode property `Grapheme_Extend`).
-fn is_mark(character: char) -> bool {
-    // The standard library reveals this property only by escaping such a character unless it follows another.
-    character >= '\u{300}'
-        && character.escape_debug().len() > 1
-        && String::from_iter(['a', character]).escape_debug().count() == 2
 }
 
 #[cfg(test)]

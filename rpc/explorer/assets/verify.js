@@ -62,7 +62,7 @@
     let marks = 0;
     const show = (one, index, all) => {
       const isHidden = HIDDEN.test(one);
-      if (!isHidden) marks = /^\p{Grapheme_Extend}/u.test(one) ? marks + 1 : 0;
+      if (!isHidden) marks = /^\p{M}/u.test(one) ? marks + 1 : 0;
       const isKept = isHidden ? marks < 5 && isSpelling(before, one, all[index + 1] ?? "") : marks <= 5;
       before = isKept ? one : "";
       return isKept ? one : (ESCAPES[one] ?? `\\u{${one.codePointAt(0).toString(16)}}`);

@@ -24,7 +24,6 @@ use quorate_types::proof::{Content, EpochEnd, LightClient, Proof};
 use quorate_types::{AccountId, Epoch};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
 
 /// The format version of proof files, of which there is only one.
 const FORMAT: u32 = 1;
@@ -417,16 +416,18 @@ impl SavedProof {
             "evidence" => self.method != StatementOf::METHOD,
             _ => true,
         };
-        let is_same = match (self.result(), &proven.value) {
-            (Value::Object(said), Value::Object(value)) => {
-                let place = json!({ "height": proven.height, "timestamp_ms": proven.timestamp_ms });
-                let place = place.as_object().filter(|_| of_state).into_iter().flatten();
-                let expected: BTreeMap<_, _> = value.iter().chain(place).collect();
-                expected == said.iter().filter(|(name, _)| is_compared(name)).collect()
-            }
-            (said, value) => said == value,
+        let (Value::Object(said), Value::Object(value)) = (self.result(), &proven.value) else {
+            let is_same = *self.result() == proven.value;
+            return agreed(proven, is_same);
         };
-        agreed(proven, is_same)
+        let mut expected = value.clone();
+        if of_state {
+            expected.insert("height".to_owned(), proven.height.0.into());
+            expected.insert("timestamp_ms".to_owned(), proven.timestamp_ms.0.into());
+        }
+        let mut compared = said.iter().filter(|(name, _)| is_compared(name));
+        let is_same = compared.all(|(name, value)| expected.remove(name).as_ref() == Some(value));
+        agreed(proven, is_same && expected.is_empty())
     }
 }
 
