@@ -13,7 +13,9 @@ pub(super) const EXECUTION_LABELS: &str = "executiondate execdate dateofexecutio
 /// The words that name an execution date only as a column's whole name, or before a date.
 pub(super) const VAGUE_EXECUTION_LABELS: &str = "execution scheduled ausfuhrung";
 /// The number of words after a label at which its date can start, as in `Pay date is on Friday, 2 April`.
-const DATE_DISTANCE: usize = 4;
+const DATE_DISTANCE: usize = 6;
+/// The words after which `11/2027` is no month.
+const WEEK_WORDS: &str = "cw kw wk week woche semaine";
 const IS_LATER: &str = "is in the future, but payments are made at once. Pay on that day";
 /// The words that ask for a payment at once.
 const AT_ONCE: &str = "now today asap immediate immediately sofort heute immediat aujourdhui";
@@ -72,31 +74,39 @@ pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
     labels.find_map(|(label, _)| objection_after(words, label.end, today))
 }
 
-/// Returns the objection to the first date near a word, or to a month before that date, as in `for March 2027: 29.03.2027`.
+/// Returns the objection to the first whole date near a word, or to a part of one before it, as in `for May: 29.03.2027`.
 fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
     let mut starts = first..first + DATE_DISTANCE;
     while let Some(start) = starts.find(|start| can_start_date(words, *start)) {
         let text = words.quote(start..start + 3 + usize::from(words.plain(start + 1) == "of"));
         let days = readings(text, today);
         let month = words.quote(start..start + 2);
-        // In `CW 11/2027`, the number is a week.
-        let can_be_month = start == first || named_month(month).is_some();
-        let is_whole = days.is_empty() || words.is_boundary(start + 2);
-        match first_of_month(month, today).filter(|_| can_be_month && is_whole) {
-            Some(day) if day > today => return objection_to(month, &[day], today),
-            Some(_) => starts = start + 2..first + DATE_DISTANCE + 2,
-            None if days.is_empty() => {}
-            None => return objection_to(text, &days, today),
+        let can_be_month =
+            !words.follows(start, WEEK_WORDS) && (days.is_empty() || words.is_boundary(start + 2));
+        if let Some(day) = first_of_month(month, today).filter(|_| can_be_month) {
+            if day > today {
+                return objection_to(month, &[day], today);
+            }
+            starts.next();
+        } else if !days.is_empty() {
+            let objection = objection_to(text, &days, today);
+            let is_whole = named_month(text).is_none() || numbers(text).iter().any(|number| *number >= 1_900);
+            if objection.is_some() || is_whole {
+                return objection;
+            }
         }
     }
     None
 }
 
-/// Checks whether a word is a number, or a month before one. In `Pay date for May: 02.06.2027`, the month starts no date.
+/// Checks whether a word is a number, or a month that belongs to the number after it. `Q1` is neither.
 fn can_start_date(words: &Words, index: usize) -> bool {
-    let has_number = |index| words.plain(index).contains(char::is_numeric);
-    let is_month = month_number(words.plain(index)).is_some();
-    has_number(index) || (is_month && has_number(index + 1) && !words.gap(index + 1).contains(':'))
+    let is_number = |index| words.plain(index).starts_with(char::is_numeric);
+    let has_day_before = index > 0 && is_number(index - 1);
+    let has_number_after = is_number(index + 1) && !words.gap(index + 1).contains(':');
+    let word = words.plain(index);
+    let is_month = named_month(word).is_some() && (has_number_after || word.contains(char::is_numeric));
+    is_number(index) || (is_month && !has_day_before)
 }
 
 fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {
@@ -137,7 +147,7 @@ fn first_of_month(text: &str, today: Day) -> Option<Day> {
 fn readings(text: &str, today: Day) -> Vec<Day> {
     let days = match (named_month(text), &numbers(text)[..]) {
         (Some(month), &[year @ 100..=9_999, day, ..]) => [Day::new(year, month, day), None],
-        (Some(month), &[day, year, ..]) if year >= 1_900 || has_short_year(text) => {
+        (Some(month), &[day, year, ..]) if year >= 1_900 || has_short_year(text, today) => {
             [Day::new(year, month, day), None]
         }
         (Some(month), &[day, ..]) if first_of_month(text, today).is_none() => {
@@ -155,11 +165,16 @@ fn readings(text: &str, today: Day) -> Vec<Day> {
 }
 
 /// Checks whether the second number of a text is a year of two digits. In `31 March, 14 payments` and `31 March 10:00`, it is not.
-fn has_short_year(text: &str) -> bool {
+fn has_short_year(text: &str, today: Day) -> bool {
     let is_digit = |sign: char| sign.is_ascii_digit();
     let after_first = text.trim_start_matches(|sign| !is_digit(sign)).trim_start_matches(is_digit);
     let (between, second) = after_first.split_at(after_first.find(is_digit).unwrap_or(0));
     let gap = between.rsplit(char::is_alphabetic).next().unwrap_or_default();
     let rest = second.trim_start_matches(is_digit);
-    gap.len() <= 1 && second.len() - rest.len() == 2 && !rest.starts_with([':', '.', 'h'])
+    let digits = &second[..second.len() - rest.len()];
+    let this_year = today.0 / 10_000 % 100;
+    let is_recent =
+        digits.parse().is_ok_and(|year| (this_year.saturating_sub(4)..=this_year + 1).contains(&year));
+    let fits_gap = matches!(gap, "" | "-" | "/" | ".") || (matches!(gap, " " | ". ") && is_recent);
+    digits.len() == 2 && fits_gap && !rest.starts_with([':', '.', 'h'])
 }

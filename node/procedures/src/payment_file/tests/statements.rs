@@ -25,7 +25,9 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
                  Execution date: 04/2027|Execution date for March 2027 is 29.03.2027|Pay date is on 2 January 2028|\
                  Execution date for March 2027: 01.04.2027|Execution date: April2027|\
                  Execution date;29 March;120 payments|Execution date: 31 March, 26 payments|Zahltag Februar: 25.03.2027|\
-                 Pay date (February salaries): 11.03.2027|Execution date: 1st of December 2027|Pay on Mar. 31";
+                 Pay date (February salaries): 11.03.2027|Execution date: 1st of December 2027|Pay on Mar. 31|\
+                 Pay date (Q1): 15/03/2027|Pay date Q1: 15 March 2027|Pay date: 29 March 10 AM|Pay date: March 29 11 am|\
+                 Execution date is 04/2027|Zahltag Februar 15.03.2027|Pay date for Feb-27 payroll: 15.03.2027";
     for (titles, cause) in [
         (currencies, "names the currency"),
         (scales, "gives a scale"),
@@ -54,7 +56,8 @@ fn an_ordinary_title_needs_no_option() {
                   Total : 25\u{202f}000,00 €|AT&T EUR invoices|Currency;EUR;M. Smith|\
                   Execution date: 10 March - 30 payments|Execution date for March 2027: 10.03.2027|\
                   Payment date: 2027-03-10, April 2027 rent|Pay date was on 31 March 2026|\
-                  Execution date: 10 March, 28 payments|Execution date (April rent): 10.03.2027|Scheduled payments CW 11/2027";
+                  Execution date: 10 March, 28 payments|Execution date (April rent): 10.03.2027|Scheduled payments CW 11/2027|\
+                  Execution date: 2 March - 30 payments|Pay date: 02/03/27 10:30";
     for title in titles.split('|') {
         assert_eq!(with_title(title), "", "{title}");
     }
@@ -114,6 +117,7 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("Date", ["Mar-27", "Apr-27"]),
         ("Date", ["Jun-26", "Dec-27"]),
         ("Date", ["15-Mar-25", "15-Nov-29"]),
+        ("Date", ["15. Mär. 25", "29 Mar 10 AM"]),
         ("Date", ["2-Mar", "March 31, 27"]),
         ("Execution date", ["10 March", "31 March 10:00"]),
         ("Execution date", ["4 Mar 27 10:00", "End of March 2027"]),
