@@ -16,7 +16,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tests/releases/unpack.sh "$commit" "$work"
 cd "$work"
-CARGO_TARGET_DIR=target QUORATE_COMMIT=$commit cargo build --locked \
+# A newer compiler has new warnings, which cannot be fixed in a released commit.
+CARGO_TARGET_DIR=target CARGO_BUILD_WARNINGS=allow QUORATE_COMMIT=$commit cargo build --locked \
     --package quorate --bin quorate --package quorate-sdk --example conformance_adapter --example statement
 rm -rf "$previous"
 install -D --target-directory "$previous" target/debug/quorate target/debug/examples/{conformance_adapter,statement}

@@ -155,6 +155,9 @@ impl Network {
     fn finish_return(&mut self, options: Vec<String>) {
         let home = self.devnet.home(RETURNING);
         self.nodes[RETURNING] = Node::start_with(&self.previous, &home, options);
+        // A node that has fetched a state snapshot restarts, and has this height only afterwards.
+        let chain = self.devnet.chain();
+        chain.wait_for_height(chain.status(0).height);
         self.wait_until_nothing_is_missing(RETURNING);
         fs::remove_dir_all(home.join("data/old")).unwrap();
 
