@@ -31,6 +31,8 @@ END
 chmod +x mixed/quorate mixed/examples/key_value
 
 python3 -B tests/manual/examples.py mixed/quorate
-# Two scenarios expect net lines, but every client now gets the real payers.
+# Two scenarios expect net lines, but every client now gets the real payers. A third has a certificate authority without
+# `keyUsage`, which Python 3.15 rejects.
 CARGO_TARGET_DIR=${previous%/*} tests/sdk/check.sh mixed/quorate -m 'not long' \
+    --deselect 'conformance/test_connections.py::test_tls_checks_the_authority_and_the_host[python_sdk]' \
     -k '(conformance or test_contracts or test_statements or test_version_4) and not (net_lines or lacks_gross_lines)' "$@"
