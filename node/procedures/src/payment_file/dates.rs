@@ -76,11 +76,12 @@ pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
 
 /// Returns the objection to the first whole date near a word, or to a part of one before it, as in `for May: 29.03.2027`.
 fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
-    let mut starts = first..first + DATE_DISTANCE;
+    let is_end = |word: &str| is_listed(AT_ONCE, word) || is_listed("due value", word);
+    let mut starts = (first..first + DATE_DISTANCE).take_while(|index| !is_end(words.plain(*index)));
     while let Some(start) = starts.find(|start| can_start_date(words, *start)) {
-        let text = words.quote(start..start + 3 + usize::from(words.plain(start + 1) == "of"));
+        let text = date_text(words, start, 3 + usize::from(words.plain(start + 1) == "of"));
         let days = readings(text, today);
-        let month = words.quote(start..start + 2);
+        let month = date_text(words, start, 2);
         let can_be_month =
             !words.follows(start, WEEK_WORDS) && (days.is_empty() || words.is_boundary(start + 2));
         if let Some(day) = first_of_month(month, today).filter(|_| can_be_month) {
@@ -90,8 +91,10 @@ fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
             starts.next();
         } else if !days.is_empty() {
             let objection = objection_to(text, &days, today);
-            let is_whole = named_month(text).is_none() || numbers(text).iter().any(|number| *number >= 1_900);
-            if objection.is_some() || is_whole {
+            // A month's name can belong to a period, and its number to the date after it.
+            let is_whole = words.plain(start).starts_with(char::is_numeric)
+                || numbers(text).iter().any(|number| *number >= 1_900);
+            if objection.is_some() || is_whole || days.contains(&today) {
                 return objection;
             }
         }
@@ -99,14 +102,20 @@ fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
     None
 }
 
+/// Returns the text of some words, or of fewer if a label ends among them, as in `(week 4): 29/03/2027`.
+fn date_text<'a>(words: &Words<'a>, start: usize, count: usize) -> &'a str {
+    let follows_label =
+        |index: &usize| *index >= words.indexes().end || words.gap(*index).contains([':', ')']);
+    words.quote(start..(start + 1..start + count).find(follows_label).unwrap_or(start + count))
+}
+
 /// Checks whether a word is a number, or a month that belongs to the number after it. `Q1` is neither.
 fn can_start_date(words: &Words, index: usize) -> bool {
     let is_number = |index| words.plain(index).starts_with(char::is_numeric);
-    let has_day_before = index > 0 && is_number(index - 1);
     let has_number_after = is_number(index + 1) && !words.gap(index + 1).contains(':');
     let word = words.plain(index);
     let is_month = named_month(word).is_some() && (has_number_after || word.contains(char::is_numeric));
-    is_number(index) || (is_month && !has_day_before)
+    is_number(index) || is_month
 }
 
 fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {

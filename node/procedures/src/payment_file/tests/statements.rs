@@ -27,7 +27,9 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
                  Execution date;29 March;120 payments|Execution date: 31 March, 26 payments|Zahltag Februar: 25.03.2027|\
                  Pay date (February salaries): 11.03.2027|Execution date: 1st of December 2027|Pay on Mar. 31|\
                  Pay date (Q1): 15/03/2027|Pay date Q1: 15 March 2027|Pay date: 29 March 10 AM|Pay date: March 29 11 am|\
-                 Execution date is 04/2027|Zahltag Februar 15.03.2027|Pay date for Feb-27 payroll: 15.03.2027";
+                 Execution date is 04/2027|Zahltag Februar 15.03.2027|Pay date for Feb-27 payroll: 15.03.2027|\
+                 Pay date for February 2027: March 15, 2027|Pay date for Feb-27: Mar 15, 2027|Pay date (week 4): 29/03/2027|\
+                 Pay date for run 2: March 29, 2027";
     for (titles, cause) in [
         (currencies, "names the currency"),
         (scales, "gives a scale"),
@@ -57,7 +59,9 @@ fn an_ordinary_title_needs_no_option() {
                   Execution date: 10 March - 30 payments|Execution date for March 2027: 10.03.2027|\
                   Payment date: 2027-03-10, April 2027 rent|Pay date was on 31 March 2026|\
                   Execution date: 10 March, 28 payments|Execution date (April rent): 10.03.2027|Scheduled payments CW 11/2027|\
-                  Execution date: 2 March - 30 payments|Pay date: 02/03/27 10:30";
+                  Execution date: 2 March - 30 payments|Pay date: 02/03/27 10:30|Pay date: 10-Mar-27 10:30|\
+                  Pay date: 08-Mar-27, due 31-Mar-27|Payment date: 10-Mar-27;Period: Apr-27|Pay date: 10 Mar, April 2027 rent|\
+                  Scheduled supplier payments, due date 15.03.2027|Payment date: today, invoices until 31.03.2027";
     for title in titles.split('|') {
         assert_eq!(with_title(title), "", "{title}");
     }
