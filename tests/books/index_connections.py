@@ -57,7 +57,7 @@ signed other-host localhost root subjectAltName=DNS:other
 signed expired localhost root '' "$ec" -1
 signed signed-by-a-server localhost version-1 ''
 signed p-521 localhost root '' '-newkey ec -pkeyopt ec_paramgen_curve:P-521'
-signed ed448 localhost root '' '-newkey ed448'
+signed rsa-pss localhost root '' '-newkey rsa-pss'
 signed client indexer root ''
 cat intermediate.crt >> chain.crt
 cat version-1.crt >> signed-by-a-server.crt
@@ -145,9 +145,9 @@ def check_certificates(bench: Bench) -> None:
     assert not bench.compare({"sslmode": "verify-full", "sslrootcert": "root.crt", "host": "127.0.0.1"})
     for version in ("TLSv1.2", "TLSv1.3"):
         assert bench.compare({"sslmode": "verify-full", "sslrootcert": "root.crt", "ssl_max_protocol_version": version}) == version
-    bench.serve("ed448")
+    bench.serve("rsa-pss")
     for mode in ("prefer", "require"):
-        bench.compare({"sslmode": mode}, "Only these are supported")
+        assert bench.compare({"sslmode": mode}, "Only these are supported")
 
 
 def check_server_rules(bench: Bench) -> None:
