@@ -216,6 +216,41 @@ fn edited(mut parts: Parts, old: &str, new: &str) -> Parts {
 }
 
 #[test]
+fn a_line_through_single_characters_stops_its_row() {
+    let with_memo = |cell: &str| one_sheet("0", &xlsx_row("", &format!("<c><v>5</v></c>{cell}")));
+    for (line, expected) in [("<strike/>", Err("struck through")), ("<strike val='false'/>", Ok(500))] {
+        let runs = format!("<r><rPr>{line}</rPr><t>March</t></r><r><t> rent</t></r>");
+        check(&with_memo(&format!("<c t='inlineStr'><is>{runs}</is></c>")), "EUR", expected);
+        for (index, expected) in [(0, Ok(500)), (1, expected)] {
+            let mut parts = with_memo(&format!("<c t='s'><v>{index}</v></c>"));
+            parts.push((
+                "xl/sharedStrings.xml".into(),
+                format!("<sst><si><t>Rent</t></si><si>{runs}</si></sst>"),
+            ));
+            check(&parts, "EUR", expected);
+        }
+    }
+}
+
+#[test]
+fn a_conditional_format_must_not_strike_rows_through() {
+    let refusal = Err("a conditional format can strike rows through");
+    let formats = "<dxfs><dxf><font><strike val='0'/></font></dxf><dxf><font><strike/></font></dxf></dxfs></styleSheet>";
+    let styled = || edited(one_sheet("0", &xlsx_row("", "<c><v>5</v></c>")), "</styleSheet>", formats);
+    for (rule, expected) in [
+        ("<cfRule dxfId='0'/>", Ok(500)),
+        ("<cfRule dxfId='1'/>", refusal),
+        ("<x14:cfRule><x14:dxf><font><strike/></font></x14:dxf></x14:cfRule>", refusal),
+    ] {
+        check(&edited(styled(), "</sheetData>", &format!("</sheetData>{rule}")), "EUR", expected);
+    }
+    for (style, expected) in [("struck", refusal), ("Bad", Ok(500))] {
+        let formats = format!("<calcext:condition calcext:apply-style-name='{style}'/></table:table>");
+        check(&edited(ods(&ods_row("", &ods_texts(&["5"]))), "</table:table>", &formats), "EUR", expected);
+    }
+}
+
+#[test]
 fn a_struck_cell_stops_its_row_wherever_its_style_is_set() {
     let five = ods_texts(&["5"]);
     let plain = || ods(&ods_row("", &five));

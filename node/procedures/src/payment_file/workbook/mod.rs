@@ -11,6 +11,7 @@ mod ods;
 mod ods_styles;
 mod sheets;
 mod xlsx;
+mod xlsx_lines;
 
 pub(super) use sheets::Sheet;
 

@@ -6,7 +6,7 @@
 use super::archive::{Archive, attribute, damaged};
 use super::cell::{Appearance, Cell};
 use super::ods_styles::Styles;
-use super::sheets::{NO_RESULT, Position, Sheets};
+use super::sheets::{CONDITIONAL_LINE, NO_RESULT, Position, Sheets};
 use crate::payment_file::records::COLUMNS_MAX;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
@@ -35,7 +35,8 @@ pub(super) fn read(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), Str
             reader.add_text(&unescape(&format!("&{};", name.xml10_content())).map_err(damaged)?, sheets)
         }
         _ => Ok(()),
-    })
+    })?;
+    if reader.styles.has_conditional_line() { Err(CONDITIONAL_LINE.to_owned()) } else { Ok(()) }
 }
 
 #[derive(Default)]

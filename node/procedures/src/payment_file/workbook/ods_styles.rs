@@ -13,6 +13,8 @@ pub(super) struct Styles {
     striking: BTreeSet<String>,
     /// The styles that turn off the line of their parent.
     plain: BTreeSet<String>,
+    /// The styles that a conditional format applies.
+    conditional: BTreeSet<String>,
     children: BTreeMap<String, Vec<String>>,
 }
 
@@ -37,6 +39,11 @@ impl Styles {
                     names.insert(std::mem::take(&mut self.current));
                 }
             }
+            // A condition names a style as the user sees it, with spaces.
+            "map" | "condition" | "date-is" => {
+                let name = attribute(element, "apply-style-name")?.or(attribute(element, "style")?);
+                self.conditional.extend(name.map(|name| name.replace(' ', "_20_")));
+            }
             // The properties that follow belong to a number format or to the defaults.
             name if name.ends_with("-style") => self.current.clear(),
             _ => {}
@@ -55,6 +62,11 @@ impl Styles {
             self.striking.extend(heirs.iter().cloned());
             parents.extend(heirs);
         }
+    }
+
+    /// Checks whether a conditional format can strike text through. Call this at the end of the workbook.
+    pub(super) fn has_conditional_line(&self) -> bool {
+        !self.conditional.is_disjoint(&self.striking)
     }
 
     pub(super) fn hides(&self, table: &BytesStart) -> Result<bool, String> {

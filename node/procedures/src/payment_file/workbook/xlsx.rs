@@ -4,7 +4,8 @@ use super::archive::{Archive, attribute, damaged};
 use super::cell::{Cell, DISGUISED};
 use super::merges::Merges;
 use super::number_format::NumberFormat;
-use super::sheets::{NO_RESULT, Position, Sheets};
+use super::sheets::{CONDITIONAL_LINE, NO_RESULT, Position, Sheets};
+use super::xlsx_lines::{Lines, is_line};
 use crate::payment_file::text::excerpt;
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Style, Xlsx};
 use quick_xml::events::Event;
@@ -21,9 +22,15 @@ const SHARED_STRING_BYTES: usize = 4 * size_of::<String>();
 #[derive(Default)]
 struct Outline {
     hidden_rows: BTreeSet<usize>,
-    /// Whether each cell has a formula, in the order of the cells.
-    formulas: Vec<bool>,
+    /// The facts about each cell, in the order of the cells.
+    cells: Vec<CellFacts>,
     has_merges: bool,
+}
+
+#[derive(Clone, Copy, Default)]
+struct CellFacts {
+    has_formula: bool,
+    has_struck_characters: bool,
 }
 
 pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
@@ -31,13 +38,14 @@ pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> 
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     workbook.defined_names().iter().for_each(|(_, formula)| sheets.add_formula(formula));
     let mut paths = sheet_paths(archive)?;
+    let lines = Lines::read(archive)?;
     let mut formats = BTreeMap::new();
     for sheet in
         workbook.sheets_metadata().to_vec().into_iter().filter(|sheet| sheet.typ == SheetType::WorkSheet)
     {
         let path = paths.remove(&sheet.name).ok_or_else(|| damaged("a sheet is missing"))?;
-        let outline = outline(archive, &path, &sheet.name, sheets)?;
-        let mut formulas = outline.formulas.into_iter();
+        let outline = outline(archive, &path, &sheet.name, &lines, sheets)?;
+        let mut cell_facts = outline.cells.into_iter();
         let ranges = outline.has_merges.then(|| workbook.merge_cells_by_sheet_name(&sheet.name));
         let mut merges = Merges::new(ranges.transpose().map_err(damaged)?.unwrap_or_default());
         let mut reader = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
@@ -46,9 +54,10 @@ pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> 
             let style = reader.styles().get(style_id);
             let format = formats.entry(style.map(|_| style_id)).or_insert_with(|| number_format(style));
             let mut cell = convert(found.get_value(), format);
-            cell.is_struck =
-                style.and_then(|style| style.font.as_ref()).is_some_and(|font| font.strikethrough);
-            cell.has_formula = formulas.next() == Some(true);
+            let facts = cell_facts.next().unwrap_or_default();
+            let font = style.and_then(|style| style.font.as_ref());
+            cell.is_struck = facts.has_struck_characters || font.is_some_and(|font| font.strikethrough);
+            cell.has_formula = facts.has_formula;
             let (row_index, column) = found.get_position();
             if !cell.text.is_empty() && !merges.covers(row_index, column) {
                 let row = row_index as usize + 1;
@@ -140,12 +149,21 @@ fn pairs(
     Ok(pairs)
 }
 
-/// Reads the outline of a sheet. Fails if a formula has no stored result, because its cell would seem empty.
-fn outline(archive: &mut Archive, path: &str, name: &str, sheets: &mut Sheets) -> Result<Outline, String> {
+/// Reads the outline of a sheet. Fails if a formula has no stored result, because its cell would seem empty, or if
+/// a conditional format can strike text through.
+fn outline(
+    archive: &mut Archive,
+    path: &str,
+    name: &str,
+    lines: &Lines,
+    sheets: &mut Sheets,
+) -> Result<Outline, String> {
     let mut outline = Outline::default();
+    let is_among =
+        |indexes: &BTreeSet<usize>, text: &str| text.parse().is_ok_and(|index| indexes.contains(&index));
     let mut row = 0_usize;
-    let mut is_text = false;
-    let mut has_formula = false;
+    let mut cell_type = String::new();
+    let mut facts = CellFacts::default();
     let mut lacks_result = false;
     let mut is_in_value = false;
     archive.visit(path, &mut |event| {
@@ -159,23 +177,33 @@ fn outline(archive: &mut Archive, path: &str, name: &str, sheets: &mut Sheets) -
                     let is_flat = attribute(&element, "ht")?.is_some_and(|height| height.parse() == Ok(0.0));
                     outline.hidden_rows.extend((is_hidden || is_flat).then_some(row));
                 }
-                "c" => is_text = attribute(&element, "t")?.as_deref() == Some("str"),
+                "c" => cell_type = attribute(&element, "t")?.unwrap_or_default(),
                 "f" => {
-                    has_formula = true;
+                    facts.has_formula = true;
                     lacks_result = true;
+                }
+                "strike" if is_in_value => facts.has_struck_characters |= is_line(&element)?,
+                // A rule that refers to another sheet contains its format.
+                "strike" if is_line(&element)? => return Err(CONDITIONAL_LINE.to_owned()),
+                "cfRule" if attribute(&element, "dxfId")?.is_some_and(|id| is_among(&lines.formats, &id)) => {
+                    return Err(CONDITIONAL_LINE.to_owned());
                 }
                 "mergeCell" => outline.has_merges = true,
                 "v" | "is" => {
                     is_in_value = true;
                     // Only text can be an empty result.
-                    lacks_result &= !is_text;
+                    lacks_result &= cell_type != "str";
                 }
                 _ => {}
             },
-            Event::Text(_) if is_in_value => lacks_result = false,
+            Event::Text(value) if is_in_value => {
+                lacks_result = false;
+                facts.has_struck_characters |=
+                    cell_type == "s" && is_among(&lines.strings, &value.xml10_content());
+            }
             Event::Text(formula) if lacks_result => sheets.add_formula(&formula.xml10_content()),
             Event::End(element) if element.local_name().as_ref() == "c" => {
-                outline.formulas.push(std::mem::take(&mut has_formula));
+                outline.cells.push(std::mem::take(&mut facts));
                 is_in_value = false;
                 if lacks_result {
                     return Err(format!("a formula in row {row} of the sheet {} {NO_RESULT}", excerpt(name)));
