@@ -1,24 +1,12 @@
-//! Reads execution dates in the notation of any locale, to find those that have not come yet.
+//! Finds the dates of a text in English, German, French and numeric notation.
 
 use super::cells::month_number;
-use super::text::{excerpt, is_listed, plain};
-use super::words::Words;
+use super::text::is_listed;
 use chrono::Datelike;
+use std::ops::Range;
 
-/// The names of a date before which a payment must not be made. A due date and a value date permit an earlier payment.
-pub(super) const EXECUTION_LABELS: &str = "executiondate execdate dateofexecution executeon reqdexctndt paymentdate \
-    paydate payoutdate payday payon paymenton tobepaidon dateofpayment scheduleddate scheduledfor notbefore releasedate \
-    transferdate ausfuhrungsdatum ausfuehrungsdatum ausfuhrungstag ausfuhrungstermin ausfuhrenam ausfuhrungam zahldatum \
-    zahlungsdatum zahltag auszahlungsdatum datedexecution datedepaiement";
-/// The words that name an execution date only as a column's whole name, or before a date.
-pub(super) const VAGUE_EXECUTION_LABELS: &str = "execution scheduled ausfuhrung";
-/// The number of words after a label at which its date can start, as in `Pay date is on Friday, 2 April`.
-const DATE_DISTANCE: usize = 6;
-/// The words after which `11/2027` is no month.
-const WEEK_WORDS: &str = "cw kw wk week woche semaine";
-const IS_LATER: &str = "is in the future, but payments are made at once. Pay on that day";
-/// The words that ask for a payment at once.
-const AT_ONCE: &str = "now today asap immediate immediately sofort heute immediat aujourdhui";
+/// The words that can stand within a date, as in `1st of May`.
+const FILLERS: &str = "st nd rd th er of 年 月 日";
 
 /// A day as the number `YYYYMMDD`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,152 +26,161 @@ impl Day {
         is_valid.then(|| Self(year * 10_000 + month * 100 + day))
     }
 
-    /// Returns the day without a year that is within half a year of this one.
-    fn nearest(self, month: u32, day: u32) -> Option<Self> {
-        let half_a_year_ago = (self.0 / 10_000 * 12 + self.0 / 100 % 100).checked_sub(6)?;
-        Self::new(half_a_year_ago.checked_sub(month)? / 12 + 1, month, day)
+    /// Returns the days that a date without a year can mean, from six months before this month to nine months after it.
+    fn without_year(self, month: u32, day: u32) -> Vec<Self> {
+        let this_year = self.0 / 10_000;
+        let this_month = this_year * 12 + self.0 / 100 % 100;
+        let is_near = |year: &u32| (this_month - 6..=this_month + 9).contains(&(year * 12 + month));
+        (this_year - 1..=this_year + 1)
+            .filter(is_near)
+            .filter_map(|year| Self::new(year, month, day))
+            .collect()
+    }
+
+    /// Checks whether a number of two digits is this day's year, the one before or the one after. Others are counts, days or hours.
+    fn is_near_year(self, number: u32) -> bool {
+        number.abs_diff(self.0 / 10_000 % 100) <= 1
     }
 }
 
-/// Checks whether a cell is a date or a month that is in the future in each of its readings.
-pub(super) fn is_later(cell: &str, today: Day) -> bool {
-    cell_readings(cell, today).into_iter().min().is_some_and(|day| day > today)
+/// A date in a text.
+pub(super) struct Date {
+    /// The bytes of the date in its text.
+    pub(super) span: Range<usize>,
+    /// The days that the date can mean. A month means its first day, or none if it has begun.
+    pub(super) days: Vec<Day>,
+    /// Whether the date has a day, a month and a year, none of which can be another number beside it.
+    pub(super) is_certain: bool,
 }
 
-/// Returns the days that a cell can mean. A month counts only if it has not begun.
-fn cell_readings(cell: &str, today: Day) -> Vec<Day> {
-    let mut days = readings(cell, today);
-    days.extend(first_of_month(cell, today).filter(|first| *first > today));
-    days
+/// A run of digits, a run of letters, or punctuation that no date contains.
+struct Part<'a> {
+    kind: Kind,
+    span: Range<usize>,
+    /// The spaces and the punctuation before the part.
+    gap: &'a str,
 }
 
-/// Returns the reason why the cell of an execution date does not permit a payment today.
-pub(super) fn objection(cell: &str, today: Day) -> Option<String> {
-    let days = cell_readings(cell, today);
-    if days.is_empty() && !is_listed(AT_ONCE, &plain(cell)) && cell.contains(char::is_alphanumeric) {
-        return Some(format!("the execution date {} is not a date such as 2027-03-31", excerpt(cell)));
+#[derive(Clone, Copy)]
+enum Kind {
+    /// A number of one or two digits.
+    Short(u32),
+    /// A number of four digits from 1900.
+    Year(u32),
+    /// A number of eight digits.
+    Compact(u32),
+    /// The name of a month.
+    Month(u32),
+    Other,
+}
+
+/// Returns the dates of a text from left to right. Uncertain ones can overlap, as in `Q1 March 15`.
+pub(super) fn dates_in(text: &str, today: Day) -> Vec<Date> {
+    let parts = parts(text);
+    let mut rest = &parts[..];
+    let mut dates = Vec::new();
+    while let [_, after @ ..] = rest {
+        // The 15 of `February 15.03.2027` belongs to the complete date.
+        let incomplete = || incomplete_date(rest, today).filter(|_| complete_date(after, today).is_none());
+        let date = complete_date(rest, today).or_else(incomplete);
+        let certain = date.as_ref().filter(|date| date.is_certain);
+        rest =
+            &after[certain.map_or(0, |date| after.partition_point(|part| part.span.start < date.span.end))..];
+        dates.extend(date);
     }
-    objection_to(cell, &days, today)
+    dates
 }
 
-/// Returns the objection to a date that follows a label such as `Execution date`. Other text after a label has no effect.
-pub(super) fn objection_in_title(words: &Words, today: Day) -> Option<String> {
-    let is_label =
-        |phrase: &str| is_listed(EXECUTION_LABELS, phrase) || is_listed(VAGUE_EXECUTION_LABELS, phrase);
-    let mut labels = words.phrases().filter(|(_, phrase)| is_label(phrase));
-    labels.find_map(|(label, _)| objection_after(words, label.end, today))
-}
-
-/// Returns the objection to the first whole date near a word, or to a part of one before it, as in `for May: 29.03.2027`.
-fn objection_after(words: &Words, first: usize, today: Day) -> Option<String> {
-    let is_end = |word: &str| is_listed(AT_ONCE, word) || is_listed("due value", word);
-    let mut starts = (first..first + DATE_DISTANCE).take_while(|index| !is_end(words.plain(*index)));
-    while let Some(start) = starts.find(|start| can_start_date(words, *start)) {
-        let text = date_text(words, start, 3 + usize::from(words.plain(start + 1) == "of"));
-        let days = readings(text, today);
-        let month = date_text(words, start, 2);
-        let can_be_month =
-            !words.follows(start, WEEK_WORDS) && (days.is_empty() || words.is_boundary(start + 2));
-        if let Some(day) = first_of_month(month, today).filter(|_| can_be_month) {
-            if day > today {
-                return objection_to(month, &[day], today);
-            }
-            starts.next();
-        } else if !days.is_empty() {
-            let objection = objection_to(text, &days, today);
-            // A month's name can belong to a period, and its number to the date after it.
-            let is_whole = words.plain(start).starts_with(char::is_numeric)
-                || numbers(text).iter().any(|number| *number >= 1_900);
-            if objection.is_some() || is_whole || days.contains(&today) {
-                return objection;
-            }
-        }
+/// Reads the date with a day, a month and a year at which the parts start.
+fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
+    use Kind::{Compact, Month, Short, Year};
+    if let Compact(number) = parts.first()?.kind {
+        return Date::new(&parts[..1], Day::new(number / 10_000, number / 100 % 100, number % 100), true);
     }
-    None
-}
-
-/// Returns the text of some words, or of fewer if a label ends among them, as in `(week 4): 29/03/2027`.
-fn date_text<'a>(words: &Words<'a>, start: usize, count: usize) -> &'a str {
-    let follows_label =
-        |index: &usize| *index >= words.indexes().end || words.gap(*index).contains([':', ')']);
-    words.quote(start..(start + 1..start + count).find(follows_label).unwrap_or(start + count))
-}
-
-/// Checks whether a word is a number, or a month that belongs to the number after it. `Q1` is neither.
-fn can_start_date(words: &Words, index: usize) -> bool {
-    let is_number = |index| words.plain(index).starts_with(char::is_numeric);
-    let has_number_after = is_number(index + 1) && !words.gap(index + 1).contains(':');
-    let word = words.plain(index);
-    let is_month = named_month(word).is_some() && (has_number_after || word.contains(char::is_numeric));
-    is_number(index) || is_month
-}
-
-fn objection_to(text: &str, days: &[Day], today: Day) -> Option<String> {
-    let later = days.iter().filter(|day| **day > today).count();
-    if later == 0 || days.contains(&today) {
-        return None;
-    }
-    let may_be_later = "is in the future if its day and month are swapped. Write it as year-month-day";
-    Some(format!(
-        "the execution date {} {}",
-        excerpt(text),
-        if later == days.len() { IS_LATER } else { may_be_later }
-    ))
-}
-
-/// Returns the first three numbers of a text.
-fn numbers(text: &str) -> Vec<u32> {
-    let runs = text.split(|sign: char| !sign.is_ascii_digit()).filter(|run| !run.is_empty());
-    runs.take(3).map(|run| run.parse().unwrap_or(u32::MAX)).collect()
-}
-
-fn named_month(text: &str) -> Option<u32> {
-    text.split(|sign: char| !sign.is_alphabetic()).filter(|word| word.len() >= 3).find_map(month_number)
-}
-
-/// Reads a text such as `April 2027` or `04/2027`, or a spreadsheet's `Apr-27`.
-fn first_of_month(text: &str, today: Day) -> Option<Day> {
-    let is_short_year =
-        |number: u32| number.abs_diff(today.0 / 10_000 % 100) <= 1 && text.ends_with(&format!("-{number}"));
-    match (named_month(text), &numbers(text)[..]) {
-        (Some(month), &[year]) if year >= 100 || is_short_year(year) => Day::new(year, month, 1),
-        (None, &[year @ 100..=9_999, month] | &[month, year @ 100..=9_999]) => Day::new(year, month, 1),
-        _ => None,
-    }
-}
-
-/// Returns the days that a text can mean. A time after the date is ignored.
-fn readings(text: &str, today: Day) -> Vec<Day> {
-    let days = match (named_month(text), &numbers(text)[..]) {
-        (Some(month), &[year @ 100..=9_999, day, ..]) => [Day::new(year, month, day), None],
-        (Some(month), &[day, year, ..]) if year >= 1_900 || has_short_year(text, today) => {
+    let [first, second, third] = parts.first_chunk()?;
+    let is_even = second.gap.trim() == third.gap.trim();
+    let is_one_token = second.gap == third.gap && second.gap != " ";
+    let has_year = matches!((first.kind, third.kind), (Year(_), _) | (_, Year(_)));
+    let readings = match (first.kind, second.kind, third.kind) {
+        (Short(day), Month(month), Year(year))
+        | (Month(month), Short(day), Year(year))
+        | (Year(year), Month(month), Short(day)) => [Day::new(year, month, day), None],
+        (Short(day), Month(month), Short(year)) | (Month(month), Short(day), Short(year))
+            if is_one_token || today.is_near_year(year) =>
+        {
             [Day::new(year, month, day), None]
         }
-        (Some(month), &[day, ..]) if first_of_month(text, today).is_none() => {
-            [today.nearest(month, day), None]
+        (Year(year), Short(month), Short(day)) if is_even => [Day::new(year, month, day), None],
+        (Short(day), Short(month), Short(year) | Year(year)) if is_even => {
+            [Day::new(year, month, day), Day::new(year, day, month).filter(|_| !second.gap.contains('.'))]
         }
-        (None, &[whole @ 10_000_000..=99_999_999, ..]) => {
-            [Day::new(whole / 10_000, whole / 100 % 100, whole % 100), None]
-        }
-        (None, &[year @ 100..=9_999, month, day]) => [Day::new(year, month, day), None],
-        (None, &[day, month, year]) if text.contains('.') => [Day::new(year, month, day), None],
-        (None, &[first, second, year]) => [Day::new(year, second, first), Day::new(year, first, second)],
-        _ => [None, None],
+        _ => return None,
     };
-    days.into_iter().flatten().collect()
+    Date::new(&parts[..3], readings.into_iter().flatten(), has_year || is_one_token)
 }
 
-/// Checks whether the second number of a text is a year of two digits. In `31 March, 14 payments` and `31 March 10:00`, it is not.
-fn has_short_year(text: &str, today: Day) -> bool {
-    let is_digit = |sign: char| sign.is_ascii_digit();
-    let after_first = text.trim_start_matches(|sign| !is_digit(sign)).trim_start_matches(is_digit);
-    let (between, second) = after_first.split_at(after_first.find(is_digit).unwrap_or(0));
-    let gap = between.rsplit(char::is_alphabetic).next().unwrap_or_default();
-    let rest = second.trim_start_matches(is_digit);
-    let digits = &second[..second.len() - rest.len()];
-    let this_year = today.0 / 10_000 % 100;
-    let is_recent =
-        digits.parse().is_ok_and(|year| (this_year.saturating_sub(4)..=this_year + 1).contains(&year));
-    let fits_gap = matches!(gap, "" | "-" | "/" | ".") || (matches!(gap, " " | ". ") && is_recent);
-    digits.len() == 2 && fits_gap && !rest.starts_with([':', '.', 'h'])
+/// Reads the month, or the day without a year, at which the parts start.
+fn incomplete_date(parts: &[Part], today: Day) -> Option<Date> {
+    use Kind::{Month, Short, Year};
+    let [first, second] = parts.first_chunk()?;
+    let of_month = |year, month| {
+        let mut date = Date::new(&parts[..2], Day::new(year, month, 1), false)?;
+        date.days.retain(|day| *day > today);
+        Some(date)
+    };
+    let days = match (first.kind, second.gap, second.kind) {
+        (_, " - ", _) => return None,
+        (Month(month), _, Year(year))
+        | (Year(year), _, Month(month))
+        | (Short(month), "-" | "/" | ".", Year(year))
+        | (Year(year), "-" | "/" | ".", Short(month)) => return of_month(year, month),
+        (Month(month), "-", Short(year)) if today.is_near_year(year) => return of_month(year, month),
+        (Short(day), _, Month(month)) | (Month(month), _, Short(day)) | (Short(day), ".", Short(month)) => {
+            today.without_year(month, day)
+        }
+        (Short(day), "/", Short(month)) => {
+            [today.without_year(month, day), today.without_year(day, month)].concat()
+        }
+        _ => return None,
+    };
+    Date::new(&parts[..2], days, false)
+}
+
+impl Date {
+    fn new(parts: &[Part], days: impl IntoIterator<Item = Day>, is_certain: bool) -> Option<Self> {
+        let span = parts.first()?.span.start..parts.last()?.span.end;
+        let days = Vec::from_iter(days);
+        (!days.is_empty()).then_some(Self { span, days, is_certain })
+    }
+}
+
+fn parts(text: &str) -> Vec<Part<'_>> {
+    let mut parts = Vec::new();
+    let mut end = 0;
+    while let Some(start) = text[end..].find(char::is_alphanumeric).map(|offset| end + offset) {
+        let gap = &text[end..start];
+        let is_number = text[start..].starts_with(char::is_numeric);
+        let is_outside = |sign: char| !sign.is_alphanumeric() || sign.is_numeric() != is_number;
+        end = text[start..].find(is_outside).map_or(text.len(), |length| start + length);
+        let word = &text[start..end];
+        let kind = Kind::of(word);
+        if gap.contains([':', '(', ')']) || (gap.contains(',') && !matches!(kind, Kind::Year(_))) {
+            parts.push(Part { kind: Kind::Other, span: start - gap.len()..start, gap: "" });
+        }
+        if is_number || !is_listed(FILLERS, &word.to_ascii_lowercase()) {
+            parts.push(Part { kind, span: start..end, gap });
+        }
+    }
+    parts
+}
+
+impl Kind {
+    fn of(word: &str) -> Self {
+        match (word.parse(), word.len()) {
+            (Ok(number), 1 | 2) => Self::Short(number),
+            (Ok(number @ 1_900..), 4) => Self::Year(number),
+            (Ok(number), 8) => Self::Compact(number),
+            _ => month_number(word).map_or(Self::Other, Self::Month),
+        }
+    }
 }

@@ -3,7 +3,8 @@
 use super::assets::Currency;
 use super::cells::truth_value;
 use super::currency_names::{currency_at, is_announced};
-use super::dates::{self, Day, EXECUTION_LABELS, VAGUE_EXECUTION_LABELS};
+use super::dates::Day;
+use super::execution_dates::{self, EXECUTION_LABELS, VAGUE_EXECUTION_LABELS, is_later};
 use super::signals::Signal;
 use super::text::{excerpt, is_listed, plain};
 use super::words::Words;
@@ -107,8 +108,8 @@ impl Meaning {
 
     /// Returns the mark that a cell of this column puts on its row. `name` describes the column, and `paid` has the file's assets.
     pub(super) fn mark(self, name: &str, cell: &str, paid: &[Currency], today: Day) -> Option<Mark> {
-        if self == Self::ExecutionDate || (self == Self::Date && dates::is_later(cell, today)) {
-            return dates::objection(cell, today).map(Mark::Stop);
+        if self == Self::ExecutionDate || (self == Self::Date && is_later(cell, today)) {
+            return execution_dates::objection(cell, today).map(Mark::Stop);
         }
         let stop =
             |cause: &str| Some(Mark::Stop(format!("the column {name} has {}, {cause}", excerpt(cell))));
@@ -140,7 +141,7 @@ impl Meaning {
             Self::Direction | Self::Type if is_one_of("d dr") || words.has_any("debit") => {
                 stop("so the row may be a debit. Delete the row")
             }
-            Self::ValueDate if dates::is_later(cell, today) => Some(Mark::LaterValueDate),
+            Self::ValueDate if is_later(cell, today) => Some(Mark::LaterValueDate),
             Self::Other if names_other_currency(&words, paid) => {
                 stop("but the file does not pay that currency. Check the asset")
             }

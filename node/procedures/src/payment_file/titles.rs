@@ -4,7 +4,8 @@
 
 use super::assets::{Currencies, Currency};
 use super::currency_names::{currency_at, is_announced, is_labelled};
-use super::dates::{self, Day};
+use super::dates::Day;
+use super::execution_dates::{has_open_label, objection_to_any_date};
 use super::file::{PaymentFile, Problem};
 use super::header::column_letters;
 use super::signals::Signal;
@@ -43,8 +44,13 @@ impl PaymentFile {
         let paid = self.currencies();
         let mut named = BTreeSet::new();
         let mut naming_title = None;
+        let mut is_label_above = false;
         for title in titles {
             let words = Words::new(&title.text);
+            let has_label = has_open_label(&words, today);
+            let is_row = matches!(title.origin, Origin::AboveHeader(_));
+            let may_have_execution_date = has_label || (is_row && is_label_above);
+            is_label_above = is_row && has_label;
             let names = currency_names(&words, &paid, currencies)?;
             let is_unpaid = |name: &&&str| !paid.is_empty() && !paid.iter().any(|asset| asset.has_name(name));
             let signal = Signal::in_text(&words);
@@ -59,8 +65,10 @@ impl PaymentFile {
                     "names the currency {name}, but the file pays {}. Check the asset",
                     symbols(&paid)
                 ))
+            } else if may_have_execution_date {
+                objection_to_any_date(&title.text, today).map(|cause| format!("says that {cause}"))
             } else {
-                dates::objection_in_title(&words, today).map(|cause| format!("says that {cause}"))
+                None
             };
             if let Some(cause) = cause {
                 self.problems.push(title.problem(&cause));

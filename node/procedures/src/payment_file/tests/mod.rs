@@ -1,5 +1,6 @@
 //! Tests of the reader, which needs no node.
 
+mod execution_dates;
 mod statements;
 mod workbooks;
 
@@ -350,6 +351,11 @@ fn digits_after_an_amount_are_accepted_if_they_cannot_belong_to_it() {
         let file = read(&format!("to,reference,amount,memo\n@,A,{cells}\n"), &paying("EUR"));
         assert_eq!((problems(&file), found(&file)[0].2), (String::new(), 100), "{cells}");
     }
+}
+
+/// Returns the problems of a file with one payment of 5 EUR below a title.
+fn with_title(title: &str) -> String {
+    problems(&read(&format!("{title}\nto;amount;reference\n@;5;A\n"), &paying("EUR")))
 }
 
 /// Reads two payments of 5 EUR with a further column.

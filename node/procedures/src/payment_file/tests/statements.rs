@@ -2,10 +2,6 @@
 
 use super::*;
 
-fn with_title(title: &str) -> String {
-    problems(&read(&format!("{title}\nto;amount;reference\n@;5;A\n"), &paying("EUR")))
-}
-
 #[test]
 fn a_title_that_contradicts_the_payments_is_a_problem() {
     let currencies = "Currency;USD;|Supplier payments in JPY|Payroll (chf)|Total: $5|in US dollars|Amounts in PLN|Währung: XYZ|\
@@ -16,26 +12,9 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
                   in Tausenden|in Mill. EUR|Thousands of euros";
     let stops = "CANCELLED|Draft, do not pay|Direct debits for March|Already paid on 2 Jan|Superseded|\
                  List of cancelled payments|Not to be paid";
-    let dates = "Execution date;11.03.2027|Payroll, payment date: 2027-03-31|To be paid on 2027-03-31|Pay on 31 March|\
-                 Execution date: 2027-03-31; Execution: batch|Date of execution=31.03.2027 (January salaries)|\
-                 Execution date: 31 March, 14 payments|Execution date: 31st of March 2027|Execution date: April 2027|\
-                 Execution date for February 2027: 29.03.2027|Execution date;31 March;14 payments|\
-                 Execution date: 31 March, 09:00|Execution date: April 2027, created 05.01.2027|\
-                 Execution date: 31 March - 14 payments|Execution date: 31 March 10h00|Execution date: 2027-04|\
-                 Execution date: 04/2027|Execution date for March 2027 is 29.03.2027|Pay date is on 2 January 2028|\
-                 Execution date for March 2027: 01.04.2027|Execution date: April2027|\
-                 Execution date;29 March;120 payments|Execution date: 31 March, 26 payments|Zahltag Februar: 25.03.2027|\
-                 Pay date (February salaries): 11.03.2027|Execution date: 1st of December 2027|Pay on Mar. 31|\
-                 Pay date (Q1): 15/03/2027|Pay date Q1: 15 March 2027|Pay date: 29 March 10 AM|Pay date: March 29 11 am|\
-                 Execution date is 04/2027|Zahltag Februar 15.03.2027|Pay date for Feb-27 payroll: 15.03.2027|\
-                 Pay date for February 2027: March 15, 2027|Pay date for Feb-27: Mar 15, 2027|Pay date (week 4): 29/03/2027|\
-                 Pay date for run 2: March 29, 2027";
-    for (titles, cause) in [
-        (currencies, "names the currency"),
-        (scales, "gives a scale"),
-        (stops, "no payments to make"),
-        (dates, "is in the future"),
-    ] {
+    for (titles, cause) in
+        [(currencies, "names the currency"), (scales, "gives a scale"), (stops, "no payments to make")]
+    {
         for title in titles.split('|') {
             let found = with_title(title);
             assert!(found.starts_with("row 1: the title") && found.contains(cause), "{title}: {found}");
@@ -50,18 +29,10 @@ fn a_title_that_contradicts_the_payments_is_a_problem() {
 fn an_ordinary_title_needs_no_option() {
     let titles = "Payroll March 2027|ACME LTD, ALL STAFF|PAYMENTS IN MAY|Payroll in EUR|Currency;eur|Löhne in €|In euros|\
                   Total EUR 12,000.00|Total;EUR 1,000|Dollar Tree Inc.|Thousand Oaks office|Fr. Müller|Debit account;Main|\
-                  Execution date;10.03.2027|Value date;2027-03-31|Created 2027-03-09 by Mike Pence|Payment date;|\
-                  Scheduled payments 2027|Payday January 2027|Payroll execution January 2027|Pay date: January 2027|\
-                  Void Studios Ltd payroll|Payroll without cancelled rows|Refunds for cancelled orders|Millions Ltd payroll|\
-                  Mio GmbH Lohn|CAD department payroll|To be paid on 10/03/2027|ASSET MANAGEMENT|Approved by: K. Smith|\
-                  Holiday pay - 100 per cent|Paid leave|Supplier run (credit note deducted)|Salary is paid in arrears|\
-                  Total : 25\u{202f}000,00 €|AT&T EUR invoices|Currency;EUR;M. Smith|\
-                  Execution date: 10 March - 30 payments|Execution date for March 2027: 10.03.2027|\
-                  Payment date: 2027-03-10, April 2027 rent|Pay date was on 31 March 2026|\
-                  Execution date: 10 March, 28 payments|Execution date (April rent): 10.03.2027|Scheduled payments CW 11/2027|\
-                  Execution date: 2 March - 30 payments|Pay date: 02/03/27 10:30|Pay date: 10-Mar-27 10:30|\
-                  Pay date: 08-Mar-27, due 31-Mar-27|Payment date: 10-Mar-27;Period: Apr-27|Pay date: 10 Mar, April 2027 rent|\
-                  Scheduled supplier payments, due date 15.03.2027|Payment date: today, invoices until 31.03.2027";
+                  Created 2027-03-09 by Mike Pence|Void Studios Ltd payroll|Payroll without cancelled rows|\
+                  Refunds for cancelled orders|Millions Ltd payroll|Mio GmbH Lohn|CAD department payroll|ASSET MANAGEMENT|\
+                  Approved by: K. Smith|Holiday pay - 100 per cent|Paid leave|Supplier run (credit note deducted)|\
+                  Salary is paid in arrears|Total : 25\u{202f}000,00 €|AT&T EUR invoices|Currency;EUR;M. Smith";
     for title in titles.split('|') {
         assert_eq!(with_title(title), "", "{title}");
     }
@@ -123,6 +94,8 @@ fn a_row_that_is_marked_as_no_payment_is_a_problem_until_its_column_is_dismissed
         ("Date", ["15-Mar-25", "15-Nov-29"]),
         ("Date", ["15. Mär. 25", "29 Mar 10 AM"]),
         ("Date", ["2-Mar", "March 31, 27"]),
+        ("Date", ["09.03.", "15.03."]),
+        ("Date", ["3/9", "3/15"]),
         ("Execution date", ["10 March", "31 March 10:00"]),
         ("Execution date", ["4 Mar 27 10:00", "End of March 2027"]),
     ] {
