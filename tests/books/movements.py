@@ -11,13 +11,14 @@ import argparse
 import csv
 import io
 import json
+import shutil
 import sys
 import tempfile
 from pathlib import Path
 from typing import Any
 
 import movements_views as views
-from compare import TABLES, read_tables, same
+from compare import TABLES, pages, read_tables, same
 from databases import Sqlite
 from devnet import FIRST_PORT, NATIVE, Devnet, free_ports, run, until
 from ethereum import Wallet, account_of, calldata, token_of, words
@@ -52,14 +53,10 @@ def check_model(books: Books, receiver: Receiver, database: Sqlite, released: Pa
             "the CSV file": views.of_csv(books, holding),
             "the events": views.of_transactions(books, holding, events),
             "the webhook": views.of_transactions(books, holding, receiver.events.values()),
+            "the list": views.of_list(books, holding),
             "SQL": views.of_sql(books, holding, database),
             "the explorer": views.of_explorer(books, holding),
         }
-        # The previous release has not indexed the parties of a call that had no net effect on them.
-        if not released:
-            found["the list"] = views.of_list(books, holding)
-            query = f"account = {account} AND asset = {asset}"
-            same(f"the search for {holding}", views.searched(net, query), [one["id"] for one in polled(net, query)])
         for name, lines in found.items():
             same(f"{name} of {holding}", lines, expected)
         transferred = views.of_transactions(books, holding, polled(net, f"type = transferred AND account = {account} AND asset = {asset}"))
@@ -71,6 +68,29 @@ def check_model(books: Books, receiver: Receiver, database: Sqlite, released: Pa
             checked = [run(released, "proof", "verify", part, "--genesis", net.genesis, "--format", "json") for part in parts]
             lines = [line for part in checked for line in views.of_statement(books, json.loads(part.stdout))]
             same("the released verifier's lines", [line[:3] for line in lines], [line[:3] for line in expected])
+
+
+def check_searches(books: Books) -> None:
+    """Checks that searches and lists find an account that a call left unchanged, or that only an action names."""
+    net = books.net
+    for account in books.model.addresses:
+        query = f"account = {account}"
+        expected = [one["id"] for one in polled(net, query)]
+        same(f"the search for {account}", views.searched(net, query), expected)
+        same(f"the list of {account}", [one["id"] for one in pages(net, "list_transactions", account=account)][::-1], expected)
+
+
+def check_searches_without_history(books: Books, net: Devnet) -> None:
+    """Repeats the searches with the default index. The second time, that index is rebuilt from a state snapshot."""
+    [home] = net.homes
+    config = home / "config.toml"
+    config.write_text("base_distance_bytes = 10000\n" + config.read_text().replace("history = true", "history = false"))
+    for _ in range(2):
+        shutil.rmtree(home / "data/history")
+        with net:
+            check_searches(books)
+            books.operate_randomly(50)
+            check_searches(books)
 
 
 def check_index(books: Books, database: Sqlite) -> None:
@@ -240,6 +260,8 @@ def main() -> int:
             for check in (check_limits_of_the_proof, check_references, check_wallet_value, check_actions):
                 check(books)
             check_index(books, database)
+            check_searches(books)
+        check_searches_without_history(books, Devnet(options.program, directory, *settings))
     lines = sum(map(len, books.model.lines.values()))
     print(f"{lines} lines of {len(books.model.lines)} statements agree with the model: {dict(books.model.cases)}")
     return 0

@@ -1,17 +1,18 @@
 //! The threads that keep the index up to date. They never delay a commit, and a failure never stops the node.
 
+mod backfill;
 mod initial_state;
+mod pass;
 
 use crate::error::{HistoryError, Result};
-use crate::indexer::Indexer;
 use crate::keys::damaged;
 use crate::memory::MemoryLimit;
 use crate::old_index::{self, OldIndex};
 use crate::store::{Coverage, Scrub, Store};
 use crate::{History, Indexed, Options};
+use pass::Pass;
 use quorate_ledger::Reader;
 use quorate_types::{BlockHash, Height};
-use std::io::ErrorKind;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -21,12 +22,8 @@ use tokio::sync::watch;
 
 /// The interval at which the indexing thread polls the ledger. A query wakes the thread earlier.
 const POLL: Duration = Duration::from_millis(100);
-/// The longest time for which indexed blocks stay in memory only. After a crash, they are indexed again.
-const FLUSH_EVERY: Duration = Duration::from_secs(60);
 /// The longest pause after a failure. Pauses start at [`POLL`] and double.
 const LONGEST_PAUSE: Duration = Duration::from_secs(300);
-/// The interval at which an index that cannot be saved checks for free disk space.
-const SPACE_POLL: Duration = Duration::from_secs(1);
 
 /// The running threads of an index. Dropping this value saves the index and waits for the threads, which blocks.
 #[derive(Debug)]
@@ -294,105 +291,6 @@ impl Worker {
             }
             ended => ended,
         }
-    }
-}
-
-/// The work on one opened store, until the node stops or something fails.
-struct Pass<'a> {
-    worker: &'a Worker,
-    store: &'a Arc<Store>,
-    merger: &'a thread::Thread,
-    is_over: &'a dyn Fn() -> bool,
-}
-
-impl Pass<'_> {
-    fn publish(&self, height: Height) {
-        self.worker.indexed.send_replace(Some(Indexed { store: Arc::clone(self.store), height }));
-    }
-
-    /// Saves the indexed entries. Returns `false` if that must wait for disk space or a merge.
-    fn try_flush(&self, height: Option<Height>) -> Result<bool> {
-        if self.store.is_crowded() {
-            return Ok(false);
-        }
-        match self.store.flush(height, self.worker.block_hash(height)?) {
-            Err(HistoryError::Io(error)) if error.kind() == ErrorKind::StorageFull => return Ok(false),
-            flushed => flushed?,
-        }
-        self.merger.unpark();
-        // Pruning never passes the oldest snapshot, so from there on it cannot force a rebuild to start again.
-        if self.worker.reader.snapshot_headers().first().is_some_and(|oldest| Some(oldest.height) <= height) {
-            old_index::remove(&self.worker.options.directory);
-        }
-        Ok(true)
-    }
-
-    /// Saves the indexed entries, and waits as long as that is impossible. Queries are answered meanwhile.
-    fn flush(&self, height: Option<Height>) -> Result<()> {
-        let mut is_reported = false;
-        while !self.try_flush(height)? && !(self.is_over)() {
-            self.store.check()?;
-            if !is_reported {
-                tracing::warn!(
-                    "the index of lists and history pauses until a merge has ended or more disk space is free"
-                );
-                if self.store.coverage().durable.is_none()
-                    && old_index::exists(&self.worker.options.directory)
-                {
-                    tracing::warn!(
-                        "the previous index takes up space in data/history/old. If you cannot free other space, stop \
-                         the node and remove that directory, which gives up the history before the oldest state snapshot"
-                    );
-                }
-                is_reported = true;
-            }
-            // Once its state is imported, the previous index must not take the space that the new one needs.
-            if self.store.coverage().durable.is_some() {
-                old_index::remove(&self.worker.options.directory);
-            }
-            self.worker.pause(if self.store.is_crowded() { POLL } else { SPACE_POLL });
-        }
-        Ok(())
-    }
-
-    fn follow(&self) -> Result<()> {
-        let Coverage { floor, durable, .. } = self.store.coverage();
-        if let Some(height) = durable {
-            self.publish(height);
-        }
-        let mut indexer = Indexer::new(self.store)?;
-        if durable.is_none() && !self.import(&mut indexer, floor)? {
-            return Ok(());
-        }
-        let mut height = durable.unwrap_or(floor);
-        let mut attempted = Instant::now();
-        let is_unsaved = |height: Height| self.store.coverage().durable < Some(height);
-        self.publish(height);
-        while !(self.is_over)() {
-            self.store.check()?;
-            let mut is_due = attempted.elapsed() >= FLUSH_EVERY;
-            if let Some(block) = self.worker.reader.block_with_changes(height.next())? {
-                indexer.apply(&block, self.worker.reader.at(block.height().previous()).ok().as_ref())?;
-                height = height.next();
-                // Frequent saves would slow down a rebuild, so they begin near the tip.
-                let interval = u64::from(self.worker.options.save_blocks);
-                is_due |= height.0.is_multiple_of(interval)
-                    && self.worker.reader.tip().height.0 <= height.0 + interval;
-                self.publish(height);
-            } else {
-                self.worker.is_damaged.store(false, Ordering::Relaxed);
-                thread::park_timeout(POLL);
-            }
-            if is_unsaved(height) && self.store.is_full() {
-                self.flush(Some(height))?;
-                attempted = Instant::now();
-            } else if is_unsaved(height) && is_due {
-                // Without disk space, indexing continues until the memory is full.
-                self.try_flush(Some(height))?;
-                attempted = Instant::now();
-            }
-        }
-        if is_unsaved(height) { self.flush(Some(height)) } else { Ok(()) }
     }
 }
 

@@ -12,6 +12,7 @@ use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
 use quorate_rpc_types::movements::Effects;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
+use quorate_types::receipt::Event;
 use quorate_types::state::{Account, Changes, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
 use std::collections::BTreeMap;
@@ -25,17 +26,19 @@ pub(crate) struct Indexer<'a> {
     /// accounts and holders. A transfer between these accounts need not write their list entries again.
     listed: HashMap<AccountId, (bool, Option<OrganisationId>)>,
     terms: TermFinder,
+    calls_floor: Height,
     batch: Batch,
 }
 
 impl<'a> Indexer<'a> {
-    pub(crate) fn new(store: &'a Store) -> Result<Self> {
+    pub(crate) fn new(store: &'a Store, calls_floor: Height) -> Result<Self> {
         let tree = store.coverage().history.then(|| PastTree::load(store)).transpose()?;
         Ok(Self {
             store,
             tree,
             listed: HashMap::new(),
             terms: TermFinder::default(),
+            calls_floor,
             batch: Batch::default(),
         })
     }
@@ -67,12 +70,47 @@ impl<'a> Indexer<'a> {
             self.batch.put(Table::Headers, &[&inverted(header.height)], header);
             self.index_transactions(&block.committed);
             self.count_activity(block)?;
+        } else {
+            self.index_calls(&block.committed);
         }
         self.write(header.height);
         Ok(())
     }
 
+    /// Returns the height above which the contract calls of all blocks are indexed.
+    pub(crate) const fn calls_floor(&self) -> Height {
+        self.calls_floor
+    }
+
+    /// Indexes the contract calls of the block at [`Self::calls_floor`]. `height` is the last indexed height.
+    pub(crate) fn backfill(&mut self, height: Height, committed: &CommittedBlock) {
+        self.index_calls(committed);
+        self.calls_floor = self.calls_floor.previous();
+        self.write(height);
+    }
+
+    /// Adds the search terms of the transactions that ran a contract to the next write. Without history, those are only the terms
+    /// of their parties.
+    fn index_calls(&mut self, committed: &CommittedBlock) {
+        let header = &committed.block.header;
+        for ((transaction, receipt), index) in
+            committed.block.transactions.iter().zip(&committed.receipts).zip(0..)
+        {
+            if !receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. })) {
+                continue;
+            }
+            let row = TransactionRow::new(header, index, transaction, receipt);
+            let post = |term: Term| term.post(Position::new(header.height, index), &mut self.batch);
+            if self.tree.is_some() {
+                self.terms.terms_of(&row, transaction, receipt).iter().copied().for_each(post);
+            } else {
+                Term::of_parties(&row).for_each(post);
+            }
+        }
+    }
+
     fn write(&mut self, height: Height) {
+        self.batch.put(Table::IndexedCalls, &[], &(self.calls_floor, height));
         self.store.write(height, &mut self.batch);
         let tree_bytes = self.tree.as_ref().map_or(0, PastTree::memory_bytes);
         let limit = self.store.memory_limit.accounts(self.tree.is_some());
@@ -194,6 +232,15 @@ impl<'a> Indexer<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns the height above which a store that ends at `height` has the contract calls of all blocks.
+pub(crate) fn stored_calls_floor(store: &Store, height: Height) -> Result<Height> {
+    let key = Table::IndexedCalls.key(&[]);
+    let stored = store.scan(&key, &key, false, 1)?.pop().and_then(|(_, value)| value);
+    let range: Option<(Height, Height)> = stored.map(|bytes| store.decode(&bytes)).transpose()?;
+    // A range that ends earlier shows that release 0.6.0 has continued the index.
+    Ok(range.filter(|(_, last)| *last == height).map_or(height, |(floor, _)| floor))
 }
 
 /// Returns the number of indexed transactions that an organisation's accounts sent up to `height`.

@@ -1,5 +1,5 @@
 //! The tables of the index and the layout of their keys. A change here needs a new `FORMAT` in `store/manifest.rs`,
-//! unless it only adds a table for state entries that earlier releases cannot read.
+//! unless it only adds a table that an earlier index may lack.
 //!
 //! The keys of a *versioned* table end with an inverted height, so the first key at or after a height is the version
 //! that was valid then. The keys of a *positional* table end with a transaction's height and index.
@@ -32,6 +32,9 @@ pub(crate) enum Table {
     /// The private data collections of which an organisation is or was a member, keyed by organisation id and
     /// collection id.
     Memberships = 9,
+    /// One entry without a key. Its value is two heights. The search terms of all contract calls above the first and up to the
+    /// second are posted.
+    IndexedCalls = 10,
     /// The accounts that have published an ABI or sources for a contract, keyed by the code hash as text and
     /// the account.
     Publishers = 15,

@@ -9,7 +9,8 @@
 //!  ledger's journal ─► follower ─► indexer ─► store (memtable, sorted runs) ─► query ─► API
 //! ```
 //!
-//! The lists of assets, holders, organisations, accounts, data entries and collections are always indexed. With
+//! The lists of assets, holders, organisations, accounts, data entries and collections are always indexed, and so are the
+//! parties of contract calls, which the ledger's own index of accounts can lack. With
 //! [`Options::history`], the index also has every version of the state and its Merkle tree, and a summary and search
 //! terms for each transaction. The terms include the addresses and first topics of logs.
 //!
@@ -118,6 +119,8 @@ impl fmt::Debug for Options {
 struct Indexed {
     store: Arc<Store>,
     height: Height,
+    /// The height above which the store has the search terms of all contract calls.
+    calls_floor: Height,
 }
 
 /// A handle to a running index. It is cheap to clone.

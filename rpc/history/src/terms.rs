@@ -10,7 +10,6 @@ use crate::store::{Batch, Store};
 use hashbrown::HashMap;
 use quorate_rpc_types::idempotency::{IdempotencyKey, keyed_payments};
 use quorate_rpc_types::movements::TransactionRow;
-use quorate_types::contracts::account_address;
 use quorate_types::receipt::{Event, Receipt, accounts_of};
 use quorate_types::{AccountId, AssetId, Digest, Transaction};
 use std::collections::VecDeque;
@@ -126,12 +125,6 @@ impl TermFinder {
             terms.extend(movement.to.map(|id| known(id, |it| &mut it.receiver, Term::receiver)));
             terms.extend(movement.contract.then(|| Term::asset(movement.asset)));
             for id in movement.from.into_iter().chain(movement.to) {
-                // The receipt of a call does not name a party that has received and paid the same total.
-                terms.extend(
-                    movement
-                        .contract
-                        .then(|| Term::party(id.wallet_address().unwrap_or_else(|| account_address(id)))),
-                );
                 terms.push(if movement.asset == AssetId::NATIVE {
                     known(id, |it| &mut it.native_holding, |id| Term::holding(id, AssetId::NATIVE))
                 } else {
@@ -140,6 +133,7 @@ impl TermFinder {
             }
             terms.extend(words(&movement.memo).iter().map(|word| Term::word(word)));
         }
+        terms.extend(Term::of_parties(row));
         terms.extend(Term::of_contracts(transaction, receipt));
         terms.extend(Term::of_private_data(receipt));
         terms.extend(row.actions.iter().flat_map(Term::of_action));

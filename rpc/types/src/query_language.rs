@@ -36,8 +36,8 @@ pub const QUERY_BYTES_MAX: usize = 1_024;
 pub struct Filter {
     /// Whether the query asks for blocks instead of transactions.
     pub blocks: bool,
-    /// The accounts that must all be involved. It is empty in a query for an action or a hold, because the ledger's index of
-    /// accounts lacks a hold's beneficiary and arbiter, so that a search must not use it.
+    /// The accounts that must all be involved. It is empty in a query for an action or a hold, in which a narrow
+    /// credential may name any account, so that a search must not follow that account's index.
     pub accounts: Vec<AccountId>,
     /// The accounts that must all be involved, in a query for an action or a hold.
     parties: Vec<AccountId>,

@@ -254,6 +254,14 @@ impl Reader {
         self.at_tip(|state| state.prove(key))
     }
 
+    /// Checks that the ledger indexes the transactions of each account.
+    ///
+    /// # Errors
+    /// Returns [`LedgerError::NotIndexed`] below [`IndexLevel::Full`].
+    pub fn check_account_index(&self) -> Result<(), LedgerError> {
+        self.shared.needs(IndexLevel::Full, "the transactions of an account")
+    }
+
     /// Returns the height and the index in the block of an account's transactions, newest first. These are
     /// the transactions that it sent or that affected it. For the next page, pass the last entry of the
     /// previous page as `before`.
@@ -267,7 +275,7 @@ impl Reader {
         before: Option<(Height, u32)>,
         limit: usize,
     ) -> Result<Vec<(Height, u32)>, LedgerError> {
-        self.shared.needs(IndexLevel::Full, "the transactions of an account")?;
+        self.check_account_index()?;
         let limit = limit.min(HISTORY_PAGE_MAX);
         let last = match before {
             None => (Height(u64::MAX), u32::MAX),

@@ -1,6 +1,6 @@
 //! Indexes the state from which a new index starts. It comes from genesis, a state snapshot or the previous index.
 
-use super::Pass;
+use super::pass::Pass;
 use crate::error::{HistoryError, Result};
 use crate::indexer::Indexer;
 use crate::old_index::{OldIndex, possible_keys};

@@ -1,6 +1,7 @@
 //! Searches transactions, in the posting lists if the history is indexed, and otherwise in the blocks.
 
 use super::{Query, invalid_cursor, is_reverse, page_size};
+use crate::Indexed;
 use crate::error::{HistoryError, Result};
 use crate::keys::Position;
 use crate::rows;
@@ -106,12 +107,13 @@ impl<'a> Filter<'a> {
             && self.call.asset.is_none_or(|asset| action.token == Some(Action::token_of(asset)))
     }
 
-    /// Returns an account whose entries in the ledger's index a search can follow. That index lacks the transactions that name
-    /// an account only in an action.
+    /// Returns whether the search needs the terms of a contract call's movements, which release 0.6.0 did not post.
+    fn needs_calls(&self) -> bool {
+        self.account().is_some() || self.call.asset.is_some()
+    }
+
+    /// Returns an account that every matching transaction involves.
     fn account(&self) -> Option<AccountId> {
-        if self.needs_action() {
-            return self.call.sender.or(self.call.receiver);
-        }
         self.call.account.or(self.call.sender).or(self.call.receiver)
     }
 }
@@ -171,16 +173,14 @@ struct Scan<'a> {
 impl Scan<'_> {
     fn examine(&mut self, position: Position) -> Result<Step> {
         let height = position.height();
+        let after = position.step(false);
         // The ledger's own index of accounts runs only from newest to oldest, and can be turned off.
-        if let Some(account) = self.filter.account().filter(|_| self.reverse) {
-            let after = position.step(false);
-            if let Ok(found) = self.query.reader.history(account, Some((after.height(), after.index())), 1) {
-                match found.first().map(|(height, index)| Position::new(*height, *index)) {
-                    None => return Ok(Step::End),
-                    Some(earlier) if earlier != position => return Ok(Step::Skip(earlier)),
-                    Some(_) => {}
-                }
-            }
+        if let Some(account) = self.filter.account().filter(|_| self.reverse)
+            && let Ok([(height, index)]) =
+                self.query.positions_of(account, (after.height(), after.index()), 1).as_deref()
+            && Position::new(*height, *index) != position
+        {
+            return Ok(Step::Skip(Position::new(*height, *index)));
         }
         let block = match self.block.take().filter(|block| block.block.header.height == height) {
             Some(block) => block,
@@ -203,8 +203,8 @@ impl Scan<'_> {
 }
 
 impl Query<'_> {
-    /// Returns the positions of an account's transactions before `before`, newest first. The index of the history adds those
-    /// that name the account only in an action, or in a call that left its balances unchanged.
+    /// Returns positions before `before`, newest first, and skips only those that do not involve the account. It returns at
+    /// least one, which can lie after the end of its block or below the stored blocks.
     ///
     /// # Errors
     /// Fails if the ledger has no index of accounts, or if an index cannot be read.
@@ -214,18 +214,25 @@ impl Query<'_> {
         before: (Height, u32),
         limit: usize,
     ) -> Result<Vec<(Height, u32)>> {
+        self.reader.check_account_index()?;
+        let mut next = Position::new(before.0, before.1).step(true);
+        // The ledger's index lacks some parties of contract calls, so no position can be skipped unless this index has those.
+        let has_calls =
+            |indexed: &&Indexed| indexed.calls_floor < next.height() && next.height() <= indexed.height;
+        let Some(indexed) = self.indexed.as_ref().filter(has_calls) else {
+            return Ok(vec![(next.height(), next.index())]);
+        };
+        let end = Position::end_of(indexed.calls_floor);
         let mut found = BTreeSet::from_iter(self.reader.history(account, Some(before), limit)?);
-        if let Some(store) = self.block_index() {
-            let party = Term::party(account_address(account));
-            let mut postings = Postings::new(store, Some(party), Position::new(Height::ZERO, 0), true);
-            let mut last = Position::new(before.0, before.1);
-            for _ in 0..limit {
-                let Some(earlier) = postings.seek(last.step(true))? else { break };
-                found.insert((earlier.height(), earlier.index()));
-                last = earlier;
-            }
+        let mut postings =
+            Postings::new(&indexed.store, Some(Term::party(account_address(account))), end, true);
+        for _ in 0..limit {
+            let Some(position) = postings.seek(next)? else { break };
+            found.insert((position.height(), position.index()));
+            next = position.step(true);
         }
-        Ok(found.into_iter().rev().take(limit).collect())
+        let indexed_part = found.into_iter().rev().take_while(|(height, _)| *height > end.height());
+        Ok(indexed_part.chain([(end.height(), end.index())]).take(limit).collect())
     }
 
     /// Lists the transactions that match all conditions of a request.
@@ -250,7 +257,9 @@ impl Query<'_> {
             }
         }
         let (mut position, end) = if reverse { (high, low) } else { (low, high) };
-        let mut intersection = index.map(|store| Intersection::new(store, &filter.groups, end, reverse));
+        let lacks_calls = self.indexed.as_ref().is_none_or(|indexed| indexed.calls_floor >= low.height());
+        let postings = index.filter(|_| !(lacks_calls && filter.needs_calls()));
+        let mut intersection = postings.map(|store| Intersection::new(store, &filter.groups, end, reverse));
         let mut scan = Scan { query: self, filter: &filter, reverse, block: None };
 
         let deadline = Instant::now() + self.search_time;
@@ -260,7 +269,8 @@ impl Query<'_> {
         while (low..=high).contains(&position) {
             let is_late = position != start && Instant::now() >= deadline;
             // With an index it is cheap to look for one more match, which avoids an empty last page.
-            if is_late || movements > PAGE_MOVEMENTS || (page.items.len() == limit && index.is_none()) {
+            if is_late || movements > PAGE_MOVEMENTS || (page.items.len() == limit && intersection.is_none())
+            {
                 page.next = Some(cursor_before(position, reverse));
                 break;
             }

@@ -2,7 +2,8 @@
 
 use super::{Term, words};
 use crate::keys::short_hash;
-use quorate_rpc_types::movements::{Action, ActionKind};
+use quorate_rpc_types::movements::{Action, ActionKind, TransactionRow};
+use quorate_types::contracts::account_address;
 use quorate_types::{Address, Word};
 
 impl Term {
@@ -21,6 +22,16 @@ impl Term {
         Self(short_hash(66, &[&address.0]))
     }
 
+    /// Returns the terms of the parties of a transaction's contract calls. The receipt does not name an account that has
+    /// received and paid the same total, or that only an action names.
+    pub(crate) fn of_parties(row: &TransactionRow) -> impl Iterator<Item = Self> {
+        let of_calls = row.movements.iter().filter(|movement| movement.contract);
+        let accounts = of_calls.flat_map(|movement| movement.from.into_iter().chain(movement.to));
+        let moved = accounts.map(|id| id.wallet_address().unwrap_or_else(|| account_address(id)));
+        let named = row.actions.iter().flat_map(Action::parties).map(|party| party.ethereum_address);
+        moved.chain(named).map(Self::party)
+    }
+
     /// Returns the search term for transactions with an action in the asset that has this address.
     pub(crate) fn token(address: Address) -> Self {
         Self(short_hash(67, &[&address.0]))
@@ -30,7 +41,6 @@ impl Term {
         let mut terms = vec![Self::action(action.kind)];
         terms.extend(action.hold.map(Self::hold));
         terms.extend(action.token.map(Self::token));
-        terms.extend(action.parties().map(|party| Self::party(party.ethereum_address)));
         let reason = action.reason.as_deref().unwrap_or_default();
         terms.extend(words(reason.as_bytes()).iter().map(|word| Self::word(word)));
         terms

@@ -46,6 +46,29 @@ fn a_damaged_index_is_rebuilt_and_never_gives_a_wrong_result() {
 }
 
 #[test]
+fn a_search_for_an_account_skips_only_blocks_whose_contract_calls_are_indexed() {
+    let mut chain = Chain::pruning(26);
+    chain.grow(150);
+    let first = chain.reader.first_block();
+    assert!(first < chain.reader.snapshot_headers().last().unwrap().height);
+    let skips_to =
+        |query: &Query<'_>, height: Height| query.positions_of(id(39), (height.next(), 0), 1).unwrap()[0].0;
+    assert_eq!(skips_to(&chain.query(), chain.tip()), chain.tip());
+
+    // The index starts at the newest snapshot.
+    chain.start_index(false);
+    until("the earlier blocks are indexed too", || skips_to(&chain.query(), chain.tip()) < first);
+    check_searches(&chain, &chain.query(), first.0);
+
+    let history = chain.history();
+    chain.stop_index();
+    chain.grow(2);
+    let lagging = Query::new(&chain.reader, Some(&history), chain.tip(), TimestampMs(START_MS));
+    assert_eq!(skips_to(&lagging, chain.tip()), chain.tip());
+    assert!(skips_to(&lagging, history.height().unwrap()) < first);
+}
+
+#[test]
 fn the_index_is_saved_after_the_chosen_number_of_blocks() {
     let mut chain = Chain::new(20);
     chain.memory_bytes = 128 * 1024 * 1024;
