@@ -420,14 +420,12 @@ impl SavedProof {
             let is_same = *self.result() == proven.value;
             return agreed(proven, is_same);
         };
-        let mut expected = value.clone();
-        if of_state {
-            expected.insert("height".to_owned(), proven.height.0.into());
-            expected.insert("timestamp_ms".to_owned(), proven.timestamp_ms.0.into());
-        }
-        let mut compared = said.iter().filter(|(name, _)| is_compared(name));
-        let is_same = compared.all(|(name, value)| expected.remove(name).as_ref() == Some(value));
-        agreed(proven, is_same && expected.is_empty())
+        let block = [("height", proven.height.0.into()), ("timestamp_ms", proven.timestamp_ms.0.into())];
+        let block = block.iter().filter(|_| of_state).map(|(name, value)| (*name, value));
+        let mut expected = value.iter().map(|(name, value)| (name.as_str(), value)).chain(block);
+        let is_same = said.keys().filter(|name| is_compared(name)).count() == expected.clone().count()
+            && expected.all(|(name, value)| is_compared(name) && said.get(name) == Some(value));
+        agreed(proven, is_same)
     }
 }
 
