@@ -64,7 +64,13 @@ fn step_input(step: &Value, operations: Vec<Value>) -> Value {
         let mut optional: Vec<String> =
             default_fields(kind).into_iter().map(|(name, _)| name.to_owned()).collect();
         let (byte_fields, amount_fields) = (byte_fields(kind), amount_fields(kind));
+        let is_call = kind == "call_contract";
         let Some(fields) = variant["properties"].as_object_mut() else { continue };
+        if is_call {
+            let description = "The payee of an ERC-20 transfer in `input`, as it was written. If its address has no checksum, \
+                               its account must exist.";
+            fields.insert("payee".to_owned(), json!({ "type": "string", "description": description }));
+        }
         optional.extend(
             fields.iter().filter(|(_, field)| field.get("anyOf").is_some()).map(|(name, _)| name.clone()),
         );

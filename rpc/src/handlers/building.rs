@@ -112,7 +112,9 @@ fn check_payees(
         |cause| ApiError::BadParameters(format!("{cause}. To pay it anyway, set allow_unchecked_payees"));
     steps.iter().try_for_each(|step| payees::check_spendable(&step.instruction)).map_err(refusal)?;
     let checksummed = written.iter().filter_map(WrittenStep::checksummed_payee).collect();
-    for &payee in payees::payees(steps).difference(&checksummed) {
+    let mut paid = payees::payees(steps);
+    paid.extend(written.iter().filter_map(WrittenStep::unchecked_token_payee));
+    for &payee in paid.difference(&checksummed) {
         if is_narrow {
             return Err(refusal(payees::cannot_look_up(payee)));
         }

@@ -5,8 +5,8 @@
 
 use crate::contracts::EthereumAddressView;
 use crate::operations::calls::SystemCall;
-pub use crate::token_call::{recipient_in, token_recipient};
-use quorate_types::contracts::{CREATE2_FACTORY, ESCROW, MULTICALL3, REGISTRY, SERVICE};
+pub use crate::token_call::{recipient_in, recipient_position, token_recipient};
+use quorate_types::contracts::{CREATE2_FACTORY, ESCROW, MULTICALL3, REGISTRY, SERVICE, account_address};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
@@ -57,6 +57,13 @@ impl FromStr for Payee {
 #[must_use]
 pub fn written_payee(fields: &Map<String, Value>) -> Option<&str> {
     fields.get("to").or_else(|| fields.get("beneficiary"))?.as_str()
+}
+
+/// Returns the account that an ERC-20 transfer pays, if `written` is its address without a checksum. That account must exist.
+#[must_use]
+pub fn unchecked_token_payee(call: &Instruction, written: &str) -> Option<AccountId> {
+    let payee = written.parse::<Payee>().ok().filter(|payee| !payee.has_checksum)?;
+    (token_recipient(call) == Some(account_address(payee.account))).then_some(payee.account)
 }
 
 /// Returns the payee and the asset of a transfer or a mint.

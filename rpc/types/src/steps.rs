@@ -9,8 +9,11 @@ mod written;
 
 pub use written::{WrittenStep, amount_fields, read_steps};
 
+use crate::contracts::AnyAddress;
 use crate::time::Time;
+use crate::token_call::token_recipient;
 use quorate_types::codec::List;
+use quorate_types::contracts::account_address;
 use quorate_types::{AccountId, Instruction, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -98,6 +101,8 @@ impl TryFrom<Map<String, Value>> for StepInput {
     fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
         // Generated clients send optional fields as null.
         fields.retain(|_, value| !value.is_null());
+        let is_call = fields.get("type").is_some_and(|kind| kind == "call_contract");
+        let payee = if is_call { fields.remove("payee") } else { None };
         let names: Vec<String> = fields.keys().cloned().collect();
         let as_text = encode_text_fields(&mut fields)?;
         let kind = fields.get("type").and_then(Value::as_str).unwrap_or("a").to_owned();
@@ -119,9 +124,23 @@ impl TryFrom<Map<String, Value>> for StepInput {
         if let Some(unknown) = names.iter().find(|name| !is_known(name)) {
             return Err(format!("a {kind} step has no field {unknown:?}"));
         }
+        if let Some(payee) = payee.filter(|payee| !is_token_payee(&step.instruction, payee)) {
+            return Err(invalid(format!("the `payee` {payee} is not that of an ERC-20 transfer in `input`")));
+        }
         sort_lists(&mut step.instruction)?;
         Ok(Self(step))
     }
+}
+
+/// Checks the field `payee`, which repeats an address of a call's input in the form that shows whether it had a checksum.
+fn is_token_payee(call: &Instruction, payee: &Value) -> bool {
+    AnyAddress::deserialize(payee).is_ok_and(|payee| {
+        let address = match payee {
+            AnyAddress::Ethereum(address) => address,
+            AnyAddress::Account(account) => account_address(account),
+        };
+        token_recipient(call) == Some(address)
+    })
 }
 
 /// Sorts a list by a key, as the chain requires for keys, members and signatures.

@@ -1,5 +1,7 @@
 """Every SDK and the command line refuse the same slips, with their default settings."""
 
+import json
+
 import pytest
 from command_line import CommandLine
 from quorate import Address, Signer, steps
@@ -59,6 +61,19 @@ def test_a_payee_must_be_able_to_spend(tool, devnet, payer, key, euro):
     tool.transfer(key=key, to=Signer.generate().address.hex, amount="1")
     tool.use(devnet)
     assert tool.balance(address=payer) == "995"
+
+
+def test_the_payee_of_a_token_call_must_be_able_to_spend(sdk, devnet, client, payer, key, euro, tmp_path):
+    client.account(payer).send([steps.link_address("asset", euro.id), steps.link_address("account", payer)])
+    devnet.settle()
+    token = client.contract(euro)
+    (artifact := tmp_path / "token.json").write_text(json.dumps({"abi": json.loads(token.abi)}))
+    call = {"key": key, "contract": token.address, "artifact": artifact, "function": "transfer"}
+    wallet = "0xabcdefabcdefabcdef" + Signer.generate().address.hex[:22]
+    assert refusal(sdk.call, arguments=[wallet, 1], **call)["reason"] == "unchecked_payee"
+    assert client.balance(payer, euro) == euro("10000.00")
+    for to in (Address(wallet).evm, wallet):
+        sdk.call(arguments=[to, 1], **call)
 
 
 def test_a_hold_needs_a_beneficiary_who_can_spend(tool, devnet, client):

@@ -3,6 +3,7 @@
 use super::AssetArg;
 use super::lookup::Units;
 use crate::error::{Error, reject};
+use crate::sdk::{explain_refusal, run};
 use quorate_rpc_client::types::amount::WrittenAmount;
 use quorate_rpc_client::types::state::Account;
 use quorate_rpc_client::types::steps::{WrittenStep, read_steps};
@@ -86,7 +87,8 @@ impl Units {
         Ok(())
     }
 
-    /// Converts the amounts in the steps of a transaction from `sender`, and notes which payees are written with a checksum.
+    /// Converts the amounts in the steps of a transaction from `sender`, and notes which payees are written with a checksum. It
+    /// checks the payees of ERC-20 transfers itself, because the converted steps no longer show how those were written.
     pub fn read_steps(&self, written: &[WrittenStep], sender: AccountId) -> Result<Vec<Step>, Error> {
         if let Some(session) = &self.session {
             let sdk = session.sdk()?;
@@ -94,6 +96,8 @@ impl Units {
                 .iter()
                 .filter_map(WrittenStep::checksummed_payee)
                 .for_each(|payee| sdk.trust_payee(payee));
+            let token_payees = written.iter().filter_map(WrittenStep::unchecked_token_payee);
+            run(sdk.check_accounts_exist(token_payees)).map_err(explain_refusal)?;
         }
         let mut labels = Vec::new();
         let mut failed_lookup = None;

@@ -12,11 +12,10 @@ use crate::system_state::controls;
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_client::types::operations::Operation;
-use quorate_rpc_client::types::payees::{Payee, token_recipient};
+use quorate_rpc_client::types::payees::unchecked_token_payee;
 use quorate_rpc_client::types::state::{Account, Asset, AssetView};
 use quorate_types::codec::List;
 use quorate_types::contracts::LinkKind;
-use quorate_types::contracts::account_address;
 use quorate_types::state::{Power, Powers, Roles};
 use quorate_types::{
     AccountId, AssetId, ChainId, Digest, Height, Instruction, Nonce, OrganisationId, PublicKey, Step,
@@ -67,11 +66,8 @@ impl<'a> StepBuilder<'a> {
 
     /// Returns the step of a contract call whose `arguments` somebody has typed, and checks the payee of an ERC-20 transfer.
     pub fn typed_call(&self, call: Instruction, arguments: &[String]) -> Result<Step, Error> {
-        let recipient = token_recipient(&call);
-        let typed = arguments.iter().filter_map(|text| text.parse::<Payee>().ok());
-        for payee in typed.filter(|payee| Some(account_address(payee.account)) == recipient) {
-            let account = self.session.payee(payee)?;
-            run(self.session.sdk()?.check_accounts_exist([account])).map_err(explain_refusal)?;
+        if let Some(payee) = arguments.iter().find_map(|text| unchecked_token_payee(&call, text)) {
+            run(self.session.sdk()?.check_accounts_exist([payee])).map_err(explain_refusal)?;
         }
         Ok(call.into())
     }

@@ -64,20 +64,32 @@ func (a Asset) Token() (*Contract, error) {
 	return NewContract(address, nil, nil)
 }
 
-func (c Call) step(address api.Address, input string) Step {
+// step returns the call's step. The payee is that of an ERC-20 transfer as it was written, or nil.
+func (c Call) step(address api.Address, input string, payee any) Step {
 	value := cmp.Or(c.Value, "0")
-	step := object{"type": "call_contract", "address": address, "input": input, "value": value, "gas": optional(c.Gas), "actor": optional(c.Actor)}
+	step := object{"type": "call_contract", "address": address, "input": input, "payee": payee, "value": value, "gas": optional(c.Gas), "actor": optional(c.Actor)}
 	return json.RawMessage(Must(json.Marshal(step)))
 }
 
 // Step returns the step that calls a function, for [Account.Send] or [Account.Prepare].
 func (c *Contract) Step(call Call) (Step, error) {
 	arguments := object{"abi": c.ABI, "function": call.Function, "arguments": solidity(call.Args, 0), "value": optional(call.Value)}
-	input, err := offline[string]("encode_call", arguments)
+	encoded, err := offline[struct {
+		Input string
+		Payee *int
+	}]("encode_call", arguments)
 	if err != nil {
 		return nil, err
 	}
-	return call.step(c.Address, input), nil
+	var payee any
+	if encoded.Payee != nil {
+		payee = call.Args[*encoded.Payee]
+		// The Ethereum form of an Address has a checksum, even if the original had none.
+		if _, isAddress := payee.(Address); !isAddress {
+			payee = solidity(payee, 0)
+		}
+	}
+	return call.step(c.Address, encoded.Input, payee), nil
 }
 
 // Step returns the future contract, whose address does not depend on the sender, and the step that deploys it.
@@ -97,7 +109,7 @@ func (d Deployment) Step() (*Contract, Step, error) {
 		return nil, nil, err
 	}
 	contract, err := NewContract(encoded.Address, abi, nil)
-	return contract, d.Constructor.step(encoded.Factory, encoded.Input), err
+	return contract, d.Constructor.step(encoded.Factory, encoded.Input, nil), err
 }
 
 // Logs decodes the logs that this contract emitted in a transaction. It omits the events that the ABI lacks.

@@ -690,6 +690,10 @@ type CallContract struct {
 	// Optional. The call data, which is usually a function selector and ABI-encoded arguments.
 	Input api.Bytes
 
+	// Optional. The payee of an ERC-20 transfer in `input`, as it was written. If its address has no checksum, its account
+	// must exist.
+	Payee string
+
 	// Optional. The account for which the step acts, and which must sign the transaction. If it is absent, the step acts
 	// for the transaction's sender.
 	Actor api.AccountID
@@ -702,6 +706,7 @@ func (s CallContract) MarshalJSON() ([]byte, error) {
 	setOptional(fields, "value", s.Value)
 	setOptional(fields, "gas", s.Gas)
 	fields["input"] = api.Bytes(s.Input)
+	setOptional(fields, "payee", s.Payee)
 	setOptional(fields, "actor", s.Actor)
 	return json.Marshal(fields)
 }

@@ -9,6 +9,7 @@ use quorate_abi::{Abi, Artifact, Decoded};
 use quorate_rpc_types::At;
 use quorate_rpc_types::contract_calls::{GasEstimate, contract_address, factory_grant};
 use quorate_rpc_types::contracts::{AnyAddress, ContractRead, EthereumAddress};
+use quorate_rpc_types::payees::unchecked_token_payee;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::asset_address;
 use quorate_types::{Address, Amount, AssetId, Nonce, Step, TransactionBody, Word};
@@ -84,7 +85,8 @@ impl Contract {
 
     /// Returns the transaction step (instruction) that calls the function with a name or signature, and sends
     /// it `value` native units. Use it to combine the call with other steps, or for a multisig account. Its
-    /// gas limit is estimated when it is sent.
+    /// gas limit is estimated when it is sent. A step does not show whether the payee of an ERC-20 transfer had a checksum, so
+    /// pass that payee to [`Client::check_accounts_exist`].
     ///
     /// # Errors
     /// Fails if the function is unknown, or if the arguments do not fit it.
@@ -168,6 +170,9 @@ impl Account {
         if !self.client.has_code(contract.address, At::Latest).await? {
             return Err(contract.missing());
         }
+        let mut texts = arguments.iter().filter_map(Value::as_str);
+        let payee = texts.find_map(|text| unchecked_token_payee(&step.instruction, text));
+        self.client.check_accounts_exist(payee).await?;
         self.send(vec![step], options).await.map_err(|error| contract.explain(error))
     }
 }

@@ -4278,6 +4278,8 @@ export interface CallContractStepInput {
   gas?: number;
   /** The call data, which is usually a function selector and ABI-encoded arguments. */
   input?: string;
+  /** The payee of an ERC-20 transfer in `input`, as it was written. If its address has no checksum, its account must exist. */
+  payee?: string;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }

@@ -9,7 +9,7 @@ import { checkNames } from "./options.js";
 import { Proof, resultFromCore } from "./proof.js";
 import type { Committed } from "./records.js";
 import { type CompilerOutput, type SolidityArgument, type Variable, compilerText, toCore } from "./solidity.js";
-import { type AddressLike, type Asset, makeStep } from "./values.js";
+import { type AddressLike, type Asset, makeStep, written } from "./values.js";
 
 /** The options of a step that calls or deploys a contract. */
 export interface CallOptions {
@@ -55,8 +55,9 @@ export class Contract {
   /** Returns the step that calls a function, for `send` or `prepare`. `name` can be a signature, to choose an overload. */
   step(name: string, args: SolidityArgument[] = [], options: CallOptions & { actor?: AddressLike } = {}): api.StepInput {
     const value = options.value?.toString();
-    const input = shared().run("encode_call", { ...this.#function(name, args), value });
-    return makeStep(options, ["value", "gas", "actor"], { type: "call_contract", address: this.address, input, value, gas: options.gas, actor: options.actor });
+    const call = shared().run("encode_call", { ...this.#function(name, args), value }) as { input: string; payee: number | null };
+    const payee = call.payee === null ? undefined : toCore(written(args[call.payee]));
+    return makeStep(options, ["value", "gas", "actor"], { type: "call_contract", address: this.address, input: call.input, payee, value, gas: options.gas, actor: options.actor });
   }
 
   /** Runs a function without a transaction, and returns its result. **The result has no proof**, unlike that of {@link variable}. */

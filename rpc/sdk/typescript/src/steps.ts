@@ -264,9 +264,10 @@ export function callContract(step: {
   value?: bigint;
   gas?: number;
   input?: string | Uint8Array;
+  payee?: string;
   actor?: AddressLike;
 }): api.StepInput {
-  return makeStep(step, ["address", "value", "gas", "input", "actor"], { type: "call_contract", address: step.address, value: step.value?.toString(), gas: step.gas, input: hexText(step.input), actor: step.actor });
+  return makeStep(step, ["address", "value", "gas", "input", "payee", "actor"], { type: "call_contract", address: step.address, value: step.value?.toString(), gas: step.gas, input: hexText(step.input), payee: step.payee, actor: step.actor });
 }
 
 /** Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that address. Any actor can link an account, but only its issuer can link an asset. */

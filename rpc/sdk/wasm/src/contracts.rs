@@ -10,6 +10,7 @@ use quorate_sdk::abi::{Abi, AbiError, Artifact, Item, select_contract};
 use quorate_sdk::api::At;
 use quorate_sdk::api::contract_calls::{ESTIMATED_GAS, created_address, revert_reason};
 use quorate_sdk::api::contracts::AnyAddress;
+use quorate_sdk::api::payees::recipient_position;
 use quorate_sdk::types::contracts::{TRANSFER_TOPIC, account_address, asset_address};
 use quorate_sdk::types::receipt::Event;
 use quorate_sdk::types::{AccountId, Address, Amount, AssetId, Instruction, Step, Word};
@@ -78,11 +79,12 @@ pub(crate) fn values<'a>(arguments: &'a Value, name: &str) -> Result<&'a [Value]
     values.ok_or_else(|| Error::invalid(format_args!("the {name} must be a list")))
 }
 
+/// Returns a call's `input`. For an ERC-20 transfer, `payee` is the position of the argument that the step must repeat as written.
 pub(crate) fn encode_call(arguments: &Value) -> Outcome {
     let function: String = argument(arguments, "function")?;
     let call = abi(arguments)?.encode_call(&function, values(arguments, "arguments")?)?;
     check_payable(Some(&call.function), arguments)?;
-    Ok(json!(hex::encode(call.data)))
+    Ok(json!({ "payee": recipient_position(&call.data), "input": hex::encode(call.data) }))
 }
 
 /// Returns an artifact's init code with the constructor's arguments.

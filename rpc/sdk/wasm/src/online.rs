@@ -13,13 +13,14 @@ use quorate_sdk::api::block::{
 };
 use quorate_sdk::api::contracts::{ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode};
 use quorate_sdk::api::folder::FileAt;
-use quorate_sdk::api::payees::written_payee;
+use quorate_sdk::api::payees::{unchecked_token_payee, written_payee};
 use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
+use quorate_sdk::api::steps::StepInput;
 use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
-use quorate_sdk::types::{Height, Transaction};
+use quorate_sdk::types::{AccountId, Height, Transaction};
 use quorate_sdk::{Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, sign_file};
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -38,7 +39,9 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     }
     let client =
         &CLIENT.with_borrow(Clone::clone).ok_or_else(|| Error::invalid("this instance has no client"))?;
-    note_payees(client, arguments);
+    let mut token_payees = Vec::new();
+    note_payees(client, arguments, &mut token_payees);
+    client.check_accounts_exist(token_payees).await?;
     if let Some(operation) = operation.strip_prefix("private_") {
         return private::run(client, operation, arguments).await;
     }
@@ -92,15 +95,20 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     })
 }
 
-/// Tells the client which payees of the operation's steps and payments are written with a checksum.
-fn note_payees(client: &Client, arguments: &Value) {
+/// Tells the client which payees of the operation's steps and payments are written with a checksum, and collects the
+/// payees of ERC-20 transfers that are written without one.
+fn note_payees(client: &Client, arguments: &Value, token_payees: &mut Vec<AccountId>) {
     let items = |name| arguments[name].as_array().into_iter().flatten();
     let payments = items("steps").chain(items("payments"));
     for address in payments.filter_map(Value::as_object).filter_map(written_payee) {
         // The operation itself reports an invalid address.
         let _ = client.payee(address);
     }
-    items("transactions").for_each(|transaction| note_payees(client, transaction));
+    token_payees.extend(items("steps").filter_map(|step| {
+        let written = step["payee"].as_str()?;
+        unchecked_token_payee(&StepInput::try_from(step.as_object()?.clone()).ok()?.0.instruction, written)
+    }));
+    items("transactions").for_each(|transaction| note_payees(client, transaction, token_payees));
 }
 
 async fn replace(client: &Client, arguments: &Value) -> Outcome {

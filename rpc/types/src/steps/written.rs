@@ -3,7 +3,7 @@
 use super::{StepInput, byte_fields};
 use crate::amount::{self, Unit, WrittenAmount};
 use crate::description::AssetLabel;
-use crate::payees::{Payee, written_payee};
+use crate::payees::{Payee, unchecked_token_payee, written_payee};
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Amount, AssetId, Instruction, Step};
 use serde::{Deserialize, Serialize};
@@ -74,6 +74,12 @@ impl WrittenStep {
     #[must_use]
     pub fn checksummed_payee(&self) -> Option<AccountId> {
         written_payee(&self.fields)?.parse::<Payee>().ok()?.checksummed()
+    }
+
+    /// Returns the account that the step's ERC-20 transfer pays, if the field `payee` has its address without a checksum.
+    #[must_use]
+    pub fn unchecked_token_payee(&self) -> Option<AccountId> {
+        unchecked_token_payee(&self.step.instruction, self.fields.get("payee")?.as_str()?)
     }
 
     /// Returns the name and the length in bytes of each field that is read as hexadecimal, although it lacks the prefix `0x` and
@@ -158,6 +164,23 @@ mod tests {
         let call = |value| json!([{ "type": "call_contract", "address": format!("0x{}", "11".repeat(20)), "value": value }]);
         assert_eq!(read(&call("5 UNIT")).unwrap()[0]["value"], "5");
         assert!(read(&call("5 EUR")).unwrap_err().starts_with("`value` of step 1"));
+    }
+
+    #[test]
+    fn the_payee_of_a_call_must_be_the_one_in_its_input() {
+        let wallet = quorate_types::Address([0xab; 20]);
+        let plain = hex::encode_prefixed(wallet.0);
+        let input = format!("a9059cbb{:0>64}{:064}", &plain[2..], 5);
+        let call = |payee: &str| {
+            WrittenStep::deserialize(
+                json!({ "type": "call_contract", "address": plain, "input": input, "payee": payee }),
+            )
+        };
+        assert_eq!(call(&plain).unwrap().unchecked_token_payee(), Some(wallet.account()));
+        assert_eq!(call(&wallet.checksummed()).unwrap().unchecked_token_payee(), None);
+        for other in [&plain.replace("ab", "ac"), "Bob"] {
+            assert!(call(other).unwrap_err().to_string().contains("is not that of an ERC-20 transfer"));
+        }
     }
 
     #[test]

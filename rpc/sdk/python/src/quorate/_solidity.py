@@ -10,7 +10,7 @@ from ._core import shared
 from ._decoded import Decoded, DecodedLog, Variable, from_core
 from ._proofs import Proof
 from ._records import Committed
-from ._values import AddressLike, Asset, make_step, units_text
+from ._values import AddressLike, Asset, make_step, units_text, written
 from .errors import QuorateError
 
 
@@ -39,8 +39,9 @@ class Contract:
         self, name: str, *arguments: Any, value: int | None = None, gas: int | None = None, actor: AddressLike | None = None
     ) -> api.StepInput:
         """Returns the step that calls a function, for `send` or `prepare`. `name` can be a signature, to choose an overload."""
-        data = shared().run("encode_call", **self._function(name, arguments), value=units_text(value))
-        fields = {"address": self.address, "input": data, "value": units_text(value), "gas": gas, "actor": actor}
+        call = shared().run("encode_call", **self._function(name, arguments), value=units_text(value))
+        payee = None if call["payee"] is None else to_core(written(arguments[call["payee"]]))
+        fields = {"address": self.address, "input": call["input"], "payee": payee, "value": units_text(value), "gas": gas, "actor": actor}
         return make_step({"type": "call_contract", **fields})
 
     def read(self, name: str, *arguments: Any, from_: AddressLike | None = None, height: int | None = None) -> Any:

@@ -4427,6 +4427,9 @@ class CallContractStepInput(TypedDict):
     """The gas limit, including the base cost of 21,000."""
     input: NotRequired[str]
     """The call data, which is usually a function selector and ABI-encoded arguments."""
+    payee: NotRequired[str]
+    """The payee of an ERC-20 transfer in `input`, as it was written. If its address has no checksum, its account must
+    exist."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""

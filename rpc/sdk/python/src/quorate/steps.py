@@ -159,9 +159,9 @@ def ethereum(gas: int, raw: str | bytes, *, actor: AddressLike | None = None) ->
     return make_step({"type": "ethereum", "gas": gas, "raw": hex_text("raw", raw), "actor": actor})
 
 
-def call_contract(address: api.Address, *, value: int | None = None, gas: int | None = None, input: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
+def call_contract(address: api.Address, *, value: int | None = None, gas: int | None = None, input: str | bytes | None = None, payee: str | None = None, actor: AddressLike | None = None) -> api.StepInput:
     """Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory."""
-    return make_step({"type": "call_contract", "address": address, "value": units_text(value), "gas": gas, "input": hex_text("input", input), "actor": actor})
+    return make_step({"type": "call_contract", "address": address, "value": units_text(value), "gas": gas, "input": hex_text("input", input), "payee": payee, "actor": actor})
 
 
 def link_address(kind: api.LinkKind, id: AddressLike, *, actor: AddressLike | None = None) -> api.StepInput:

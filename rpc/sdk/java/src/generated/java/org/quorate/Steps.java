@@ -824,6 +824,14 @@ public final class Steps {
         }
 
         /**
+         * Returns a copy with <code>payee</code>. The payee of an ERC-20 transfer in <code>input</code>, as it was written. If its
+         * address has no checksum, its account must exist.
+         */
+        public CallContract withPayee(String payee) {
+            return new CallContract(with("payee", Objects.requireNonNull(payee)).toMap());
+        }
+
+        /**
          * Returns a copy with <code>actor</code>. The account for which the step acts, and which must sign the transaction. If it
          * is absent, the step acts for the transaction's sender.
          */

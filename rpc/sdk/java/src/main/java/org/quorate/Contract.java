@@ -39,7 +39,13 @@ public final class Contract {
     /** Returns the step that calls a function with native units. It fails if the function is not payable. */
     public Steps.CallContract payableStep(BigInteger value, String function, Object... arguments) {
         JsonObject call = json.with("function", function, "arguments", Solidity.encode(arguments), "value", value.toString());
-        return Steps.callContract(address()).withInput(Core.offline(byte[].class, "encode_call", call)).withValue(value);
+        JsonObject encoded = Core.offline(JsonObject.class, "encode_call", call);
+        Steps.CallContract step = Steps.callContract(address()).withInput(encoded.get("input", byte[].class)).withValue(value);
+        if (!encoded.has("payee")) {
+            return step;
+        }
+        Object payee = arguments[encoded.get("payee", BigInteger.class).intValue()];
+        return step.withPayee(payee instanceof Address account ? account.written() : Solidity.encode(payee).toString());
     }
 
     /** Runs a function without a transaction. The result has no proof, unlike that of {@link #variable}. */
