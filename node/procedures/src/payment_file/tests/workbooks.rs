@@ -244,9 +244,16 @@ fn a_conditional_format_must_not_strike_rows_through() {
     ] {
         check(&edited(styled(), "</sheetData>", &format!("</sheetData>{rule}")), "EUR", expected);
     }
-    for (style, expected) in [("struck", refusal), ("Bad", Ok(500))] {
+    let named = || {
+        edited(
+            ods(&ods_row("", &ods_texts(&["5"]))),
+            "name='struck'",
+            "name='Off_5f_1' style:display-name='Off_1'",
+        )
+    };
+    for (style, expected) in [("Off_1", refusal), ("Off_5f_1", refusal), ("Bad", Ok(500))] {
         let formats = format!("<calcext:condition calcext:apply-style-name='{style}'/></table:table>");
-        check(&edited(ods(&ods_row("", &ods_texts(&["5"]))), "</table:table>", &formats), "EUR", expected);
+        check(&edited(named(), "</table:table>", &formats), "EUR", expected);
     }
 }
 

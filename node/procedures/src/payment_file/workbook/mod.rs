@@ -11,7 +11,7 @@ mod ods;
 mod ods_styles;
 mod sheets;
 mod xlsx;
-mod xlsx_lines;
+mod xlsx_strikes;
 
 pub(super) use sheets::Sheet;
 

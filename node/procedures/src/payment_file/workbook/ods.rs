@@ -6,7 +6,7 @@
 use super::archive::{Archive, attribute, damaged};
 use super::cell::{Appearance, Cell};
 use super::ods_styles::Styles;
-use super::sheets::{CONDITIONAL_LINE, NO_RESULT, Position, Sheets};
+use super::sheets::{CONDITIONAL_STRIKE, NO_RESULT, Position, Sheets};
 use crate::payment_file::records::COLUMNS_MAX;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
@@ -36,7 +36,7 @@ pub(super) fn read(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), Str
         }
         _ => Ok(()),
     })?;
-    if reader.styles.has_conditional_line() { Err(CONDITIONAL_LINE.to_owned()) } else { Ok(()) }
+    if reader.styles.has_conditional_strike() { Err(CONDITIONAL_STRIKE.to_owned()) } else { Ok(()) }
 }
 
 #[derive(Default)]

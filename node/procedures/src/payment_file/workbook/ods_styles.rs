@@ -13,8 +13,10 @@ pub(super) struct Styles {
     striking: BTreeSet<String>,
     /// The styles that turn off the line of their parent.
     plain: BTreeSet<String>,
-    /// The styles that a conditional format applies.
+    /// The names or display names of the styles that a conditional format applies.
     conditional: BTreeSet<String>,
+    /// The name of each style that has another display name.
+    by_display_name: BTreeMap<String, String>,
     children: BTreeMap<String, Vec<String>>,
 }
 
@@ -24,6 +26,9 @@ impl Styles {
         match element.local_name().as_ref() {
             "style" => {
                 self.current = attribute(element, "name")?.unwrap_or_default();
+                if let Some(display_name) = attribute(element, "display-name")? {
+                    self.by_display_name.insert(display_name, self.current.clone());
+                }
                 if let Some(parent) = attribute(element, "parent-style-name")? {
                     self.children.entry(parent).or_default().push(self.current.clone());
                 }
@@ -39,10 +44,9 @@ impl Styles {
                     names.insert(std::mem::take(&mut self.current));
                 }
             }
-            // A condition names a style as the user sees it, with spaces.
             "map" | "condition" | "date-is" => {
                 let name = attribute(element, "apply-style-name")?.or(attribute(element, "style")?);
-                self.conditional.extend(name.map(|name| name.replace(' ', "_20_")));
+                self.conditional.extend(name);
             }
             // The properties that follow belong to a number format or to the defaults.
             name if name.ends_with("-style") => self.current.clear(),
@@ -65,8 +69,10 @@ impl Styles {
     }
 
     /// Checks whether a conditional format can strike text through. Call this at the end of the workbook.
-    pub(super) fn has_conditional_line(&self) -> bool {
-        !self.conditional.is_disjoint(&self.striking)
+    pub(super) fn has_conditional_strike(&self) -> bool {
+        self.conditional
+            .iter()
+            .any(|name| self.striking.contains(self.by_display_name.get(name).unwrap_or(name)))
     }
 
     pub(super) fn hides(&self, table: &BytesStart) -> Result<bool, String> {

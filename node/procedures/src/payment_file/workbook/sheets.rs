@@ -10,7 +10,7 @@ use quorate_types::AccountId;
 
 pub(super) const NO_RESULT: &str = "has no stored result. Open the workbook in a spreadsheet, and save it";
 /// The refusal of a workbook in which a formula decides whether a row is struck through.
-pub(super) const CONDITIONAL_LINE: &str = "a conditional format can strike rows through, and the workbook does not show which \
+pub(super) const CONDITIONAL_STRIKE: &str = "a conditional format can strike rows through, and the workbook does not show which \
     ones. Delete the rows that are not to be paid, and then that conditional format, on whichever sheet it is";
 /// The calls of the functions whose result changes whenever a spreadsheet calculates.
 const VOLATILE_CALLS: [&str; 5] = ["NOW(", "TODAY(", "RAND(", "RANDBETWEEN(", "RANDARRAY("];

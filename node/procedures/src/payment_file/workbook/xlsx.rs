@@ -4,8 +4,8 @@ use super::archive::{Archive, attribute, damaged};
 use super::cell::{Cell, DISGUISED};
 use super::merges::Merges;
 use super::number_format::NumberFormat;
-use super::sheets::{CONDITIONAL_LINE, NO_RESULT, Position, Sheets};
-use super::xlsx_lines::{Lines, is_line};
+use super::sheets::{CONDITIONAL_STRIKE, NO_RESULT, Position, Sheets};
+use super::xlsx_strikes::{Strikes, is_strike};
 use crate::payment_file::text::excerpt;
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Style, Xlsx};
 use quick_xml::events::Event;
@@ -38,13 +38,13 @@ pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> 
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     workbook.defined_names().iter().for_each(|(_, formula)| sheets.add_formula(formula));
     let mut paths = sheet_paths(archive)?;
-    let lines = Lines::read(archive)?;
+    let strikes = Strikes::read(archive)?;
     let mut formats = BTreeMap::new();
     for sheet in
         workbook.sheets_metadata().to_vec().into_iter().filter(|sheet| sheet.typ == SheetType::WorkSheet)
     {
         let path = paths.remove(&sheet.name).ok_or_else(|| damaged("a sheet is missing"))?;
-        let outline = outline(archive, &path, &sheet.name, &lines, sheets)?;
+        let outline = outline(archive, &path, &sheet.name, &strikes, sheets)?;
         let mut cell_facts = outline.cells.into_iter();
         let ranges = outline.has_merges.then(|| workbook.merge_cells_by_sheet_name(&sheet.name));
         let mut merges = Merges::new(ranges.transpose().map_err(damaged)?.unwrap_or_default());
@@ -155,7 +155,7 @@ fn outline(
     archive: &mut Archive,
     path: &str,
     name: &str,
-    lines: &Lines,
+    strikes: &Strikes,
     sheets: &mut Sheets,
 ) -> Result<Outline, String> {
     let mut outline = Outline::default();
@@ -182,11 +182,13 @@ fn outline(
                     facts.has_formula = true;
                     lacks_result = true;
                 }
-                "strike" if is_in_value => facts.has_struck_characters |= is_line(&element)?,
+                "strike" if is_in_value => facts.has_struck_characters |= is_strike(&element)?,
                 // A rule that refers to another sheet contains its format.
-                "strike" if is_line(&element)? => return Err(CONDITIONAL_LINE.to_owned()),
-                "cfRule" if attribute(&element, "dxfId")?.is_some_and(|id| is_among(&lines.formats, &id)) => {
-                    return Err(CONDITIONAL_LINE.to_owned());
+                "strike" if is_strike(&element)? => return Err(CONDITIONAL_STRIKE.to_owned()),
+                "cfRule"
+                    if attribute(&element, "dxfId")?.is_some_and(|id| is_among(&strikes.formats, &id)) =>
+                {
+                    return Err(CONDITIONAL_STRIKE.to_owned());
                 }
                 "mergeCell" => outline.has_merges = true,
                 "v" | "is" => {
@@ -199,7 +201,7 @@ fn outline(
             Event::Text(value) if is_in_value => {
                 lacks_result = false;
                 facts.has_struck_characters |=
-                    cell_type == "s" && is_among(&lines.strings, &value.xml10_content());
+                    cell_type == "s" && is_among(&strikes.strings, &value.xml10_content());
             }
             Event::Text(formula) if lacks_result => sheets.add_formula(&formula.xml10_content()),
             Event::End(element) if element.local_name().as_ref() == "c" => {

@@ -1,18 +1,18 @@
-//! Finds the lines through text that the cell styles of an `.xlsx` workbook do not show.
+//! Finds the strikethrough that the cell styles of an `.xlsx` workbook do not show.
 
 use super::archive::{Archive, attribute};
 use quick_xml::events::{BytesStart, Event};
 use std::collections::BTreeSet;
 
 /// The entries of a workbook's tables that strike text through, by their indexes.
-pub(super) struct Lines {
+pub(super) struct Strikes {
     /// The shared strings in which some characters are struck through.
     pub(super) strings: BTreeSet<usize>,
     /// The differential formats, to which conditional formats refer.
     pub(super) formats: BTreeSet<usize>,
 }
 
-impl Lines {
+impl Strikes {
     pub(super) fn read(archive: &mut Archive) -> Result<Self, String> {
         Ok(Self {
             strings: struck_entries(archive, "sharedstrings.xml", "si")?,
@@ -21,7 +21,7 @@ impl Lines {
     }
 }
 
-/// Returns the indexes of the elements named `entry` that turn on a line, in the parts whose paths have this ending.
+/// Returns the indexes of the elements named `entry` that turn on strikethrough, in the parts whose paths have this ending.
 fn struck_entries(archive: &mut Archive, ending: &str, entry: &str) -> Result<BTreeSet<usize>, String> {
     let mut struck = BTreeSet::new();
     for path in archive.paths_ending_in(ending) {
@@ -30,7 +30,7 @@ fn struck_entries(archive: &mut Archive, ending: &str, entry: &str) -> Result<BT
         archive.visit(&path, &mut |event| {
             match event {
                 Event::Start(element) if element.local_name().as_ref() == entry => is_in_entry = true,
-                Event::Start(element) if is_in_entry && is_line(&element)? => {
+                Event::Start(element) if is_in_entry && is_strike(&element)? => {
                     struck.insert(index);
                 }
                 Event::End(element) if element.local_name().as_ref() == entry => {
@@ -46,7 +46,7 @@ fn struck_entries(archive: &mut Archive, ending: &str, entry: &str) -> Result<BT
 }
 
 /// Checks whether an element is the property `strike` of a font, and is turned on.
-pub(super) fn is_line(element: &BytesStart) -> Result<bool, String> {
+pub(super) fn is_strike(element: &BytesStart) -> Result<bool, String> {
     Ok(element.local_name().as_ref() == "strike"
         && !matches!(attribute(element, "val")?.as_deref(), Some("0" | "false")))
 }
