@@ -49,7 +49,7 @@ pub(super) struct Date {
     pub(super) span: Range<usize>,
     /// The days that the date can mean. A month means its first day, or none if it has begun.
     pub(super) days: Vec<Day>,
-    /// Whether the date has a day, a month and a year, none of which can be another number beside it.
+    /// Whether the date has a day, a month and a year, none of which can belong to the next date.
     pub(super) is_certain: bool,
 }
 
@@ -80,9 +80,12 @@ pub(super) fn dates_in(text: &str, today: Day) -> Vec<Date> {
     let mut rest = &parts[..];
     let mut dates = Vec::new();
     while let [_, after @ ..] = rest {
-        // The 15 of `February 15.03.2027` belongs to the complete date.
-        let incomplete = || incomplete_date(rest, today).filter(|_| complete_date(after, today).is_none());
-        let date = complete_date(rest, today).or_else(incomplete);
+        let date = if complete_date(after, today).is_some() {
+            // The 15 of `February 15.03.2027` belongs to the next date, and the 26 of `Q1 March 26, 2027` probably does.
+            complete_date(rest, today).map(|date| Date { is_certain: false, ..date })
+        } else {
+            complete_date(rest, today).or_else(|| incomplete_date(rest, today))
+        };
         let certain = date.as_ref().filter(|date| date.is_certain);
         rest =
             &after[certain.map_or(0, |date| after.partition_point(|part| part.span.start < date.span.end))..];
@@ -95,28 +98,31 @@ pub(super) fn dates_in(text: &str, today: Day) -> Vec<Date> {
 fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
     use Kind::{Compact, Month, Short, Year};
     if let Compact(number) = parts.first()?.kind {
-        return Date::new(&parts[..1], Day::new(number / 10_000, number / 100 % 100, number % 100), true);
+        let year_first = Day::new(number / 10_000, number / 100 % 100, number % 100);
+        let day_first = || Day::new(number % 10_000, number / 10_000 % 100, number / 1_000_000);
+        return Date::new(&parts[..1], year_first.or_else(day_first), true);
     }
     let [first, second, third] = parts.first_chunk()?;
     let is_even = second.gap.trim() == third.gap.trim();
     let is_one_token = second.gap == third.gap && second.gap != " ";
-    let has_year = matches!((first.kind, third.kind), (Year(_), _) | (_, Year(_)));
     let readings = match (first.kind, second.kind, third.kind) {
         (Short(day), Month(month), Year(year))
         | (Month(month), Short(day), Year(year))
         | (Year(year), Month(month), Short(day)) => [Day::new(year, month, day), None],
         (Short(day), Month(month), Short(year)) | (Month(month), Short(day), Short(year))
-            if is_one_token || today.is_near_year(year) =>
+            if is_one_token || (today.is_near_year(year) && third.gap != " - ") =>
         {
             [Day::new(year, month, day), None]
         }
         (Year(year), Short(month), Short(day)) if is_even => [Day::new(year, month, day), None],
         (Short(day), Short(month), Short(year) | Year(year)) if is_even => {
-            [Day::new(year, month, day), Day::new(year, day, month).filter(|_| !second.gap.contains('.'))]
+            let day_first = Day::new(year, month, day);
+            let may_swap = day_first.is_none() || !second.gap.contains('.');
+            [day_first, Day::new(year, day, month).filter(|_| may_swap)]
         }
         _ => return None,
     };
-    Date::new(&parts[..3], readings.into_iter().flatten(), has_year || is_one_token)
+    Date::new(&parts[..3], readings.into_iter().flatten(), true)
 }
 
 /// Reads the month, or the day without a year, at which the parts start.
