@@ -32,8 +32,8 @@ pub(crate) enum Table {
     /// The private data collections of which an organisation is or was a member, keyed by organisation id and
     /// collection id.
     Memberships = 9,
-    /// One entry without a key. Its value is two heights. The search terms of all contract calls above the first and up to the
-    /// second are posted.
+    /// One entry without a key. Its value is two heights. The contract calls of all blocks above the first and up to the second
+    /// are indexed.
     IndexedCalls = 10,
     /// The accounts that have published an ABI or sources for a contract, keyed by the code hash as text and
     /// the account.

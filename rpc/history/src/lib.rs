@@ -119,7 +119,7 @@ impl fmt::Debug for Options {
 struct Indexed {
     store: Arc<Store>,
     height: Height,
-    /// The height above which the store has the search terms of all contract calls.
+    /// The height above which the contract calls of all blocks are indexed.
     calls_floor: Height,
 }
 
