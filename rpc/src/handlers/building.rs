@@ -7,14 +7,13 @@ use quorate_ledger::Reader;
 use quorate_rpc_types::building::{
     AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareTx,
 };
-use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
 use quorate_rpc_types::idempotency::protect;
 use quorate_rpc_types::key_changes::check_not_weaker;
 use quorate_rpc_types::payees;
 use quorate_rpc_types::state::{Account, Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
-use quorate_rpc_types::steps::{WrittenStep, read_steps};
+use quorate_rpc_types::steps::{WrittenStep, read_steps, unchecked_token_payees};
 use quorate_types::codec::{List, decode};
 use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
@@ -113,12 +112,12 @@ fn check_payees(
     steps.iter().try_for_each(|step| payees::check_spendable(&step.instruction)).map_err(refusal)?;
     let checksummed = written.iter().filter_map(WrittenStep::checksummed_payee).collect();
     let mut paid = payees::payees(steps);
-    paid.extend(written.iter().filter_map(WrittenStep::unchecked_token_payee));
+    paid.extend(unchecked_token_payees(written));
     for &payee in paid.difference(&checksummed) {
         if is_narrow {
             return Err(refusal(payees::cannot_look_up(payee)));
         }
-        let call = EthereumAddress::new(AnyAddress::Account(payee));
+        let call = payees::lookup(payee);
         let found = super::state::answer(reader, &call, call.options())?.value;
         payees::check_exists(payee, &found).map_err(refusal)?;
     }

@@ -3,9 +3,9 @@
 //! No payment may go to an address that belongs to nobody, which [`check_spendable`] finds without a node. An address that was
 //! written without a checksum may also be mistyped, so its account must exist, which [`check_exists`] decides.
 
-use crate::contracts::EthereumAddressView;
+use crate::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
 use crate::operations::calls::SystemCall;
-pub use crate::token_call::{recipient_in, recipient_position, token_recipient};
+pub use crate::token_call::{recipient_in, token_recipient};
 use quorate_types::contracts::{CREATE2_FACTORY, ESCROW, MULTICALL3, REGISTRY, SERVICE, account_address};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
 use serde_json::{Map, Value};
@@ -59,11 +59,31 @@ pub fn written_payee(fields: &Map<String, Value>) -> Option<&str> {
     fields.get("to").or_else(|| fields.get("beneficiary"))?.as_str()
 }
 
-/// Returns the account that an ERC-20 transfer pays, if `written` is its address without a checksum. That account must exist.
+/// Returns the payee of an ERC-20 transfer, if `written` is a form of its address. A reserved address stands for its account.
 #[must_use]
-pub fn unchecked_token_payee(call: &Instruction, written: &str) -> Option<AccountId> {
-    let payee = written.parse::<Payee>().ok().filter(|payee| !payee.has_checksum)?;
-    (token_recipient(call) == Some(account_address(payee.account))).then_some(payee.account)
+pub fn token_payee(call: &Instruction, written: &str) -> Option<Payee> {
+    let written = written.trim();
+    let (account, address) = match written.parse().ok()? {
+        AnyAddress::Ethereum(address) => (address.account(), address),
+        AnyAddress::Account(account) => (account, account_address(account)),
+    };
+    (token_recipient(call) == Some(address)).then(|| Payee::written(account, written))
+}
+
+/// Returns the payee of an ERC-20 transfer, if one of the call's arguments gives it without a checksum. That account must exist.
+pub fn unchecked_token_payee<'a>(
+    call: &Instruction,
+    arguments: impl IntoIterator<Item = &'a str>,
+) -> Option<AccountId> {
+    let mut payees = arguments.into_iter().filter_map(|text| token_payee(call, text));
+    payees.find(|payee| !payee.has_checksum).map(|payee| payee.account)
+}
+
+/// Returns the query whose response [`check_exists`] needs.
+#[must_use]
+pub fn lookup(payee: AccountId) -> EthereumAddress {
+    let reserved = payee.wallet_address().filter(|address| address.is_reserved());
+    EthereumAddress::new(reserved.map_or(AnyAddress::Account(payee), AnyAddress::Ethereum))
 }
 
 /// Returns the payee and the asset of a transfer or a mint.

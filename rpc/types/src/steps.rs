@@ -7,13 +7,11 @@
 mod operation;
 mod written;
 
-pub use written::{WrittenStep, amount_fields, read_steps};
+pub use written::{WrittenStep, amount_fields, read_steps, unchecked_token_payees};
 
-use crate::contracts::AnyAddress;
+use crate::payees::token_payee;
 use crate::time::Time;
-use crate::token_call::token_recipient;
 use quorate_types::codec::List;
-use quorate_types::contracts::account_address;
 use quorate_types::{AccountId, Instruction, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -101,6 +99,7 @@ impl TryFrom<Map<String, Value>> for StepInput {
     fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
         // Generated clients send optional fields as null.
         fields.retain(|_, value| !value.is_null());
+        // A call's `payee` repeats an address of its input, in the form that shows whether it had a checksum.
         let is_call = fields.get("type").is_some_and(|kind| kind == "call_contract");
         let payee = if is_call { fields.remove("payee") } else { None };
         let names: Vec<String> = fields.keys().cloned().collect();
@@ -124,23 +123,14 @@ impl TryFrom<Map<String, Value>> for StepInput {
         if let Some(unknown) = names.iter().find(|name| !is_known(name)) {
             return Err(format!("a {kind} step has no field {unknown:?}"));
         }
-        if let Some(payee) = payee.filter(|payee| !is_token_payee(&step.instruction, payee)) {
+        if let Some(payee) = payee
+            && payee.as_str().and_then(|text| token_payee(&step.instruction, text)).is_none()
+        {
             return Err(invalid(format!("the `payee` {payee} is not that of an ERC-20 transfer in `input`")));
         }
         sort_lists(&mut step.instruction)?;
         Ok(Self(step))
     }
-}
-
-/// Checks the field `payee`, which repeats an address of a call's input in the form that shows whether it had a checksum.
-fn is_token_payee(call: &Instruction, payee: &Value) -> bool {
-    AnyAddress::deserialize(payee).is_ok_and(|payee| {
-        let address = match payee {
-            AnyAddress::Ethereum(address) => address,
-            AnyAddress::Account(account) => account_address(account),
-        };
-        token_recipient(call) == Some(address)
-    })
 }
 
 /// Sorts a list by a key, as the chain requires for keys, members and signatures.

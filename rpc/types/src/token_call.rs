@@ -52,12 +52,6 @@ pub fn token_recipient(instruction: &Instruction) -> Option<Address> {
     recipient_in(*address, input)
 }
 
-/// Returns the position of the payee among the arguments of ERC-20's `transfer` or `transferFrom`.
-#[must_use]
-pub fn recipient_position(input: &[u8]) -> Option<usize> {
-    [TRANSFER, TRANSFER_FROM].iter().position(|selector| input.starts_with(selector))
-}
-
 /// Returns the address that a call of `token` pays, as [`token_recipient`] does.
 #[must_use]
 pub fn recipient_in(token: Address, input: &[u8]) -> Option<Address> {

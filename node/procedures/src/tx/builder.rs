@@ -66,7 +66,7 @@ impl<'a> StepBuilder<'a> {
 
     /// Returns the step of a contract call whose `arguments` somebody has typed, and checks the payee of an ERC-20 transfer.
     pub fn typed_call(&self, call: Instruction, arguments: &[String]) -> Result<Step, Error> {
-        if let Some(payee) = arguments.iter().find_map(|text| unchecked_token_payee(&call, text)) {
+        if let Some(payee) = unchecked_token_payee(&call, arguments.iter().map(String::as_str)) {
             run(self.session.sdk()?.check_accounts_exist([payee])).map_err(explain_refusal)?;
         }
         Ok(call.into())

@@ -170,8 +170,7 @@ impl Account {
         if !self.client.has_code(contract.address, At::Latest).await? {
             return Err(contract.missing());
         }
-        let mut texts = arguments.iter().filter_map(Value::as_str);
-        let payee = texts.find_map(|text| unchecked_token_payee(&step.instruction, text));
+        let payee = unchecked_token_payee(&step.instruction, arguments.iter().filter_map(Value::as_str));
         self.client.check_accounts_exist(payee).await?;
         self.send(vec![step], options).await.map_err(|error| contract.explain(error))
     }

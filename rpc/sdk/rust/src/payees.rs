@@ -5,8 +5,7 @@
 
 use crate::client::Client;
 use crate::error::Error;
-use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
-use quorate_rpc_types::payees::{Payee, cannot_look_up, check_exists, check_spendable, payees};
+use quorate_rpc_types::payees::{Payee, cannot_look_up, check_exists, check_spendable, lookup, payees};
 use quorate_types::{AccountId, Step};
 
 impl Client {
@@ -59,12 +58,12 @@ impl Client {
         };
         let mut unknown = Vec::from_iter(payees);
         unknown.retain(|payee| !self.0.sound_payees.contains(*payee));
-        let lookup = |payee: &AccountId| {
-            let mut call = EthereumAddress::new(AnyAddress::Account(*payee));
+        let current_lookup = |payee: &AccountId| {
+            let mut call = lookup(*payee);
             call.min_height = Some(self.seen_height());
             call
         };
-        let mut answers = self.ask_many(unknown.iter().map(lookup).collect());
+        let mut answers = self.ask_many(unknown.iter().map(current_lookup).collect());
         for payee in unknown {
             match answers.next().await {
                 Some(Ok(found)) => check_exists(payee, &found.value).map_err(unconfirmed)?,

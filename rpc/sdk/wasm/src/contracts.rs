@@ -10,7 +10,6 @@ use quorate_sdk::abi::{Abi, AbiError, Artifact, Item, select_contract};
 use quorate_sdk::api::At;
 use quorate_sdk::api::contract_calls::{ESTIMATED_GAS, created_address, revert_reason};
 use quorate_sdk::api::contracts::AnyAddress;
-use quorate_sdk::api::payees::recipient_position;
 use quorate_sdk::types::contracts::{TRANSFER_TOPIC, account_address, asset_address};
 use quorate_sdk::types::receipt::Event;
 use quorate_sdk::types::{AccountId, Address, Amount, AssetId, Instruction, Step, Word};
@@ -84,7 +83,12 @@ pub(crate) fn encode_call(arguments: &Value) -> Outcome {
     let function: String = argument(arguments, "function")?;
     let call = abi(arguments)?.encode_call(&function, values(arguments, "arguments")?)?;
     check_payable(Some(&call.function), arguments)?;
-    Ok(json!({ "payee": recipient_position(&call.data), "input": hex::encode(call.data) }))
+    let payee = match call.function.signature().as_str() {
+        "transfer(address,uint256)" => Some(0),
+        "transferFrom(address,address,uint256)" => Some(1),
+        _ => None,
+    };
+    Ok(json!({ "payee": payee, "input": hex::encode(call.data) }))
 }
 
 /// Returns an artifact's init code with the constructor's arguments.

@@ -13,11 +13,11 @@ use quorate_sdk::api::block::{
 };
 use quorate_sdk::api::contracts::{ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode};
 use quorate_sdk::api::folder::FileAt;
-use quorate_sdk::api::payees::{unchecked_token_payee, written_payee};
+use quorate_sdk::api::payees::written_payee;
 use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
-use quorate_sdk::api::steps::StepInput;
+use quorate_sdk::api::steps::unchecked_token_payees;
 use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
 use quorate_sdk::types::{AccountId, Height, Transaction};
@@ -104,10 +104,10 @@ fn note_payees(client: &Client, arguments: &Value, token_payees: &mut Vec<Accoun
         // The operation itself reports an invalid address.
         let _ = client.payee(address);
     }
-    token_payees.extend(items("steps").filter_map(|step| {
-        let written = step["payee"].as_str()?;
-        unchecked_token_payee(&StepInput::try_from(step.as_object()?.clone()).ok()?.0.instruction, written)
-    }));
+    if items("steps").any(|step| step["payee"].is_string()) {
+        let steps: Vec<_> = argument(arguments, "steps").unwrap_or_default();
+        token_payees.extend(unchecked_token_payees(&steps));
+    }
     items("transactions").for_each(|transaction| note_payees(client, transaction, token_payees));
 }
 

@@ -8,6 +8,7 @@ use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Amount, AssetId, Instruction, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
 
 /// Returns the fields that hold amounts in an instruction of the given type.
 #[must_use]
@@ -76,12 +77,6 @@ impl WrittenStep {
         written_payee(&self.fields)?.parse::<Payee>().ok()?.checksummed()
     }
 
-    /// Returns the account that the step's ERC-20 transfer pays, if the field `payee` has its address without a checksum.
-    #[must_use]
-    pub fn unchecked_token_payee(&self) -> Option<AccountId> {
-        unchecked_token_payee(&self.step.instruction, self.fields.get("payee")?.as_str()?)
-    }
-
     /// Returns the name and the length in bytes of each field that is read as hexadecimal, although it lacks the prefix `0x` and
     /// may be meant as text.
     pub fn hex_fields(&self) -> impl Iterator<Item = (&'static str, usize)> {
@@ -89,6 +84,21 @@ impl WrittenStep {
             |name| self.fields.get(name)?.as_str().filter(|text| !text.is_empty() && !text.starts_with("0x"));
         byte_fields(kind(&self.fields)).filter_map(move |name| Some((name, digits(name)?.len() / 2)))
     }
+}
+
+/// Returns the payees of ERC-20 transfers whose field `payee` has no checksum, apart from those that an earlier step registers.
+#[must_use]
+pub fn unchecked_token_payees(written: &[WrittenStep]) -> BTreeSet<AccountId> {
+    let mut registered = BTreeSet::new();
+    let mut paid = BTreeSet::new();
+    for WrittenStep { step, fields } in written {
+        if let Instruction::RegisterAccount { account, .. } = step.instruction {
+            registered.insert(account);
+        }
+        let payee = unchecked_token_payee(&step.instruction, fields.get("payee").and_then(Value::as_str));
+        paid.extend(payee.filter(|payee| !registered.contains(payee)));
+    }
+    paid
 }
 
 /// Converts the amounts in the steps of a transaction from `sender`. `labels` should have a label for each
@@ -127,7 +137,9 @@ pub fn read_steps(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_types::Address;
     use quorate_types::codec::Text;
+    use quorate_types::contracts::account_address;
 
     const SENDER: AccountId = AccountId([1; 32]);
 
@@ -166,21 +178,38 @@ mod tests {
         assert!(read(&call("5 EUR")).unwrap_err().starts_with("`value` of step 1"));
     }
 
+    fn token_call(to: Address, payee: &str) -> Result<WrittenStep, serde_json::Error> {
+        let input = format!("a9059cbb{:0>64}{:064}", hex::encode(to.0), 5);
+        WrittenStep::deserialize(
+            json!({ "type": "call_contract", "address": to, "input": input, "payee": payee }),
+        )
+    }
+
     #[test]
-    fn the_payee_of_a_call_must_be_the_one_in_its_input() {
-        let wallet = quorate_types::Address([0xab; 20]);
-        let plain = hex::encode_prefixed(wallet.0);
-        let input = format!("a9059cbb{:0>64}{:064}", &plain[2..], 5);
-        let call = |payee: &str| {
-            WrittenStep::deserialize(
-                json!({ "type": "call_contract", "address": plain, "input": input, "payee": payee }),
-            )
-        };
-        assert_eq!(call(&plain).unwrap().unchecked_token_payee(), Some(wallet.account()));
-        assert_eq!(call(&wallet.checksummed()).unwrap().unchecked_token_payee(), None);
-        for other in [&plain.replace("ab", "ac"), "Bob"] {
-            assert!(call(other).unwrap_err().to_string().contains("is not that of an ERC-20 transfer"));
+    fn the_payee_of_a_token_call_must_exist_unless_it_has_a_checksum() {
+        for to in [Address([0xab; 20]), account_address(SENDER)] {
+            let unchecked = |payee: &str| unchecked_token_payees(&[token_call(to, payee).unwrap()]);
+            assert_eq!(unchecked(&format!("{}\n", hex::encode_prefixed(to.0))), [to.account()].into());
+            assert!(unchecked(&to.checksummed()).is_empty());
+            for other in [&hex::encode_prefixed([0xac; 20]), "Bob"] {
+                assert!(
+                    token_call(to, other)
+                        .unwrap_err()
+                        .to_string()
+                        .contains("is not that of an ERC-20 transfer")
+                );
+            }
         }
+    }
+
+    #[test]
+    fn a_token_call_can_pay_an_account_that_an_earlier_step_registers() {
+        let call = token_call(account_address(SENDER), &hex::encode(SENDER.0)).unwrap();
+        let registration = json!({ "type": "register_account", "account": SENDER, "roles": [] });
+        let mut steps = [call, WrittenStep::deserialize(registration).unwrap()];
+        assert_eq!(unchecked_token_payees(&steps), [SENDER].into());
+        steps.reverse();
+        assert!(unchecked_token_payees(&steps).is_empty());
     }
 
     #[test]

@@ -45,7 +45,11 @@ public final class Contract {
             return step;
         }
         Object payee = arguments[encoded.get("payee", BigInteger.class).intValue()];
-        return step.withPayee(payee instanceof Address account ? account.written() : Solidity.encode(payee).toString());
+        return step.withPayee(switch (payee) {
+            case Address account -> account.written();
+            case Signer signer -> signer.address().written();
+            default -> Solidity.encode(payee).toString();
+        });
     }
 
     /** Runs a function without a transaction. The result has no proof, unlike that of {@link #variable}. */
