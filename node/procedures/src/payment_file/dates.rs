@@ -98,9 +98,15 @@ pub(super) fn dates_in(text: &str, today: Day) -> Vec<Date> {
 fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
     use Kind::{Compact, Month, Short, Year};
     if let Compact(number) = parts.first()?.kind {
-        let year_first = Day::new(number / 10_000, number / 100 % 100, number % 100);
-        let day_first = || Day::new(number % 10_000, number / 10_000 % 100, number / 1_000_000);
-        return Date::new(&parts[..1], year_first.or_else(day_first), true);
+        let [first, second, last] = [number / 1_000_000, number / 10_000 % 100, number % 10_000];
+        let readings = [
+            Day::new(number / 10_000, last / 100, last % 100),
+            Day::new(last, second, first),
+            Day::new(last, first, second),
+        ];
+        // An account number is rarely a date within ten years.
+        let days = readings.into_iter().flatten().filter(|day| day.0.abs_diff(today.0) < 100_000);
+        return Date::new(&parts[..1], days, true);
     }
     let [first, second, third] = parts.first_chunk()?;
     let is_even = second.gap.trim() == third.gap.trim();
@@ -110,7 +116,7 @@ fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
         | (Month(month), Short(day), Year(year))
         | (Year(year), Month(month), Short(day)) => [Day::new(year, month, day), None],
         (Short(day), Month(month), Short(year)) | (Month(month), Short(day), Short(year))
-            if is_one_token || (today.is_near_year(year) && third.gap != " - ") =>
+            if is_one_token || (today.is_near_year(year) && matches!(third.gap, " " | ". ")) =>
         {
             [Day::new(year, month, day), None]
         }
@@ -122,7 +128,12 @@ fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
         }
         _ => return None,
     };
-    Date::new(&parts[..3], readings.into_iter().flatten(), true)
+    let has_long_year = matches!((first.kind, third.kind), (Year(_), _) | (_, Year(_)));
+    let is_this_year = matches!(third.kind, Short(year) if year == today.0 / 10_000 % 100);
+    // The 1 of `Q1 March 27` may be no day.
+    let starts_word = first.span.start == 0 || !first.gap.is_empty();
+    let is_certain = has_long_year || is_one_token || (is_this_year && starts_word);
+    Date::new(&parts[..3], readings.into_iter().flatten(), is_certain)
 }
 
 /// Reads the month, or the day without a year, at which the parts start.

@@ -14,7 +14,7 @@ fn a_future_date_after_its_label_is_a_problem_in_every_notation() {
                  31st of March 2027|1st of December 2027|1er avril 2027|31. März 2027|March 31, 2027|31-Mar-27|31MAR27|\
                  2027 March 31|2027-03-31T10:00|April 2027|April2027|2027 April|2027-04|04/2027|Apr-27|\
                  Oct-15-27|Oct/15/27|Oct 15 27|Mar-05-28|Mar-26-27|15.10. 2027|15. 03.2027|15.10.|15/10|2027年3月31日|\
-                 03.15.2027|15032027|15 Mar 27";
+                 03.15.2027|15032027|04012027|15 Mar 27";
     for label in
         ["Execution date;", "Payroll, payment date: ", "To be paid on ", "Ausführung ", "Pay date is on "]
     {
@@ -36,7 +36,8 @@ fn a_count_or_an_hour_is_no_part_of_a_date() {
          Pay date Q1: 15 March 2027|Pay date (week 4): 29/03/2027|Pay date for run 2: March 29, 2027|\
          Pay date for run 2 March 29, 2027|Pay date for run 2, March 29|Pay date Q1 March 26, 2027|\
          Pay date W9 March 15|Pay date Q1 - March 15|Pay date February 15 March|Pay date run 2. 12.03.2027|\
-         Execution date: 31 March - 26 payments|Execution date: March 15 - 26 payments",
+         Execution date: 31 March - 26 payments|Execution date: March 15 - 26 payments|\
+         Ausführung: 31. März – 26 Zahlungen|Pay date Q1 March 27|Pay date run 2 March 26",
     );
 }
 
@@ -72,6 +73,7 @@ fn a_title_whose_execution_date_has_come_needs_no_option() {
                   Pay date: 08-Mar-27, due 31-Mar-27|Payment date: 10-Mar-27;Period: Apr-27|Pay date: 10 Mar, April 2027 rent|\
                   Payment date: today, invoices until 31.03.2027|Payday February 2027, total 1,012.05|\
                   Ausführungsdatum: 10.03.2027, KW 10/2027|Pay date: 09. 03.2027|Execution date: 09 Mar 27|Zahltag ist der 4. März 27|\
+                  Payroll execution March 2027, Account 12045678|\
                   Pay date is on Wednesday 10 March 2027; Period 01.03.2027 - 31.03.2027";
     for title in titles.split('|') {
         assert_eq!(with_title(title), "", "{title}");
