@@ -106,6 +106,8 @@ def test_movements_agree_with_the_statement(devnet: SdkDevnet, client: Client, m
     bank.send([steps.create_asset("MOVED", 2, 10**6, rules={"mint": True, "burn": True, "freeze": False})])
     asset = client.asset("MOVED", issuer=bank)
     bank.send([steps.link_address("asset", asset.id), steps.link_address("account", me)])
+    with pytest.raises(errors.InvalidInput, match="the token of another asset"):
+        bank.call(client.contract(asset), "transfer", me, client.native("25"))
     token_payment = bank.call(client.contract(asset), "transfer", me, asset("25.00"))
     # JavaScript rounds this height to a number that is not a valid height.
     steps_of_bank = [steps.require_height_below(2**64 - 1), steps.mint(me, asset("3.00")), steps.transfer(me, asset("1.00"), memo="Zürich")]

@@ -73,7 +73,16 @@ func (c Call) step(address api.Address, input string, payee any) Step {
 
 // Step returns the step that calls a function, for [Account.Send] or [Account.Prepare].
 func (c *Contract) Step(call Call) (Step, error) {
-	arguments := object{"abi": c.ABI, "function": call.Function, "arguments": solidity(call.Args, 0), "value": optional(call.Value)}
+	assets := []api.AssetID{}
+	for _, argument := range call.Args {
+		if amount, isAmount := argument.(Amount); isAmount {
+			assets = append(assets, amount.Asset.ID)
+		}
+	}
+	arguments := object{
+		"contract": c.Address, "abi": c.ABI, "function": call.Function,
+		"arguments": solidity(call.Args, 0), "value": optional(call.Value), "assets": assets,
+	}
 	encoded, err := offline[struct {
 		Input string
 		Payee *int

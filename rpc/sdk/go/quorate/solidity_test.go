@@ -27,3 +27,11 @@ func TestSolidityValuesSurviveARoundTrip(t *testing.T) {
 		expectError(t, err, ErrInvalidInput)
 	}
 }
+
+func TestATokenRefusesAnAmountOfAnotherAsset(t *testing.T) {
+	euro := Asset{ID: strings.Repeat("07", 32)}
+	token := Must(NewContract("0xffffffff"+euro.ID[:32], nil, nil))
+	Must(token.Step(Call{Function: "transfer", Args: []any{token, euro.Units(5)}}))
+	_, err := token.Step(Call{Function: "transfer", Args: []any{token, Native().Units(5)}})
+	expectError(t, err, ErrInvalidInput)
+}

@@ -9,7 +9,7 @@ import { checkNames } from "./options.js";
 import { Proof, resultFromCore } from "./proof.js";
 import type { Committed } from "./records.js";
 import { type CompilerOutput, type SolidityArgument, type Variable, compilerText, toCore } from "./solidity.js";
-import { type AddressLike, type Asset, makeStep, written } from "./values.js";
+import { type AddressLike, Amount, type Asset, makeStep, written } from "./values.js";
 
 /** The options of a step that calls or deploys a contract. */
 export interface CallOptions {
@@ -55,7 +55,8 @@ export class Contract {
   /** Returns the step that calls a function, for `send` or `prepare`. `name` can be a signature, to choose an overload. */
   step(name: string, args: SolidityArgument[] = [], options: CallOptions & { actor?: AddressLike } = {}): api.StepInput {
     const value = options.value?.toString();
-    const call = shared().run("encode_call", { ...this.#function(name, args), value }) as { input: string; payee: number | null };
+    const assets = Object.values(args).flatMap((argument) => (argument instanceof Amount ? [argument.asset.id] : []));
+    const call = shared().run("encode_call", { ...this.#function(name, args), value, assets }) as { input: string; payee: number | null };
     const payee = call.payee === null ? undefined : toCore(written(args[call.payee]));
     return makeStep(options, ["value", "gas", "actor"], { type: "call_contract", address: this.address, input: call.input, payee, value, gas: options.gas, actor: options.actor });
   }

@@ -78,11 +78,25 @@ pub(crate) fn values<'a>(arguments: &'a Value, name: &str) -> Result<&'a [Value]
     values.ok_or_else(|| Error::invalid(format_args!("the {name} must be a list")))
 }
 
+/// Checks that the amounts among the arguments of an asset's token are of that asset. Their assets are listed in `assets`.
+fn check_assets(arguments: &Value) -> Result<(), Error> {
+    let token: Address = argument(arguments, "contract")?;
+    let assets: Vec<AssetId> = argument(arguments, "assets")?;
+    match assets.into_iter().find(|asset| token.is_asset() && asset_address(*asset) != token) {
+        Some(other) => Err(Error::invalid(format_args!(
+            "an argument is an amount of the asset {other}, but {} is the token of another asset",
+            token.checksummed()
+        ))),
+        None => Ok(()),
+    }
+}
+
 /// Returns a call's `input`. For an ERC-20 transfer, `payee` is the position of the argument that the step must repeat as written.
 pub(crate) fn encode_call(arguments: &Value) -> Outcome {
     let function: String = argument(arguments, "function")?;
     let call = abi(arguments)?.encode_call(&function, values(arguments, "arguments")?)?;
     check_payable(Some(&call.function), arguments)?;
+    check_assets(arguments)?;
     let payee = match call.function.signature().as_str() {
         "transfer(address,uint256)" => Some(0),
         "transferFrom(address,address,uint256)" => Some(1),

@@ -9,7 +9,7 @@ from ._core import shared
 from ._decoded import Decoded, DecodedLog, Variable, from_core
 from ._proofs import Proof
 from ._records import Committed
-from ._values import AddressLike, Asset, make_step, units_text, written
+from ._values import AddressLike, Amount, Asset, make_step, units_text, written
 from .errors import QuorateError
 
 
@@ -38,7 +38,8 @@ class AsyncContract:
         self, name: str, *arguments: Any, value: int | None = None, gas: int | None = None, actor: AddressLike | None = None
     ) -> api.StepInput:
         """Returns the step that calls a function, for `send` or `prepare`. `name` can be a signature, to choose an overload."""
-        call = shared().run("encode_call", **self._function(name, arguments), value=units_text(value))
+        assets = [argument.asset.id for argument in arguments if isinstance(argument, Amount)]
+        call = shared().run("encode_call", **self._function(name, arguments), value=units_text(value), assets=assets)
         payee = None if call["payee"] is None else to_core(written(arguments[call["payee"]]))
         fields = {"address": self.address, "input": call["input"], "payee": payee, "value": units_text(value), "gas": gas, "actor": actor}
         return make_step({"type": "call_contract", **fields})

@@ -9,6 +9,11 @@ import { WALLET, abi, admin, artifact, asset, bytecode, client, ethereum, funded
 const LIMIT = 2n ** 200n + 1n;
 const ESCROW = "0x51756f7261746500000000000000000000000002";
 
+test("a token refuses an amount of another asset", () => {
+  assert.ok(token.step("transfer", [WALLET, asset.units(5n)]));
+  assert.throws(() => token.step("transfer", [WALLET, client.native.units(5n)]), /the token of another asset/);
+});
+
 test("the SDK deploys, calls, decodes and proves with exact values", async () => {
   const { contract: vault } = await admin.deploy(artifact, [admin, LIMIT], { salt: 5n });
   const note = { text: "a text that is too long for one storage slot", change: -(2n ** 100n) - 1n, tag: "0x01020304" };

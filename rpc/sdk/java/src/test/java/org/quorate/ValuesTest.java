@@ -81,6 +81,16 @@ class ValuesTest {
     }
 
     @Test
+    void aTokenRefusesAnAmountOfAnotherAsset() {
+        Contract token = new Contract(null, Json.of("contract", EUR.tokenAddress(), "abi", "[]"));
+        Asset dollar = new Asset("5a".repeat(32), "USD", EUR.issuer(), 2);
+        String transfer = "transfer(address,uint256)";
+        assertEquals(signer.address().written(), token.step(transfer, signer, EUR.amount("1.00")).string("payee"));
+        QuorateException refusal = assertThrows(QuorateException.class, () -> token.step(transfer, signer, dollar.amount("1.00")));
+        assertTrue(refusal.getMessage().contains("the token of another asset"));
+    }
+
+    @Test
     void theCoreAcceptsEachKindOfArgument() {
         Address me = signer.address();
         List<Api.Step> steps = Encoding.encode(CHAIN, me, 0, Payment.of(
