@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 pub(super) const EXECUTION_LABELS: &str = "executiondate execdate dateofexecution executeon reqdexctndt paymentdate \
     paydate payoutdate payday payon paymenton tobepaidon dateofpayment scheduleddate scheduledfor notbefore releasedate \
     transferdate ausfuhrungsdatum ausfuehrungsdatum ausfuhrungstag ausfuhrungstermin ausfuhrenam ausfuhrungam zahldatum \
-    zahlungsdatum zahltag auszahlungsdatum datedexecution datedepaiement";
+    zahlungsdatum zahltag auszahlungsdatum datedexecution datedepaiement \
+    auszahlungam auszahlungstag auszahlungstermin checkdate releasebefore datedevirement virementle";
 /// The words that name an execution date only as a column's whole name, or in a title.
 pub(super) const VAGUE_EXECUTION_LABELS: &str = "execution scheduled ausfuhrung";
 /// The words that ask for a payment at once.

@@ -15,9 +15,14 @@ fn a_future_date_after_its_label_is_a_problem_in_every_notation() {
                  2027 March 31|2027-03-31T10:00|April 2027|April2027|2027 April|2027-04|04/2027|Apr-27|\
                  Oct-15-27|Oct/15/27|Oct 15 27|Mar-05-28|Mar-26-27|15.10. 2027|15. 03.2027|15.10.|15/10|2027年3月31日|\
                  03.15.2027|15032027|04012027|15 Mar 27";
-    for label in
-        ["Execution date;", "Payroll, payment date: ", "To be paid on ", "Ausführung ", "Pay date is on "]
-    {
+    for label in [
+        "Execution date;",
+        "Payroll, payment date: ",
+        "To be paid on ",
+        "Ausführung ",
+        "Pay date is on ",
+        "Auszahlung am ",
+    ] {
         assert_refused(&dates.split('|').map(|date| format!("{label}{date}")).collect::<Vec<_>>().join("|"));
     }
     assert_eq!(
