@@ -38,8 +38,10 @@ public final class Contract {
 
     /** Returns the step that calls a function with native units. It fails if the function is not payable. */
     public Steps.CallContract payableStep(BigInteger value, String function, Object... arguments) {
-        List<String> assets = Arrays.stream(arguments).filter(Amount.class::isInstance).map(amount -> ((Amount) amount).asset().id()).toList();
-        JsonObject call = json.with("function", function, "arguments", Solidity.encode(arguments), "value", value.toString(), "assets", assets);
+        List<String> assets = Arrays.stream(arguments).filter(Amount.class::isInstance)
+                .map(amount -> ((Amount) amount).asset().id()).toList();
+        JsonObject call = json.with("function", function, "arguments", Solidity.encode(arguments))
+                .with("value", value.toString(), "assets", assets);
         JsonObject encoded = Core.offline(JsonObject.class, "encode_call", call);
         Steps.CallContract step = Steps.callContract(address()).withInput(encoded.get("input", byte[].class)).withValue(value);
         if (!encoded.has("payee")) {
