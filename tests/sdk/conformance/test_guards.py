@@ -67,7 +67,7 @@ def test_the_payee_of_a_token_call_must_be_able_to_spend(sdk, devnet, client, pa
     client.account(payer).send([steps.link_address("asset", euro.id), steps.link_address("account", payer)])
     devnet.settle()
     token = client.contract(euro)
-    (artifact := tmp_path / "token.json").write_text(json.dumps({"abi": json.loads(token.abi)}))
+    (artifact := tmp_path / "token.json").write_text(json.dumps({"abi": json.loads(token.abi), "bytecode": "0x00"}))
     call = {"key": key, "contract": token.address, "artifact": artifact, "function": "transfer"}
     wallet = "0xabcdefabcdefabcdef" + Signer.generate().address.hex[:22]
     assert refusal(sdk.call, arguments=[wallet, 1], **call)["reason"] == "unchecked_payee"
