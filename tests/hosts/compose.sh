@@ -35,8 +35,8 @@ patiently 60 all_hear || fail "not all four validators are there: $(curl -s "$ur
 echo "four validators hear each other after $(since)"
 
 client=("${compose[@]}" run --rm client)
-friend=$("${client[@]}" keys account --out /quorate/friend.json --json 2>/dev/null | sed -n 's/.*"address":"\([0-9a-f]*\)".*/\1/p')
-"${client[@]}" tx transfer --key /quorate/account.json --to "$friend" --amount 5 --wait 2>/dev/null |
+friend=$("${client[@]}" keys account --out /quorate/friend.json --json 2>/dev/null | sed -n 's/.*"bech32m":"\([0-9a-z]*\)".*/\1/p')
+"${client[@]}" tx transfer --key /quorate/account.json --to "$friend" --amount 5 2>/dev/null |
     grep -q success || fail "the transfer was not committed"
 echo "a transfer is committed after $(since)"
 has_it() { [[ $(curl -s "$url:$1/v1/status") =~ \"height\":[1-9] ]]; }
