@@ -153,6 +153,8 @@ fn stored() {
     let blocks: Vec<_> = (1..=6).map(|h| opened.reader.block(Height(h)).unwrap().unwrap()).collect();
     drop(opened);
     let file = |name: &str| hex::encode(std::fs::read(home.path().join(name)).unwrap());
+    // The threads of sled can hold the lock of a dropped database for a moment.
+    std::fs::File::open(home.path().join("sled/db")).unwrap().lock().unwrap();
     let database = sled::open(home.path().join("sled")).unwrap();
     let tables: serde_json::Map<_, _> =
         TABLES.iter().map(|table| ((*table).to_owned(), rows(&database, table).into())).collect();
