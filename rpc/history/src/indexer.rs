@@ -12,9 +12,11 @@ use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
 use quorate_rpc_types::movements::Effects;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
-use quorate_types::receipt::Event;
+use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::{Account, Changes, StateKey, StateReader, StateValue};
-use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
+use quorate_types::{
+    AccountId, AssetId, Header, Height, OrganisationId, StateRoot, TimestampMs, Transaction,
+};
 use std::collections::BTreeMap;
 
 pub(crate) struct Indexer<'a> {
@@ -92,21 +94,29 @@ impl<'a> Indexer<'a> {
     /// Adds the search terms of the transactions that ran a contract to the next write. Without history, those are only the terms
     /// of their parties.
     fn index_calls(&mut self, committed: &CommittedBlock) {
-        let header = &committed.block.header;
-        for ((transaction, receipt), index) in
-            committed.block.transactions.iter().zip(&committed.receipts).zip(0..)
-        {
-            if !receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. })) {
-                continue;
-            }
-            let row = TransactionRow::new(header, index, transaction, receipt);
-            let post = |term: Term| term.post(Position::new(header.height, index), &mut self.batch);
-            if self.tree.is_some() {
-                self.terms.terms_of(&row, transaction, receipt).iter().copied().for_each(post);
-            } else {
-                Term::of_parties(&row).for_each(post);
+        for (index, transaction, receipt) in numbered(committed) {
+            if receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. })) {
+                self.post_terms(&committed.block.header, index, transaction, receipt);
             }
         }
+    }
+
+    /// Adds a transaction's search terms to the next write, and returns its row.
+    fn post_terms(
+        &mut self,
+        header: &Header,
+        index: u32,
+        transaction: &Transaction,
+        receipt: &Receipt,
+    ) -> TransactionRow {
+        let row = TransactionRow::new(header, index, transaction, receipt);
+        let post = |term: Term| term.post(Position::new(header.height, index), &mut self.batch);
+        if self.tree.is_some() {
+            self.terms.terms_of(&row, transaction, receipt).iter().copied().for_each(post);
+        } else {
+            Term::of_parties(&row).for_each(post);
+        }
+        row
     }
 
     fn write(&mut self, height: Height) {
@@ -197,14 +207,9 @@ impl<'a> Indexer<'a> {
 
     fn index_transactions(&mut self, committed: &CommittedBlock) {
         let header = &committed.block.header;
-        for ((transaction, receipt), index) in
-            committed.block.transactions.iter().zip(&committed.receipts).zip(0..)
-        {
+        for (index, transaction, receipt) in numbered(committed) {
             let position = Position::new(header.height, index);
-            let row = TransactionRow::new(header, index, transaction, receipt);
-            for term in self.terms.terms_of(&row, transaction, receipt) {
-                term.post(position, &mut self.batch);
-            }
+            let row = self.post_terms(header, index, transaction, receipt);
             let effects = Effects::of(transaction.body(), &receipt.events);
             for transfer in effects.steps.iter().flat_map(|step| step.transfers.iter().flatten()) {
                 for holder in transfer.from.into_iter().chain(transfer.to) {
@@ -232,6 +237,12 @@ impl<'a> Indexer<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns each transaction of a block with its index and its receipt.
+fn numbered(committed: &CommittedBlock) -> impl Iterator<Item = (u32, &Transaction, &Receipt)> {
+    let pairs = committed.block.transactions.iter().zip(&committed.receipts);
+    (0..).zip(pairs).map(|(index, (transaction, receipt))| (index, transaction, receipt))
 }
 
 /// Returns the height above which a store that ends at `height` has the contract calls of all blocks.
