@@ -5,7 +5,7 @@ use super::cell::{Cell, DISGUISED};
 use super::merges::Merges;
 use super::number_format::NumberFormat;
 use super::sheets::{CONDITIONAL_STRIKE, NO_RESULT, Position, Sheets};
-use super::xlsx_strikes::{Strikes, is_strike};
+use super::xlsx_strikes::{Strikes, is_strike, strike_finder};
 use crate::payment_file::text::excerpt;
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Style, Xlsx};
 use quick_xml::events::Event;
@@ -34,11 +34,10 @@ struct CellFacts {
 }
 
 pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
-    charge_tables(archive, sheets)?;
+    let strikes = scan_tables(archive, sheets)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     workbook.defined_names().iter().for_each(|(_, formula)| sheets.add_formula(formula));
     let mut paths = sheet_paths(archive)?;
-    let strikes = Strikes::read(archive)?;
     let mut formats = BTreeMap::new();
     for sheet in
         workbook.sheets_metadata().to_vec().into_iter().filter(|sheet| sheet.typ == SheetType::WorkSheet)
@@ -69,12 +68,15 @@ pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> 
     Ok(())
 }
 
-/// Counts the memory of the styles and shared strings before `calamine` loads them.
-fn charge_tables(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {
+/// Counts the memory of the styles and shared strings before `calamine` loads them, and finds their strikethrough.
+fn scan_tables(archive: &mut Archive, sheets: &mut Sheets) -> Result<Strikes, String> {
+    let mut strikes = Strikes::default();
     for path in archive.paths_ending_in("styles.xml") {
         // Each cell style gets its own copy of a font's name, and two of a number format.
         let mut longest = 0;
+        let mut find_strikes = strike_finder("dxf", &mut strikes.formats);
         archive.visit(&path, &mut |event| {
+            find_strikes(&event)?;
             let Event::Start(element) = event else { return Ok(()) };
             match element.local_name().as_ref() {
                 "name" | "numFmt" => longest = longest.max(element.len()),
@@ -85,14 +87,15 @@ fn charge_tables(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), Strin
         })?;
     }
     for path in archive.paths_ending_in("sharedstrings.xml") {
-        archive.visit(&path, &mut |event| match event {
-            Event::Start(element) if element.local_name().as_ref() == "si" => {
-                sheets.charge(SHARED_STRING_BYTES)
+        let mut find_strikes = strike_finder("si", &mut strikes.strings);
+        archive.visit(&path, &mut |event| {
+            if matches!(&event, Event::Start(element) if element.local_name().as_ref() == "si") {
+                sheets.charge(SHARED_STRING_BYTES)?;
             }
-            _ => Ok(()),
+            find_strikes(&event)
         })?;
     }
-    Ok(())
+    Ok(strikes)
 }
 
 fn number_format(style: Option<&Style>) -> NumberFormat {

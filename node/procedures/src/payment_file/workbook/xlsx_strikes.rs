@@ -1,10 +1,11 @@
 //! Finds the strikethrough that the cell styles of an `.xlsx` workbook do not show.
 
-use super::archive::{Archive, attribute};
+use super::archive::attribute;
 use quick_xml::events::{BytesStart, Event};
 use std::collections::BTreeSet;
 
 /// The entries of a workbook's tables that strike text through, by their indexes.
+#[derive(Default)]
 pub(super) struct Strikes {
     /// The shared strings in which some characters are struck through.
     pub(super) strings: BTreeSet<usize>,
@@ -12,37 +13,27 @@ pub(super) struct Strikes {
     pub(super) formats: BTreeSet<usize>,
 }
 
-impl Strikes {
-    pub(super) fn read(archive: &mut Archive) -> Result<Self, String> {
-        Ok(Self {
-            strings: struck_entries(archive, "sharedstrings.xml", "si")?,
-            formats: struck_entries(archive, "styles.xml", "dxf")?,
-        })
-    }
-}
-
-/// Returns the indexes of the elements named `entry` that turn on strikethrough, in the parts whose paths have this ending.
-fn struck_entries(archive: &mut Archive, ending: &str, entry: &str) -> Result<BTreeSet<usize>, String> {
-    let mut struck = BTreeSet::new();
-    for path in archive.paths_ending_in(ending) {
-        let mut index = 0;
-        let mut is_in_entry = false;
-        archive.visit(&path, &mut |event| {
-            match event {
-                Event::Start(element) if element.local_name().as_ref() == entry => is_in_entry = true,
-                Event::Start(element) if is_in_entry && is_strike(&element)? => {
-                    struck.insert(index);
-                }
-                Event::End(element) if element.local_name().as_ref() == entry => {
-                    is_in_entry = false;
-                    index += 1;
-                }
-                _ => {}
+/// Returns a visitor of one XML part. It adds the indexes of the elements named `entry` that turn on strikethrough to `struck`.
+pub(super) fn strike_finder(
+    entry: &str,
+    struck: &mut BTreeSet<usize>,
+) -> impl FnMut(&Event) -> Result<(), String> {
+    let mut index = 0;
+    let mut is_in_entry = false;
+    move |event| {
+        match event {
+            Event::Start(element) if element.local_name().as_ref() == entry => is_in_entry = true,
+            Event::Start(element) if is_in_entry && is_strike(element)? => {
+                struck.insert(index);
             }
-            Ok(())
-        })?;
+            Event::End(element) if element.local_name().as_ref() == entry => {
+                is_in_entry = false;
+                index += 1;
+            }
+            _ => {}
+        }
+        Ok(())
     }
-    Ok(struck)
 }
 
 /// Checks whether an element is the property `strike` of a font, and is turned on.
