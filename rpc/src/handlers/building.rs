@@ -13,7 +13,7 @@ use quorate_rpc_types::key_changes::check_not_weaker;
 use quorate_rpc_types::payees;
 use quorate_rpc_types::state::{Account, Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
-use quorate_rpc_types::steps::{WrittenStep, read_steps, unchecked_token_payees};
+use quorate_rpc_types::steps::{WrittenStep, read_steps};
 use quorate_types::codec::{List, decode};
 use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
@@ -112,7 +112,7 @@ fn check_payees(
     steps.iter().try_for_each(|step| payees::check_spendable(&step.instruction)).map_err(refusal)?;
     let checksummed = written.iter().filter_map(WrittenStep::checksummed_payee).collect();
     let mut paid = payees::payees(steps);
-    paid.extend(unchecked_token_payees(written));
+    paid.extend(payees::unchecked_token_payees(written.iter().map(WrittenStep::with_token_payee)));
     for &payee in paid.difference(&checksummed) {
         if is_narrow {
             return Err(refusal(payees::cannot_look_up(payee)));

@@ -43,6 +43,26 @@ pub enum AnyAddress {
     Ethereum(Address),
 }
 
+impl AnyAddress {
+    /// Returns the address as contracts see it.
+    #[must_use]
+    pub fn ethereum(self) -> Address {
+        match self {
+            Self::Account(account) => account_address(account),
+            Self::Ethereum(address) => address,
+        }
+    }
+
+    /// Returns the account that the address names without a lookup. For a reserved address, that is not the linked account.
+    #[must_use]
+    pub fn account(self) -> AccountId {
+        match self {
+            Self::Account(account) => account,
+            Self::Ethereum(address) => address.account(),
+        }
+    }
+}
+
 impl FromStr for AnyAddress {
     type Err = String;
 
@@ -140,10 +160,9 @@ impl EthereumAddressView {
         {
             return Self::of_asset(state, address, AssetId(id));
         }
-        let (ethereum_address, mut account) = match address {
-            AnyAddress::Account(account) => (account_address(account), Some(account)),
-            AnyAddress::Ethereum(address) => (address, (!address.is_reserved()).then(|| address.account())),
-        };
+        let ethereum_address = address.ethereum();
+        let needs_link = matches!(address, AnyAddress::Ethereum(address) if address.is_reserved());
+        let mut account = (!needs_link).then(|| address.account());
         let mut view =
             Self { address, ethereum_address, account: None, asset: None, linked: true, code_hash: None };
         if ethereum_address.is_reserved() {

@@ -6,7 +6,7 @@
 use crate::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
 use crate::operations::calls::SystemCall;
 pub use crate::token_call::{recipient_in, token_recipient};
-use quorate_types::contracts::{CREATE2_FACTORY, ESCROW, MULTICALL3, REGISTRY, SERVICE, account_address};
+use quorate_types::contracts::{CREATE2_FACTORY, ESCROW, MULTICALL3, REGISTRY, SERVICE};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
@@ -63,20 +63,19 @@ pub fn written_payee(fields: &Map<String, Value>) -> Option<&str> {
 #[must_use]
 pub fn token_payee(call: &Instruction, written: &str) -> Option<Payee> {
     let written = written.trim();
-    let (account, address) = match written.parse().ok()? {
-        AnyAddress::Ethereum(address) => (address.account(), address),
-        AnyAddress::Account(account) => (account, account_address(account)),
-    };
-    (token_recipient(call) == Some(address)).then(|| Payee::written(account, written))
+    let address: AnyAddress = written.parse().ok()?;
+    (token_recipient(call) == Some(address.ethereum())).then(|| Payee::written(address.account(), written))
 }
 
-/// Returns the payee of an ERC-20 transfer, if one of the call's arguments gives it without a checksum. That account must exist.
-pub fn unchecked_token_payee<'a>(
-    call: &Instruction,
-    arguments: impl IntoIterator<Item = &'a str>,
-) -> Option<AccountId> {
-    let mut payees = arguments.into_iter().filter_map(|text| token_payee(call, text));
-    payees.find(|payee| !payee.has_checksum).map(|payee| payee.account)
+/// Returns the payees of ERC-20 transfers that were written without a checksum, apart from those that an earlier step registers.
+/// Those accounts must exist. Each instruction comes with a text that may be its payee, and is repeated if it has several.
+pub fn unchecked_token_payees<'a>(
+    written: impl IntoIterator<Item = (&'a Instruction, Option<&'a str>)>,
+) -> BTreeSet<AccountId> {
+    unregistered(written.into_iter().map(|(call, text)| {
+        let payee = text.and_then(|text| token_payee(call, text));
+        (call, payee.filter(|payee| !payee.has_checksum).map(|payee| payee.account))
+    }))
 }
 
 /// Returns the query whose response [`check_exists`] needs.
@@ -108,16 +107,24 @@ fn system_recipient(instruction: &Instruction) -> Option<Address> {
 
 /// Returns the accounts that the steps pay, apart from those that an earlier step registers.
 pub fn payees<'a>(steps: impl IntoIterator<Item = &'a Step>) -> BTreeSet<AccountId> {
+    unregistered(steps.into_iter().map(|Step { instruction, .. }| {
+        // A reserved address stands for a native account, and the contracts refuse one that is not linked.
+        let wallet = || system_recipient(instruction).filter(|to| !to.is_reserved());
+        (instruction, payment(instruction).map(|(to, _)| to).or_else(|| wallet().map(Address::account)))
+    }))
+}
+
+/// Collects the payees of instructions, apart from those that an earlier instruction registers.
+fn unregistered<'a>(
+    payments: impl Iterator<Item = (&'a Instruction, Option<AccountId>)>,
+) -> BTreeSet<AccountId> {
     let mut registered = BTreeSet::new();
     let mut paid = BTreeSet::new();
-    for step in steps {
-        if let Instruction::RegisterAccount { account, .. } = step.instruction {
-            registered.insert(account);
+    for (instruction, payee) in payments {
+        if let Instruction::RegisterAccount { account, .. } = instruction {
+            registered.insert(*account);
         }
-        // A reserved address stands for a native account, and the contracts refuse one that is not linked.
-        let wallet = || system_recipient(&step.instruction).filter(|to| !to.is_reserved());
-        let to = payment(&step.instruction).map(|(to, _)| to).or_else(|| wallet().map(Address::account));
-        paid.extend(to.filter(|to| !registered.contains(to)));
+        paid.extend(payee.filter(|payee| !registered.contains(payee)));
     }
     paid
 }

@@ -7,7 +7,7 @@
 mod operation;
 mod written;
 
-pub use written::{WrittenStep, amount_fields, read_steps, unchecked_token_payees};
+pub use written::{WrittenStep, amount_fields, read_steps};
 
 use crate::payees::token_payee;
 use crate::time::Time;

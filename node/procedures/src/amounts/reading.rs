@@ -6,7 +6,7 @@ use crate::error::{Error, reject};
 use crate::sdk::{explain_refusal, run};
 use quorate_rpc_client::types::amount::WrittenAmount;
 use quorate_rpc_client::types::state::Account;
-use quorate_rpc_client::types::steps::{WrittenStep, read_steps, unchecked_token_payees};
+use quorate_rpc_client::types::steps::{WrittenStep, read_steps};
 use quorate_types::{AccountId, Amount, AssetId, Step};
 
 impl Units {
@@ -96,7 +96,8 @@ impl Units {
                 .iter()
                 .filter_map(WrittenStep::checksummed_payee)
                 .for_each(|payee| sdk.trust_payee(payee));
-            run(sdk.check_accounts_exist(unchecked_token_payees(written))).map_err(explain_refusal)?;
+            run(sdk.check_token_payees(written.iter().map(WrittenStep::with_token_payee).collect()))
+                .map_err(explain_refusal)?;
         }
         let mut labels = Vec::new();
         let mut failed_lookup = None;

@@ -12,7 +12,7 @@ use crate::system_state::controls;
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_client::types::operations::Operation;
-use quorate_rpc_client::types::payees::unchecked_token_payee;
+use quorate_rpc_client::types::payees::token_recipient;
 use quorate_rpc_client::types::state::{Account, Asset, AssetView};
 use quorate_types::codec::List;
 use quorate_types::contracts::LinkKind;
@@ -66,8 +66,9 @@ impl<'a> StepBuilder<'a> {
 
     /// Returns the step of a contract call whose `arguments` somebody has typed, and checks the payee of an ERC-20 transfer.
     pub fn typed_call(&self, call: Instruction, arguments: &[String]) -> Result<Step, Error> {
-        if let Some(payee) = unchecked_token_payee(&call, arguments.iter().map(String::as_str)) {
-            run(self.session.sdk()?.check_accounts_exist([payee])).map_err(explain_refusal)?;
+        if token_recipient(&call).is_some() {
+            let written = arguments.iter().map(|argument| (&call, Some(argument.as_str()))).collect();
+            run(self.session.sdk()?.check_token_payees(written)).map_err(explain_refusal)?;
         }
         Ok(call.into())
     }

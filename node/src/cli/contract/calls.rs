@@ -17,7 +17,6 @@ use quorate_procedures::query::explain_pruned;
 use quorate_rpc_client::types::block::parse_id_or_hash;
 use quorate_rpc_client::types::contract_calls::deployment;
 use quorate_rpc_client::types::contracts::AnyAddress;
-use quorate_types::contracts::account_address;
 use quorate_types::{Address, TransactionId, Word};
 use serde_json::json;
 use std::path::PathBuf;
@@ -101,10 +100,7 @@ pub(crate) struct TraceArgs {
 }
 
 fn caller(text: &str) -> Result<Address, String> {
-    match text.parse::<AnyAddress>()? {
-        AnyAddress::Account(account) => Ok(account_address(account)),
-        _ => text.parse::<Address>().map_err(|error| error.to_string()),
-    }
+    text.parse().map(AnyAddress::ethereum)
 }
 
 pub(super) fn deploy(args: &DeployArgs, output: Output) -> Result<(), CliError> {

@@ -9,7 +9,6 @@ use quorate_abi::{Abi, Artifact, Decoded};
 use quorate_rpc_types::At;
 use quorate_rpc_types::contract_calls::{GasEstimate, contract_address, factory_grant};
 use quorate_rpc_types::contracts::{AnyAddress, ContractRead, EthereumAddress};
-use quorate_rpc_types::payees::unchecked_token_payee;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::asset_address;
 use quorate_types::{Address, Amount, AssetId, Nonce, Step, TransactionBody, Word};
@@ -86,7 +85,7 @@ impl Contract {
     /// Returns the transaction step (instruction) that calls the function with a name or signature, and sends
     /// it `value` native units. Use it to combine the call with other steps, or for a multisig account. Its
     /// gas limit is estimated when it is sent. A step does not show whether the payee of an ERC-20 transfer had a checksum, so
-    /// pass that payee to [`Client::check_accounts_exist`].
+    /// pass that payee to [`Client::check_token_payees`].
     ///
     /// # Errors
     /// Fails if the function is unknown, or if the arguments do not fit it.
@@ -170,8 +169,8 @@ impl Account {
         if !self.client.has_code(contract.address, At::Latest).await? {
             return Err(contract.missing());
         }
-        let payee = unchecked_token_payee(&step.instruction, arguments.iter().filter_map(Value::as_str));
-        self.client.check_accounts_exist(payee).await?;
+        let written = arguments.iter().map(|argument| (&step.instruction, argument.as_str())).collect();
+        self.client.check_token_payees(written).await?;
         self.send(vec![step], options).await.map_err(|error| contract.explain(error))
     }
 }

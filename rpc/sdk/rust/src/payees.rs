@@ -5,8 +5,11 @@
 
 use crate::client::Client;
 use crate::error::Error;
-use quorate_rpc_types::payees::{Payee, cannot_look_up, check_exists, check_spendable, lookup, payees};
-use quorate_types::{AccountId, Step};
+use quorate_rpc_types::payees::{
+    Payee, cannot_look_up, check_exists, check_spendable, lookup, payees, unchecked_token_payees,
+};
+use quorate_types::{AccountId, Instruction, Step};
+use std::collections::BTreeSet;
 
 impl Client {
     /// Parses the address of a payee. If it has a checksum, the client can then pay it although its account does not exist yet.
@@ -42,14 +45,16 @@ impl Client {
         steps.try_for_each(|step| check_spendable(&step.instruction)).map_err(refusal)
     }
 
-    /// Checks payees as [`Self::check_payees`] checks those of steps, such as one that a contract call names in its arguments.
+    /// Checks the payees of ERC-20 transfers, whose call data does not show whether they had a checksum. Each instruction comes
+    /// with its payee as it was written. A text that is not the instruction's payee is ignored.
     ///
     /// # Errors
     /// Fails as [`Self::check_payees`] does.
-    pub async fn check_accounts_exist(
-        &self,
-        payees: impl IntoIterator<Item = AccountId>,
-    ) -> Result<(), Error> {
+    pub async fn check_token_payees(&self, written: Vec<(&Instruction, Option<&str>)>) -> Result<(), Error> {
+        self.check_accounts_exist(unchecked_token_payees(written)).await
+    }
+
+    async fn check_accounts_exist(&self, payees: BTreeSet<AccountId>) -> Result<(), Error> {
         if self.0.allow_unchecked_payees {
             return Ok(());
         }

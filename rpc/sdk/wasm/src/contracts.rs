@@ -170,11 +170,7 @@ pub(crate) async fn read(client: &Client, arguments: &Value) -> Outcome {
     let (contract, function) = (contract(arguments)?, argument::<String>(arguments, "function")?);
     let mut options = ReadContractOptions::default();
     options.height = argument::<Option<At>>(arguments, "height")?.unwrap_or_default();
-    options.from = match argument(arguments, "from")? {
-        Some(AnyAddress::Account(account)) => Some(account_address(account)),
-        Some(AnyAddress::Ethereum(address)) => Some(address),
-        _ => None,
-    };
+    options.from = argument::<Option<AnyAddress>>(arguments, "from")?.map(AnyAddress::ethereum);
     Ok(match client.read_contract(&contract, &function, values(arguments, "arguments")?, options).await {
         Ok(results) => json!({ "ok": marked::results(&results) }),
         Err(error) => failed(&error, &contract.abi, error.revert_data(), None),

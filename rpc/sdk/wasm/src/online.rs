@@ -17,10 +17,9 @@ use quorate_sdk::api::payees::written_payee;
 use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
-use quorate_sdk::api::steps::unchecked_token_payees;
 use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
-use quorate_sdk::types::{AccountId, Height, Transaction};
+use quorate_sdk::types::{Height, Instruction, Step, Transaction};
 use quorate_sdk::{Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, sign_file};
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -39,9 +38,7 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     }
     let client =
         &CLIENT.with_borrow(Clone::clone).ok_or_else(|| Error::invalid("this instance has no client"))?;
-    let mut token_payees = Vec::new();
-    note_payees(client, arguments, &mut token_payees);
-    client.check_accounts_exist(token_payees).await?;
+    note_payees(client, arguments);
     if let Some(operation) = operation.strip_prefix("private_") {
         return private::run(client, operation, arguments).await;
     }
@@ -72,13 +69,18 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "approvals" => json!(client.approvals(&transaction_file(arguments)?).await?),
         "approve" => approve(client, arguments).await?,
         "submit" => json!(client.submit(&transaction_file(arguments)?).await?),
-        "send" => json!(account(client, arguments)?.send(steps(arguments)?, options(arguments)?).await?),
+        "send" => {
+            let steps = checked_steps(client, arguments).await?;
+            json!(account(client, arguments)?.send(steps, options(arguments)?).await?)
+        }
         "prepare" => {
-            file_json(&account(client, arguments)?.prepare(steps(arguments)?, options(arguments)?).await?)
+            let steps = checked_steps(client, arguments).await?;
+            file_json(&account(client, arguments)?.prepare(steps, options(arguments)?).await?)
         }
         "send_call" => {
             let account = account(client, arguments)?;
-            contracts::send(client, &account, steps(arguments)?, options(arguments)?, arguments).await?
+            let steps = checked_steps(client, arguments).await?;
+            contracts::send(client, &account, steps, options(arguments)?, arguments).await?
         }
         "query_service" => json!(hex::encode(client.query_service(bytes(arguments, "query")?).await?)),
         "read_contract" => contracts::read(client, arguments).await?,
@@ -95,30 +97,44 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     })
 }
 
-/// Tells the client which payees of the operation's steps and payments are written with a checksum, and collects the
-/// payees of ERC-20 transfers that are written without one.
-fn note_payees(client: &Client, arguments: &Value, token_payees: &mut Vec<AccountId>) {
+/// Tells the client which payees of the operation's steps and payments are written with a checksum.
+fn note_payees(client: &Client, arguments: &Value) {
     let items = |name| arguments[name].as_array().into_iter().flatten();
     let payments = items("steps").chain(items("payments"));
     for address in payments.filter_map(Value::as_object).filter_map(written_payee) {
         // The operation itself reports an invalid address.
         let _ = client.payee(address);
     }
-    if items("steps").any(|step| step["payee"].is_string()) {
-        let steps: Vec<_> = argument(arguments, "steps").unwrap_or_default();
-        token_payees.extend(unchecked_token_payees(&steps));
-    }
-    items("transactions").for_each(|transaction| note_payees(client, transaction, token_payees));
+    items("transactions").for_each(|transaction| note_payees(client, transaction));
+}
+
+/// Parses the operation's steps, and checks the payees of their ERC-20 transfers.
+async fn checked_steps(client: &Client, arguments: &Value) -> Result<Vec<Step>, Error> {
+    let steps = steps(arguments)?;
+    client.check_token_payees(with_token_payees(&steps, arguments).collect()).await?;
+    Ok(steps)
+}
+
+/// Returns the instruction of each parsed step with the field `payee` that it has in the arguments.
+fn with_token_payees<'a>(
+    steps: &'a [Step],
+    arguments: &'a Value,
+) -> impl Iterator<Item = (&'a Instruction, Option<&'a str>)> {
+    let payees = arguments["steps"].as_array().into_iter().flatten().map(|step| step["payee"].as_str());
+    steps.iter().map(|step| &step.instruction).zip(payees)
 }
 
 async fn replace(client: &Client, arguments: &Value) -> Outcome {
     let (account, nonce) = (account(client, arguments)?, argument(arguments, "nonce")?);
-    Ok(json!(account.replace(nonce, steps(arguments)?, options(arguments)?).await?))
+    Ok(json!(account.replace(nonce, checked_steps(client, arguments).await?, options(arguments)?).await?))
 }
 
 async fn send_many(client: &Client, arguments: &Value) -> Outcome {
-    let each = arguments["transactions"].as_array().into_iter().flatten();
-    let transactions = each.map(|one| Ok((steps(one)?, options(one)?))).collect::<Result<_, Error>>()?;
+    let each = || arguments["transactions"].as_array().into_iter().flatten();
+    let transactions =
+        each().map(|one| Ok((steps(one)?, options(one)?))).collect::<Result<Vec<_>, Error>>()?;
+    let written = transactions.iter().zip(each()).flat_map(|((steps, _), one)| with_token_payees(steps, one));
+    client.check_token_payees(written.collect()).await?;
     let results = account(client, arguments)?.send_many(transactions).await?;
     let to_json = |result: Result<Receipt, Error>| {
         result.map_or_else(|error| json!({ "error": error_json(&error) }), |receipt| json!(receipt))

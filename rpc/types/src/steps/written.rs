@@ -3,12 +3,11 @@
 use super::{StepInput, byte_fields};
 use crate::amount::{self, Unit, WrittenAmount};
 use crate::description::AssetLabel;
-use crate::payees::{Payee, unchecked_token_payee, written_payee};
+use crate::payees::{Payee, written_payee};
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Amount, AssetId, Instruction, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use std::collections::BTreeSet;
 
 /// Returns the fields that hold amounts in an instruction of the given type.
 #[must_use]
@@ -77,6 +76,12 @@ impl WrittenStep {
         written_payee(&self.fields)?.parse::<Payee>().ok()?.checksummed()
     }
 
+    /// Returns the instruction and its field `payee`, for [`unchecked_token_payees`](crate::payees::unchecked_token_payees).
+    #[must_use]
+    pub fn with_token_payee(&self) -> (&Instruction, Option<&str>) {
+        (&self.step.instruction, self.fields.get("payee").and_then(Value::as_str))
+    }
+
     /// Returns the name and the length in bytes of each field that is read as hexadecimal, although it lacks the prefix `0x` and
     /// may be meant as text.
     pub fn hex_fields(&self) -> impl Iterator<Item = (&'static str, usize)> {
@@ -84,21 +89,6 @@ impl WrittenStep {
             |name| self.fields.get(name)?.as_str().filter(|text| !text.is_empty() && !text.starts_with("0x"));
         byte_fields(kind(&self.fields)).filter_map(move |name| Some((name, digits(name)?.len() / 2)))
     }
-}
-
-/// Returns the payees of ERC-20 transfers whose field `payee` has no checksum, apart from those that an earlier step registers.
-#[must_use]
-pub fn unchecked_token_payees(written: &[WrittenStep]) -> BTreeSet<AccountId> {
-    let mut registered = BTreeSet::new();
-    let mut paid = BTreeSet::new();
-    for WrittenStep { step, fields } in written {
-        if let Instruction::RegisterAccount { account, .. } = step.instruction {
-            registered.insert(account);
-        }
-        let payee = unchecked_token_payee(&step.instruction, fields.get("payee").and_then(Value::as_str));
-        paid.extend(payee.filter(|payee| !registered.contains(payee)));
-    }
-    paid
 }
 
 /// Converts the amounts in the steps of a transaction from `sender`. `labels` should have a label for each
@@ -137,6 +127,7 @@ pub fn read_steps(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::payees::unchecked_token_payees;
     use quorate_types::Address;
     use quorate_types::codec::Text;
     use quorate_types::contracts::account_address;
@@ -188,7 +179,8 @@ mod tests {
     #[test]
     fn the_payee_of_a_token_call_must_exist_unless_it_has_a_checksum() {
         for to in [Address([0xab; 20]), account_address(SENDER)] {
-            let unchecked = |payee: &str| unchecked_token_payees(&[token_call(to, payee).unwrap()]);
+            let unchecked =
+                |payee: &str| unchecked_token_payees([token_call(to, payee).unwrap().with_token_payee()]);
             assert_eq!(unchecked(&format!("{}\n", hex::encode_prefixed(to.0))), [to.account()].into());
             assert!(unchecked(&to.checksummed()).is_empty());
             for other in [&hex::encode_prefixed([0xac; 20]), "Bob"] {
@@ -207,9 +199,9 @@ mod tests {
         let call = token_call(account_address(SENDER), &hex::encode(SENDER.0)).unwrap();
         let registration = json!({ "type": "register_account", "account": SENDER, "roles": [] });
         let mut steps = [call, WrittenStep::deserialize(registration).unwrap()];
-        assert_eq!(unchecked_token_payees(&steps), [SENDER].into());
+        assert_eq!(unchecked_token_payees(steps.iter().map(WrittenStep::with_token_payee)), [SENDER].into());
         steps.reverse();
-        assert!(unchecked_token_payees(&steps).is_empty());
+        assert!(unchecked_token_payees(steps.iter().map(WrittenStep::with_token_payee)).is_empty());
     }
 
     #[test]
