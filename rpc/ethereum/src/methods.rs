@@ -124,7 +124,7 @@ pub(crate) async fn call(
             }
             Group::Send => json(&submission::send(context, &params.required::<Data>(0)?.0).await?),
             // Boxing keeps the future of a submission small, because a batch holds hundreds of them.
-            Group::Call => Box::pin(call_method(context, client, method, params)).await,
+            Group::Call => Box::pin(call_method(context, limit, client, method, params)).await,
             Group::Trace => Box::pin(trace_method(context, tracer, client, method, params)).await,
             Group::State => Box::pin(state_method(context, method, params)).await,
             Group::Block => Box::pin(block_method(context, method, params)).await,
@@ -182,11 +182,12 @@ async fn read<T: Serialize>(
 
 async fn call_method(
     context: &Arc<Context>,
+    limit: Option<&AccountLimit>,
     client: IpAddr,
     method: &str,
     params: &Params<'_>,
 ) -> Result<Json> {
-    let request = CallRequest::parse(params)?;
+    let request = CallRequest::parse(params)?.limited_to(limit);
     match method {
         "eth_call" => calls::call(context, client, request).await,
         "eth_estimateGas" => json(&calls::estimate_gas(context, client, request).await?),

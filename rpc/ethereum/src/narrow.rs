@@ -10,7 +10,8 @@ use crate::encoding::{Data, Json, json};
 use crate::error::{Error, Result};
 use crate::params::Params;
 use quorate_rpc::AccountLimit;
-use quorate_types::contracts::{Arguments, EthereumTransaction, REGISTRY, selector};
+use quorate_types::codec::{Bytes, List};
+use quorate_types::contracts::{Arguments, EthereumTransaction, Log, REGISTRY, selector};
 use quorate_types::execution::evm_account;
 use quorate_types::registry::RegistryCall;
 use quorate_types::state::{ContractReader, StateReader};
@@ -43,7 +44,7 @@ pub(crate) enum Narrow {
     Header,
     /// The result is a transaction or a receipt, which is hidden unless one of the credential's accounts sent it.
     Sent,
-    /// The simulated call must be one of those that this module lists.
+    /// The simulated call must be one of those that this module lists, and runs as if no other account held an asset.
     Call,
     /// The raw transaction must be one of those that this module lists.
     Send,
@@ -185,7 +186,7 @@ pub(crate) fn without_transactions(header: &RawValue) -> Result<Json> {
 }
 
 /// Returns a transaction or receipt if one of the credential's accounts sent it, and otherwise `null` as for an unknown one.
-/// A receipt keeps only the logs that name such an account.
+/// A receipt keeps only the logs that the credential may see.
 fn if_sent(state: &dyn StateReader, limit: &AccountLimit, found: &RawValue) -> Result<Json> {
     let mut found = parse(found)?;
     let Ok(sender) = Address::deserialize(&found["from"]) else { return json(&()) };
@@ -193,25 +194,21 @@ fn if_sent(state: &dyn StateReader, limit: &AccountLimit, found: &RawValue) -> R
         return json(&());
     }
     if let Some(logs) = found.get_mut("logs").and_then(Value::as_array_mut) {
-        let count = logs.len();
-        for log in std::mem::take(logs) {
-            if names_own(state, limit, &log)? {
-                logs.push(log);
-            }
-        }
-        if logs.len() < count {
+        let seen = limit.sees_logs(state, &logs.iter().map(parse_log).collect::<Result<Vec<_>>>()?)?;
+        let mut is_seen = seen.iter();
+        logs.retain(|_| is_seen.next() == Some(&true));
+        if seen.contains(&false) {
             found["logsBloom"] = empty_bloom();
         }
     }
     json(&found)
 }
 
-fn names_own(state: &dyn StateReader, limit: &AccountLimit, log: &Value) -> Result<bool> {
-    for topic in Vec::<Word>::deserialize(&log["topics"]).map_err(Error::internal)? {
-        let address = Address::from_word(topic);
-        if Word::from(address) == topic && covers(state, limit, address)? {
-            return Ok(true);
-        }
-    }
-    Ok(false)
+fn parse_log(log: &Value) -> Result<Log> {
+    let data = Data::deserialize(&log["data"]).map_err(Error::internal)?;
+    Ok(Log {
+        address: Address::deserialize(&log["address"]).map_err(Error::internal)?,
+        topics: List::deserialize(&log["topics"]).map_err(Error::internal)?,
+        data: Bytes::new(data.0).map_err(Error::internal)?,
+    })
 }

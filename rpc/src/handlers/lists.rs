@@ -8,11 +8,12 @@ use crate::narrow::{Viewer, refusal};
 use crate::rights::AccountLimit;
 use quorate_history::{HistoryError, Query};
 use quorate_ledger::{LedgerError, Reader};
+use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::lists::{AccountRow, ListAccounts, ListTransactions, Order, Page};
-use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::movements::{Action, TransactionRow};
 use quorate_rpc_types::state::ReadOptions;
+use quorate_types::AccountId;
 use quorate_types::state::StateReader;
-use quorate_types::{AccountId, AssetId};
 use std::collections::BTreeSet;
 
 impl Api {
@@ -55,27 +56,36 @@ impl Api {
 
     pub(crate) async fn list_transactions(
         self,
-        mut call: ListTransactions,
+        call: ListTransactions,
     ) -> Result<Page<TransactionRow>, ApiError> {
         let Some(limit) = self.limit.clone() else {
             return self.searched_or_scanned(move |query| query.list_transactions(&call)).await;
         };
         self.check_limit(|viewer| check_conditions(viewer, &call))?;
-        // Without a receiver, the index matches the asset against the hidden movements too.
-        let has_receiver = call.receiver.is_some();
-        let asset = call.asset.take_if(|_| !has_receiver);
-        let mut page = self.clone().searched_or_scanned(move |query| query.list_transactions(&call)).await?;
-        let filter = move |viewer: &Viewer<'_>| {
-            page.items.iter_mut().for_each(|row| cut_row(viewer, row));
-            page.items.retain(|row| asset.is_none_or(|asset| moves(row, asset)));
-            Ok(page)
+        let search = move |query: &Query<'_>| {
+            Viewer::read(&limit, query.reader(), |viewer| {
+                query.list_visible_transactions(&call, &|row| {
+                    cut_row(viewer, row);
+                    shows_asset_and_reference(viewer, row, &call)
+                })
+            })?
         };
-        self.reads.run(move |reader| Viewer::with(&limit, reader, filter)).await
+        self.searched_or_scanned(search).await
     }
 }
 
-fn moves(row: &TransactionRow, asset: AssetId) -> bool {
-    row.movements.iter().any(|movement| movement.asset == asset)
+/// Returns whether the visible part of a row has the asset and the reference of a search, which the index finds anywhere in a
+/// transaction. The sender of a transaction knows all of its references.
+fn shows_asset_and_reference(viewer: &Viewer<'_>, row: &TransactionRow, call: &ListTransactions) -> bool {
+    let has_asset = |asset| {
+        row.movements.iter().any(|movement| movement.asset == asset)
+            || row.actions.iter().any(|action| action.token == Some(Action::token_of(asset)))
+    };
+    let has_reference = |reference: &IdempotencyKey| {
+        viewer.owns(row.sender)
+            || row.movements.iter().any(|movement| movement.reference.as_deref() == Some(reference.as_str()))
+    };
+    call.asset.is_none_or(has_asset) && call.reference.as_ref().is_none_or(has_reference)
 }
 
 /// Returns all existing accounts of a credential on one page.
@@ -96,8 +106,8 @@ fn listed_accounts(
     Ok(Page::new(rows, None, height))
 }
 
-/// Checks that a search tests only what the credential may see. The index matches `sender`, `receiver` and `memo` against one
-/// movement, but every other condition against the whole transaction.
+/// Checks that a search tests only what the credential may see. The conditions that this allows are matched against
+/// the visible movements and actions, whereas the index matches all others against the whole transaction.
 fn check_conditions(viewer: &Viewer<'_>, call: &ListTransactions) -> Result<(), ApiError> {
     call.account.map_or(Ok(()), |account| viewer.require(account))?;
     let [is_sender, is_receiver] =
@@ -105,6 +115,8 @@ fn check_conditions(viewer: &Viewer<'_>, call: &ListTransactions) -> Result<(), 
     let mut allowed = ListTransactions::default();
     allowed.account = call.account;
     allowed.asset = call.asset;
+    allowed.action = call.action;
+    allowed.hold = call.hold;
     allowed.from = call.from;
     allowed.to = call.to;
     allowed.order = call.order;
@@ -120,7 +132,7 @@ fn check_conditions(viewer: &Viewer<'_>, call: &ListTransactions) -> Result<(), 
         return Ok(());
     }
     Err(refusal(
-        "a list of transactions needs one of them as account, sender or receiver. It can also have an asset and a \
-         period, a memo together with sender or receiver, and a reference together with sender",
+        "a list of transactions needs one of them as account, sender or receiver. It can also have an asset, an action, \
+         a hold and a period, a memo together with sender or receiver, and a reference together with sender",
     ))
 }

@@ -8,12 +8,13 @@ use super::viewer::Viewer;
 use crate::errors::ApiError;
 use quorate_rpc_types::block::{ReceiptView, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::{GUARD_STEPS, keyed_payments, unique_marker};
-use quorate_rpc_types::movements::{Movement, TransactionRow};
+use quorate_rpc_types::movements::{Effects, Movement, TransactionRow};
 use quorate_rpc_types::query_language::Filter;
 use quorate_types::codec::List;
 use quorate_types::proof::{Content, Proof};
 use quorate_types::receipt::{Event, Receipt};
-use quorate_types::{Header, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody};
+use quorate_types::{Address, Header, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody};
+use std::collections::BTreeSet;
 
 /// The steps and events of a transaction that a credential may see.
 struct Excerpt {
@@ -27,7 +28,16 @@ impl Excerpt {
     /// Returns `None` if the transaction concerns none of the credential's accounts.
     fn of(viewer: &Viewer<'_>, body: &TransactionBody, events: &[Event]) -> Option<Self> {
         let has_signed = signers(body).any(|signer| viewer.owns(signer));
-        let parts: Vec<_> = events.iter().map(|event| visible_part(viewer, event, has_signed)).collect();
+        let mut movements = Vec::new();
+        let mut with_movements = BTreeSet::new();
+        for (step, mut moved) in Effects::of(body, events).by_step(body.account) {
+            viewer.identify(&mut moved);
+            moved.retain(|movement| viewer.sees_movement(movement, has_signed));
+            with_movements.extend((!moved.is_empty()).then_some(step.event_index));
+            movements.append(&mut moved);
+        }
+        let part = |(event, index)| visible_part(viewer, event, has_signed, with_movements.contains(&index));
+        let parts: Vec<_> = events.iter().zip(0..).map(part).collect();
         if !has_signed && parts.iter().all(Option::is_none) {
             return None;
         }
@@ -35,9 +45,6 @@ impl Excerpt {
         let or_reference = |(part, event): (Option<Event>, &Event)| {
             part.or_else(|| steps.iter().any(|step| is_written_by(event, step)).then(|| event.clone()))
         };
-        let mut movements = Movement::all_of(body, events);
-        viewer.identify(&mut movements);
-        movements.retain(|movement| is_visible(viewer, movement, has_signed));
         let events = parts.into_iter().zip(events).filter_map(or_reference).collect();
         Some(Self { steps, events, movements })
     }
@@ -55,11 +62,6 @@ impl Excerpt {
             receipt.movements = Some(self.movements);
         }
     }
-}
-
-fn is_visible(viewer: &Viewer<'_>, movement: &Movement, has_signed: bool) -> bool {
-    (has_signed && !movement.contract)
-        || movement.from.into_iter().chain(movement.to).any(|one| viewer.owns(one))
 }
 
 /// Returns the steps that pay the credential's accounts, and the deadlines. A payment keeps the steps with its reference only if
@@ -92,24 +94,21 @@ fn is_written_by(event: &Event, step: &Step) -> bool {
     }
 }
 
-fn visible_part(viewer: &Viewer<'_>, event: &Event, has_signed: bool) -> Option<Event> {
+/// Returns the part of an event that the credential may see. `has_movement` is whether it sees one of the event's movements,
+/// which need not show in a call's logs or balances: an account can pass on all that it has received.
+fn visible_part(viewer: &Viewer<'_>, event: &Event, has_signed: bool, has_movement: bool) -> Option<Event> {
     if let Event::ContractRan { gas_used, created, contracts, logs, balances } = event {
-        // A log names an account by its Ethereum address, or by its id.
-        let names_own = |topic: &quorate_types::Word| {
-            if topic.0.starts_with(&[0; 12]) {
-                viewer.owns_address(quorate_types::Address::from_word(*topic))
-            } else {
-                viewer.owns(quorate_types::AccountId(topic.0))
-            }
-        };
-        let logs: Vec<_> = logs.iter().filter(|log| log.topics.iter().any(names_own)).cloned().collect();
+        let seen = logs.iter().zip(viewer.sees_logs(logs));
+        let logs: Vec<_> = seen.filter(|(_, is_seen)| *is_seen).map(|(log, _)| log.clone()).collect();
         let balances: Vec<_> =
             balances.iter().filter(|change| viewer.owns(change.account)).copied().collect();
-        let is_shown = has_signed || !logs.is_empty() || !balances.is_empty();
-        return is_shown.then(|| Event::ContractRan {
+        let sees_contract = |contract: &Address| has_signed || viewer.owns_address(*contract);
+        let contracts: Vec<_> = contracts.iter().copied().filter(sees_contract).collect();
+        let is_named = !logs.is_empty() || !balances.is_empty() || !contracts.is_empty();
+        return (has_signed || has_movement || is_named).then(|| Event::ContractRan {
             gas_used: *gas_used,
-            created: created.filter(|_| has_signed),
-            contracts: if has_signed { contracts.clone() } else { List::default() },
+            created: created.filter(sees_contract),
+            contracts: List::new(contracts).unwrap_or_default(),
             logs: List::new(logs).unwrap_or_default(),
             balances: List::new(balances).unwrap_or_default(),
         });
@@ -181,8 +180,8 @@ pub(crate) fn check_query(viewer: &Viewer<'_>, filter: &Filter) -> Result<(), Ap
 /// Removes everything from the row of a list that the credential may not see.
 pub(crate) fn cut_row(viewer: &Viewer<'_>, row: &mut TransactionRow) {
     let has_sent = viewer.owns(row.sender);
-    row.movements.retain(|movement| is_visible(viewer, movement, has_sent));
-    row.actions.retain(|action| action.parties().any(|party| viewer.owns_party(party)));
+    row.movements.retain(|movement| viewer.sees_movement(movement, has_sent));
+    row.actions.retain(|action| viewer.sees_action(action));
     if !has_sent {
         row.documents.clear();
         // The number of steps would reveal the number of other recipients.
@@ -202,7 +201,7 @@ mod tests {
     use quorate_types::codec::Bytes;
     use quorate_types::contracts::BalanceChange;
     use quorate_types::receipt::ReceiptStatus;
-    use quorate_types::{AccountId, Address, Amount, AssetId, ChainId, Nonce};
+    use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce};
 
     const PAYER: AccountId = AccountId([1; 32]);
     const OWN: AccountId = AccountId([2; 32]);
@@ -245,6 +244,16 @@ mod tests {
     #[test]
     fn a_wallet_sees_the_payer_of_a_call_whose_step_is_hidden() {
         let wallet = Address([5; 20]);
+        check_call_to(wallet, wallet.account());
+    }
+
+    #[test]
+    fn a_contract_sees_a_payment_that_it_has_passed_on_but_not_its_receiver() {
+        check_call_to(Address([5; 20]), OTHER);
+    }
+
+    /// Checks the view of `wallet` of a call that pays it, after which `holder` has the amount.
+    fn check_call_to(wallet: Address, holder: AccountId) {
         let asset = AssetId::NATIVE;
         let call =
             Instruction::CallContract { address: wallet, value: Amount(5), gas: 1, input: Bytes::default() };
@@ -255,7 +264,7 @@ mod tests {
             before: Amount(before),
             after: Amount(after),
         };
-        let balances = List::new(vec![change(PAYER, 9, 4), change(wallet.account(), 0, 5)]).unwrap();
+        let balances = List::new(vec![change(PAYER, 9, 4), change(holder, 0, 5)]).unwrap();
         let ran = Event::ContractRan {
             gas_used: 1,
             created: None,
@@ -277,7 +286,9 @@ mod tests {
             Viewer::with(&limit, &state, |viewer| Ok(cut(viewer, &mut transaction, &mut receipt))).unwrap()
         );
         let seen: Vec<_> = receipt.movements_of(&transaction).iter().map(|one| (one.from, one.to)).collect();
-        assert_eq!((transaction.instructions, seen), (vec![], vec![(Some(PAYER), Some(wallet.account()))]));
+        let mut expected = vec![(Some(PAYER), Some(wallet.account()))];
+        expected.extend((holder != wallet.account()).then_some((Some(wallet.account()), None)));
+        assert_eq!((transaction.instructions, seen), (vec![], expected));
 
         let visible = stand_in(&body, &[]).unwrap();
         let events = List::new(receipt.events).unwrap();

@@ -7,12 +7,14 @@
 //! | --- | --- |
 //! | `viewer.rs` | decides which accounts a credential covers |
 //! | `rules.rs` | the checks of a call's parameters, and the filters of its response |
+//! | `lines.rs` | decides which movements, actions and logs concern those accounts |
 //! | `excerpts.rs` | cuts a committed transaction down to the parts that concern those accounts |
 //! | `steps.rs` | decides which transactions a credential may submit or simulate |
 //!
 //! The explorer and the Ethereum API classify their own routes. `tests/network/tests/narrow_rights/` tries all of them.
 
 pub(crate) mod excerpts;
+mod lines;
 pub(crate) mod rules;
 pub(crate) mod steps;
 mod viewer;

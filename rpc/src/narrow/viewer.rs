@@ -68,16 +68,24 @@ pub(crate) struct Viewer<'a> {
 }
 
 impl<'a> Viewer<'a> {
-    /// Runs a check or a filter. It fails if any read of the state has failed, so that a filter never silently drops
-    /// a payment.
+    /// Runs a filter. It fails if any read of the state has failed, so that a filter never silently drops a payment.
+    pub(crate) fn read<T>(
+        limit: &'a AccountLimit,
+        state: &'a dyn StateReader,
+        run: impl FnOnce(&Viewer<'_>) -> T,
+    ) -> Result<T, StateError> {
+        let viewer = Self { limit, state, failure: Cell::new(None) };
+        let result = run(&viewer);
+        viewer.failure.take().map_or(Ok(result), Err)
+    }
+
+    /// Runs a check or a filter of a request, as [`Self::read`] does.
     pub(crate) fn with<T>(
         limit: &'a AccountLimit,
         state: &'a dyn StateReader,
         run: impl FnOnce(&Viewer<'_>) -> Result<T, ApiError>,
     ) -> Result<T, ApiError> {
-        let viewer = Self { limit, state, failure: Cell::new(None) };
-        let result = run(&viewer);
-        viewer.failure.take().map_or(result, |error| Err(LedgerError::from(error).into()))
+        Self::read(limit, state, run).map_err(LedgerError::from)?
     }
 
     fn unless_failed(&self, found: Result<bool, StateError>) -> bool {

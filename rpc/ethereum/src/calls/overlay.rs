@@ -4,6 +4,7 @@ use super::request::AccountOverride;
 use crate::error::{Error, Result};
 use crate::workers::Deadline;
 use quorate_ledger::Reader;
+use quorate_rpc::AccountLimit;
 use quorate_types::contracts::AssetSlot;
 use quorate_types::execution::{code_entries, evm_account};
 use quorate_types::state::{
@@ -20,13 +21,15 @@ pub(crate) struct Overlay<'a> {
     /// The ledger whose latest state supplies the address links that `base` lacks. A link maps an Ethereum
     /// address to the Quorate account or asset that owns it.
     links: Option<&'a Reader>,
+    /// The limit of a narrow credential, and the ledger whose latest state decides which accounts it covers.
+    limit: Option<(&'a AccountLimit, &'a Reader)>,
     /// The time after which state reads fail, which is the only way to stop a running call.
     deadline: Deadline,
 }
 
 impl<'a> Overlay<'a> {
     pub(crate) const fn new(base: &'a dyn StateReader, deadline: Deadline) -> Self {
-        Self { base, entries: BTreeMap::new(), cleared: BTreeSet::new(), links: None, deadline }
+        Self { base, entries: BTreeMap::new(), cleared: BTreeSet::new(), links: None, limit: None, deadline }
     }
 
     /// Records a block's hash in the simulated state, as the start of the next block would (C18).
@@ -37,6 +40,27 @@ impl<'a> Overlay<'a> {
 
     pub(super) const fn add_links_of(&mut self, reader: &'a Reader) {
         self.links = Some(reader);
+    }
+
+    /// Makes the asset balances of the accounts that `limit` does not cover read as zero. A transfer to a new holder costs more
+    /// gas, so an estimate or a gas limit would otherwise show who holds an asset. The estimate suffices for any receiver.
+    pub(super) const fn hide_other_balances(&mut self, limit: &'a AccountLimit, reader: &'a Reader) {
+        self.limit = Some((limit, reader));
+    }
+
+    /// Returns the committed balance entry of `holder` at `key`, without its amount if that is hidden.
+    fn balance(
+        &self,
+        key: &StateKey,
+        holder: AccountId,
+    ) -> std::result::Result<Option<StateValue>, StateError> {
+        let mut entry = self.base.get(key)?;
+        if let (Some(StateValue::Balance(holding)), Some((limit, reader))) = (&mut entry, self.limit)
+            && !limit.covers(reader, holder)?
+        {
+            holding.amount = Amount(0);
+        }
+        Ok(entry)
     }
 
     /// Returns the link from an Ethereum address to its Quorate account or asset, if it was made after the
@@ -174,6 +198,7 @@ impl StateReader for Overlay<'_> {
             (None, StateKey::Link(address)) => {
                 self.base.get(key)?.map_or_else(|| self.later_link(*address), |link| Ok(Some(link)))
             }
+            (None, StateKey::Balance(holder, _)) => self.balance(key, *holder),
             (None, _) => self.base.get(key),
         }
     }

@@ -4,6 +4,7 @@ use crate::chain::objects::AccessEntry;
 use crate::encoding::{BigQuantity, Data, Quantity};
 use crate::error::{Error, Result};
 use crate::params::{BlockId, Params};
+use quorate_rpc::AccountLimit;
 use quorate_types::execution::Call;
 use quorate_types::{Address, Word};
 use serde::Deserialize;
@@ -105,6 +106,8 @@ pub(crate) struct CallRequest {
     pub(super) block_overrides: BlockOverrides,
     /// Whether the result is meant for a transaction, so that the call must not have more gas than one.
     pub(super) is_for_transaction: bool,
+    /// The accounts to which the client's credential is limited.
+    pub(super) limit: Option<AccountLimit>,
 }
 
 impl CallRequest {
@@ -142,7 +145,19 @@ impl CallRequest {
             ));
         }
         let block = params.or_default(1)?;
-        Ok(Self { transaction, block, state_overrides, block_overrides, is_for_transaction: false })
+        Ok(Self {
+            transaction,
+            block,
+            state_overrides,
+            block_overrides,
+            is_for_transaction: false,
+            limit: None,
+        })
+    }
+
+    /// Hides the asset balances that a credential with this limit may not read from the call.
+    pub(crate) fn limited_to(self, limit: Option<&AccountLimit>) -> Self {
+        Self { limit: limit.cloned(), ..self }
     }
 
     /// Returns the call without its gas, or `None` if the request overrides the state.

@@ -51,6 +51,9 @@ impl<'a> Simulation<'a> {
     ) -> Result<Self> {
         let (parameters, mut state) = (view.state.parameters()?, Overlay::new(view.state, deadline));
         let mut environment = environment(context, view, request, &parameters, &mut state)?;
+        if let Some(limit) = &request.limit {
+            state.hide_other_balances(limit, &context.chain.reader);
+        }
         for (address, changes) in &request.state_overrides {
             state.apply(*address, changes)?;
         }

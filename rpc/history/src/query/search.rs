@@ -240,6 +240,20 @@ impl Query<'_> {
     /// # Errors
     /// Fails if a parameter is invalid, or if the period or the cursor lies in pruned history.
     pub fn list_transactions(&self, call: &ListTransactions) -> Result<Page<TransactionRow>> {
+        self.list_visible_transactions(call, &|_| true)
+    }
+
+    /// Lists transactions for a client that may see only parts of them. `cut` removes the hidden movements and actions from a
+    /// row, and returns `false` to omit it. It runs before a row is matched and counted, so that neither a result nor the
+    /// cursor of a full page reveals a hidden part.
+    ///
+    /// # Errors
+    /// Fails like [`Self::list_transactions`].
+    pub fn list_visible_transactions(
+        &self,
+        call: &ListTransactions,
+        cut: &dyn Fn(&mut TransactionRow) -> bool,
+    ) -> Result<Page<TransactionRow>> {
         let limit = page_size(call.limit)?;
         let reverse = is_reverse(call.order, Order::Desc);
         let filter = Filter::new(call)?;
@@ -274,27 +288,27 @@ impl Query<'_> {
                 page.next = Some(cursor_before(position, reverse));
                 break;
             }
-            let mut step = intersection
+            let step = intersection
                 .as_mut()
                 .map_or_else(|| scan.examine(position), |lists| lists.examine(position))?;
-            if let Step::Found(row) = &mut step {
-                self.complete_movements(row)?;
-            }
-            match step {
+            let mut row = match step {
                 Step::End => break,
-                Step::Skip(next) => position = next,
-                Step::Found(row) if !filter.accepts(&row) => position = position.step(reverse),
-                Step::Found(_) if page.items.len() == limit => {
+                Step::Skip(next) => {
+                    position = next;
+                    continue;
+                }
+                Step::Found(row) => self.identified(row)?,
+            };
+            self.complete_movements(&mut row)?;
+            if cut(&mut row) && filter.accepts(&row) {
+                if page.items.len() == limit {
                     page.next = Some(cursor_before(position, reverse));
                     break;
                 }
-                Step::Found(row) => {
-                    movements += row.movements.len();
-                    let row = self.identified(row).inspect(|row| movements += row.actions.len())?;
-                    page.items.push(row);
-                    position = position.step(reverse);
-                }
+                movements += row.movements.len() + row.actions.len();
+                page.items.push(row);
             }
+            position = position.step(reverse);
         }
         // The node may have pruned during the search. That matters only if the search came near the pruned blocks.
         if reverse && call.from.is_none() {

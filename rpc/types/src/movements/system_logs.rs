@@ -45,21 +45,30 @@ impl Action {
     /// Returns the actions that logs report, in order. Logs name Ethereum addresses, so add the ids with [`Self::identify`].
     #[must_use]
     pub fn of_logs(logs: &[Log]) -> Vec<Self> {
+        Self::with_sources(logs).into_iter().map(|(action, _)| action).collect()
+    }
+
+    /// Returns the actions of [`Self::of_logs`], each with the positions of the logs from which it is decoded.
+    #[must_use]
+    pub fn with_sources(logs: &[Log]) -> Vec<(Self, Vec<usize>)> {
         let mut actions = Vec::new();
         // The escrow names the parties of a hold before the token reports a forced transfer out of it.
         let mut seized = None;
-        for log in logs {
+        for (index, log) in logs.iter().enumerate() {
             let action = match (log.address, &log.topics[..]) {
                 (ESCROW, &[topic, _, payer, beneficiary]) if is(topic, SEIZED) => {
-                    seized = Some((payer, beneficiary));
+                    seized = Some((index, (payer, beneficiary)));
                     None
                 }
                 (ESCROW, _) => of_escrow(log),
                 (REGISTRY, &[topic, account, _, Word::ZERO]) if is(topic, MOVED) => Some(departure(account)),
-                (token, _) if token.is_asset() => of_token(log, seized),
+                (token, _) if token.is_asset() => of_token(log, seized.map(|(_, parties)| parties)),
                 _ => None,
             };
-            actions.extend(action);
+            let Some(action) = action else { continue };
+            let is_seizure = action.kind == ActionKind::ForcedTransfer && action.hold.is_some();
+            let seizure = seized.filter(|_| is_seizure).map(|(index, _)| index);
+            actions.push((action, seizure.into_iter().chain([index]).collect()));
         }
         actions
     }

@@ -3,6 +3,7 @@
 //! The first test takes its routes from the server's own tables. It fails for a new route until one of the lists named `CLASSES`
 //! has it.
 
+mod calls;
 mod ethereum;
 mod native;
 mod pages;
@@ -27,6 +28,14 @@ fn no_route_shows_other_accounts_to_a_narrow_token() {
     ethereum::try_methods(&world);
     ethereum::try_a_payment_and_subscriptions(&world);
     world.secrets.assert_all_were_found();
+}
+
+#[test]
+fn a_narrow_token_sees_exactly_its_part_of_contract_calls() {
+    let world = World::start();
+    calls::try_gas(&world);
+    calls::try_a_shop(&world);
+    calls::try_actions(&world);
 }
 
 #[test]
