@@ -13,7 +13,7 @@ pub(crate) enum AuditCommand {
     /// Check the audit log for damage and tampering.
     ///
     /// The node may be running. The command exits with code 1 if it finds a problem. Without --head, it cannot
-    /// detect that the newest entries were removed, or that somebody has rewritten the log with new hashes.
+    /// detect that somebody has rewritten both the log and its file `heads`.
     Verify {
         /// The node directory, or another directory with a copy of its audit/.
         #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
@@ -60,7 +60,7 @@ fn text(report: &Report, has_heads: bool) -> String {
     let verdict = match (report.problems.is_empty(), has_heads) {
         (false, _) => "not intact",
         (true, true) => "intact, and contains the given heads",
-        (true, false) => "intact. Use --head to rule out a removed end or a rewritten log",
+        (true, false) => "intact. Use --head to rule out a rewritten log",
     };
     rows.push(("verdict", verdict.to_owned()));
     table(&rows)

@@ -28,6 +28,11 @@ pub(super) fn list_or_create(disk: &dyn Disk, directory: &Path) -> io::Result<Ve
     }
 }
 
+/// Returns whether a failed read may succeed later. A bad sector does not pass, unlike a lack of permission or of file descriptors.
+pub(super) fn may_pass(error: &io::Error) -> bool {
+    Lack::of(error).is_some_and(|lack| lack != Lack::Disk)
+}
+
 /// Something that is wrong with a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Flaw {
@@ -37,6 +42,10 @@ enum Flaw {
     Unreadable,
     /// Another process has removed the current file or changed its length.
     Changed,
+    /// The files end before the entry that the file `heads` names, or have another one in its place.
+    CutOff,
+    /// The file `heads` does not name the last entry, as in a log of release 0.6.0.
+    EndUnknown,
 }
 
 /// The file to which entries are appended.
@@ -58,7 +67,7 @@ pub(super) struct Chain {
     bytes_max: u64,
     /// The last entry, which may be pending.
     head: Head,
-    /// The last entry that is on disk, or `None` until the existing files have been read.
+    /// The last entry that is on disk, or `None` until [`Self::resume`] has read the existing files.
     durable: Option<Head>,
     /// The number of the last file that this process has created.
     number: u64,
@@ -92,9 +101,14 @@ impl Chain {
         self.durable
     }
 
-    /// Returns whether this writer has found a flaw that a power loss does not explain.
+    /// Returns whether this writer has found a flaw that neither a power loss nor an upgrade explains.
     pub(super) const fn is_damaged(&self) -> bool {
         self.is_damaged
+    }
+
+    /// Returns whether a flaw waits for [`Self::prepare`] to record it.
+    pub(super) const fn has_unrecorded_flaw(&self) -> bool {
+        self.unrecorded.is_some()
     }
 
     /// Completes a failed write, and makes sure that there is a file with room. Call it before each [`Self::append`].
@@ -151,9 +165,6 @@ impl Chain {
     /// Starts the next file, and removes the oldest ones to make room for it.
     fn start_file(&mut self) -> io::Result<()> {
         let numbers = self.series().numbers(&list_or_create(self.disk.as_ref(), &self.directory)?);
-        if self.durable.is_none() {
-            self.resume(&numbers)?;
-        }
         let number = numbers.last().map_or(self.number, |last| self.number.max(*last)).checked_add(1);
         let number = number.ok_or_else(|| io::Error::other("a file has the highest possible number"))?;
         let (path, expired) = (self.path(number), &numbers[..self.count_expired(&numbers)]);
@@ -185,12 +196,13 @@ impl Chain {
         numbers.len().saturating_sub(numbers.iter().rev().take_while(fits).count().max(1))
     }
 
-    /// Continues the chain from the last entry that can be read.
-    fn resume(&mut self, numbers: &[u64]) -> io::Result<()> {
+    /// Continues the chain from the last entry that can be read. If the files end before the `recorded` head, it continues from
+    /// that one, so that the gap stays visible. Call it before [`Self::prepare`].
+    pub(super) fn resume(&mut self, recorded: Option<Head>) -> io::Result<()> {
+        let numbers = self.series().numbers(&list_or_create(self.disk.as_ref(), &self.directory)?);
         for number in numbers.iter().rev().copied() {
             let (last, flaw) = match self.read_tail(number) {
-                // A bad sector does not pass, unlike a lack of permission or of file descriptors.
-                Err(error) if Lack::of(&error).is_some_and(|lack| lack != Lack::Disk) => return Err(error),
+                Err(error) if may_pass(&error) => return Err(error),
                 read => read.unwrap_or((None, Some(Flaw::Unreadable))),
             };
             if let Some(flaw) = flaw {
@@ -203,7 +215,15 @@ impl Chain {
                 break;
             }
         }
-        tracing::info!(head = %self.head, "continuing the audit log");
+        let newest = numbers.last().copied().unwrap_or(1);
+        match recorded {
+            Some(recorded) if recorded.seq >= self.head.seq && recorded != self.head => {
+                self.found(newest, Flaw::CutOff);
+                self.head = recorded;
+            }
+            None if self.head.seq > 0 && self.unrecorded.is_none() => self.found(newest, Flaw::EndUnknown),
+            _ => {}
+        }
         self.durable = Some(self.head);
         Ok(())
     }
@@ -230,14 +250,16 @@ impl Chain {
             Flaw::TornLine => "torn_line",
             Flaw::Unreadable => "unreadable",
             Flaw::Changed => "changed",
+            Flaw::CutOff => "cut_off",
+            Flaw::EndUnknown => "end_unknown",
         };
         tracing::warn!(
             file,
             kind,
             "a file of the audit log is incomplete or damaged, so the log continues in a new one. A torn line is \
-             normal after a power loss. Run `quorate audit verify`"
+             normal after a power loss, and an unknown end after an upgrade from 0.6.0. Run `quorate audit verify`"
         );
-        self.is_damaged |= flaw != Flaw::TornLine;
+        self.is_damaged |= !matches!(flaw, Flaw::TornLine | Flaw::EndUnknown);
         self.unrecorded = Some(Event::new(DAMAGE_FOUND).with("file", file).with("kind", kind));
     }
 }

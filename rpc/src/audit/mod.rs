@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  Event ─► AuditLog ─► queue (bounded) ─► writer thread ─► chain ─► events-N.jsonl, ...
-//!                                               └─► the newest hash, in the ordinary log
+//!                                               └─► the newest hash, in the file `heads` and the ordinary log
 //! ```
 //!
 //! Each entry is a line of JSON with the hash of the one before it. Downloads by other vaults, logins and refusals
@@ -12,6 +12,7 @@
 mod chain;
 mod event;
 mod format;
+mod heads;
 mod log;
 mod queue;
 #[cfg(test)]

@@ -7,10 +7,10 @@ use super::log::{AuditError, AuditLog};
 use super::verification::{FINDINGS_MAX, Finding, Report, verify, verify_files};
 use quorate_ledger::journal::{Disk, MemDisk, PowerLoss};
 use std::collections::BTreeMap;
-use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::sync::Arc;
+use std::{fs, io};
 
 const DIRECTORY: &str = "/audit";
 /// A size limit that gives files of 4 KiB.
@@ -40,8 +40,12 @@ fn name(number: u64) -> String {
     Series::Events.file_name(number)
 }
 
+/// Resumes the chain on a disk, whose last intact entry counts as the recorded head.
 fn start(disk: &MemDisk) -> Chain {
-    Chain::new(Arc::new(disk.clone()), DIRECTORY.into(), Series::Events, SMALL)
+    let recorded = check(&files(disk), &[]).heads.pop();
+    let mut chain = Chain::new(Arc::new(disk.clone()), DIRECTORY.into(), Series::Events, SMALL);
+    chain.resume(recorded).unwrap();
+    chain
 }
 
 fn write(chain: &mut Chain, label: &str) -> io::Result<()> {
@@ -258,6 +262,51 @@ async fn refusals_have_their_own_files_in_a_private_directory() {
     assert_eq!((report.heads.len(), report.heads[0].seq), (2, 1));
     assert_eq!(directory.metadata().unwrap().permissions().mode() & 0o777, 0o700);
 
-    std::fs::create_dir(directory.join(name(2))).unwrap();
+    fs::create_dir(directory.join(name(2))).unwrap();
     assert_eq!(kinds(&verify(&directory, &[]).unwrap().problems), ["unreadable_file"]);
+}
+
+/// Runs a log in a real directory for these events. Returns whether it has found damage.
+async fn run(directory: &Path, events: &[&'static str]) -> bool {
+    let log = AuditLog::new(directory.to_owned(), SMALL);
+    let thread = log.start().unwrap();
+    for event in events {
+        log.record(Event::new(event)).await.unwrap();
+    }
+    thread.finish().await;
+    log.is_damaged()
+}
+
+#[tokio::test]
+async fn a_removed_end_shows_without_a_given_head_and_a_restart_does_not_hide_it() {
+    let cuts: [fn(&Path) -> io::Result<()>; 4] = [
+        |log| fs::write(log.join(name(1)), without_line(&fs::read(log.join(name(1)))?, 1)),
+        |log| fs::write(log.join(name(1)), &fs::read(log.join(name(1)))?[..30]),
+        |log| fs::remove_file(log.join(name(1))),
+        |log| fs::remove_file(log.join(Series::Logins.file_name(1))),
+    ];
+    for cut in cuts {
+        let directory = tempfile::tempdir().unwrap();
+        let problems = || kinds(&verify(directory.path(), &[]).unwrap().problems);
+        assert!(!run(directory.path(), &["first", "logged_in", "last"]).await && problems().is_empty());
+        cut(directory.path()).unwrap();
+        assert_eq!(problems(), ["head_not_found"]);
+        assert!(run(directory.path(), &["restarted"]).await);
+        assert_eq!(problems(), ["missing_entries"]);
+    }
+}
+
+#[tokio::test]
+async fn a_log_without_recorded_heads_needs_given_ones_until_the_node_continues_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let report = |heads: &[Head]| verify(directory.path(), heads).unwrap();
+    run(directory.path(), &["first", "logged_in"]).await;
+    fs::remove_file(directory.path().join("heads")).unwrap();
+    let heads = report(&[]).heads;
+    assert_eq!(kinds(&report(&heads[..1]).problems), ["end_unknown"]);
+    assert!(report(&heads).problems.is_empty());
+
+    assert!(!run(directory.path(), &["restarted"]).await);
+    let continued = report(&[]);
+    assert_eq!((kinds(&continued.problems), kinds(&continued.notes)), (vec![], vec!["damage_found"; 2]));
 }

@@ -1,6 +1,7 @@
 //! Checks the hash chains of an audit log.
 
 use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, Head, LINE_BYTES_MAX, Series, is_torn};
+use super::heads;
 use serde::Serialize;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read};
@@ -41,22 +42,35 @@ fn add(findings: &mut Vec<Finding>, kind: &'static str, place: &str, message: im
     }
 }
 
-/// Checks the audit log in `directory`, which a running node may be writing. The log must contain each of
-/// `heads`, which come from a place that an intruder cannot change.
+/// Checks the audit log in `directory`, which a running node may be writing. The log must contain the heads that
+/// the node has recorded beside it, and each of `given`, which come from a place that an intruder cannot change.
 ///
 /// # Errors
 /// Fails if the directory cannot be listed. A file that cannot be read is a problem in the report.
-pub fn verify(directory: &Path, heads: &[Head]) -> io::Result<Report> {
-    let mut names = Vec::new();
-    for entry in fs::read_dir(directory)? {
-        names.push(entry?.file_name().to_string_lossy().into_owned());
-    }
+pub fn verify(directory: &Path, given: &[Head]) -> io::Result<Report> {
     let open = |name: &str| {
         let path = directory.join(name);
         // Opening a named pipe would block.
         if path.metadata()?.is_file() { File::open(path) } else { Err(io::Error::other("it is not a file")) }
     };
-    Ok(verify_files(&names, open, heads))
+    // The heads are read first, because a running node appends entries meanwhile. Without them, the ends are unknown.
+    let mut recorded = Vec::new();
+    let _ = open(heads::FILE).and_then(|file| file.take(heads::READ_BYTES).read_to_end(&mut recorded));
+    let mut expected = heads::parse(&recorded);
+    expected.retain(|head| !given.contains(head));
+    expected.extend(given);
+
+    let mut names = Vec::new();
+    for entry in fs::read_dir(directory)? {
+        names.push(entry?.file_name().to_string_lossy().into_owned());
+    }
+    let mut report = verify_files(&names, open, &expected);
+    for last in report.heads.iter().filter(|last| expected.iter().all(|head| head.series != last.series)) {
+        let message = "the file `heads` is missing or damaged, so later entries may have been removed. Pass a head of \
+                       this kind from the node's ordinary log";
+        add(&mut report.problems, "end_unknown", &last.to_string(), message);
+    }
+    Ok(report)
 }
 
 /// Checks the files with these names.

@@ -1,7 +1,8 @@
 //! The thread that writes the audit log. Events that arrive during a sync share the next one.
 
-use super::chain::{Chain, list_or_create};
+use super::chain::{Chain, list_or_create, may_pass};
 use super::format::{Head, Series};
+use super::heads;
 use super::queue::Queues;
 use quorate_ledger::journal::{Disk, DiskLock};
 use std::io;
@@ -103,8 +104,9 @@ impl Writer {
     fn round(&mut self) -> bool {
         let mut has_more = false;
         for index in 0..self.outputs.len() {
-            let series = self.outputs[index].chain.series();
-            if self.shared.queues().of(series).is_empty() && !self.outputs[index].is_failing {
+            let Output { chain, is_failing, .. } = &self.outputs[index];
+            let series = chain.series();
+            if self.shared.queues().of(series).is_empty() && !is_failing && !chain.has_unrecorded_flaw() {
                 continue;
             }
             let written = self.write_batch(index);
@@ -118,15 +120,38 @@ impl Writer {
         has_more
     }
 
+    /// Locks the directory, finds the end of each chain, and records those ends before any entry follows them.
+    fn open(&mut self) -> io::Result<DiskLock> {
+        let directory = &self.shared.directory;
+        list_or_create(self.disk.as_ref(), directory)?;
+        let lock = self.disk.lock(&directory.join("lock"))?;
+        let recorded = match heads::load(self.disk.as_ref(), directory) {
+            Err(error) if may_pass(&error) => return Err(error),
+            loaded => loaded.unwrap_or_default(),
+        };
+        for Output { chain, .. } in self.outputs.iter_mut().filter(|output| output.chain.durable().is_none())
+        {
+            chain.resume(recorded.iter().copied().find(|head| head.series == chain.series()))?;
+        }
+        self.save_heads()?;
+        self.disk.sync_dir(directory)?;
+        Ok(lock)
+    }
+
+    fn save_heads(&self) -> io::Result<()> {
+        let durable = self.outputs.iter().filter_map(|output| output.chain.durable());
+        heads::save(self.disk.as_ref(), &self.shared.directory, durable)
+    }
+
     fn write_batch(&mut self, index: usize) -> io::Result<()> {
         if self.lock.is_none() {
-            list_or_create(self.disk.as_ref(), &self.shared.directory)?;
-            self.lock = Some(self.disk.lock(&self.shared.directory.join("lock"))?);
+            self.lock = Some(self.open()?);
         }
         let chain = &mut self.outputs[index].chain;
         chain.prepare()?;
         let batch = self.shared.queues().of(chain.series()).take_batch();
         chain.append(batch.iter().map(|job| &job.event))?;
+        self.save_heads()?;
         for written in batch.into_iter().filter_map(|job| job.written) {
             // The request may have been cancelled.
             let _ = written.send(());
@@ -154,7 +179,7 @@ impl Writer {
     /// Copies new heads to the ordinary log, which an intruder cannot rewrite once it has left the machine.
     fn anchor(&mut self) {
         for output in &mut self.outputs {
-            if let Some(head) = output.chain.durable()
+            if let Some(head) = output.chain.durable().filter(|head| head.seq > 0)
                 && output.anchored.replace(head) != Some(head)
             {
                 tracing::info!(%head, "the audit log has a new head");

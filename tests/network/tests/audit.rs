@@ -89,6 +89,12 @@ fn tampering_shows(home: &Path, events: &str) {
     fs::write(&file, events.replace("teller", "nobody")).unwrap();
     assert_says(&fail(&verify), &["tampered"]);
     fs::write(&file, events.split_inclusive('\n').next().unwrap()).unwrap();
+    assert_says(&fail(&verify), &["tampered"]);
+    // Only a head from another place exposes an intruder who also rewrites the recorded heads.
+    let first: Value = serde_json::from_str(events.lines().next().unwrap()).unwrap();
+    let forged = format!("events:1:{}", first["hash"].as_str().unwrap());
+    let heads = home.join("audit/heads");
+    fs::write(&heads, fs::read_to_string(&heads).unwrap().replace(head, &forged)).unwrap();
     succeed(&verify);
     assert_says(&fail(&anchored), &["tampered"]);
 }
