@@ -197,11 +197,10 @@ impl Worker {
     /// Sets the index aside, and returns the lowest height whose state can be taken from it and that lies at least `margin`
     /// blocks above the oldest one.
     fn first_height_of_old_index(&self, margin: u64) -> Result<Option<Height>> {
-        old_index::set_aside(&self.options.directory)?;
-        // The ledger has no state root for a height below its oldest block.
-        let lowest = Height(self.reader.first_block().0.saturating_add(margin));
-        let old = OldIndex::open(&self.options.directory, self.memory_limit(), lowest)?;
-        Ok(old.and_then(|old| old.first_height(self.reader.chain(), lowest)))
+        old_index::move_aside(&self.options.directory)?;
+        let first_block = Height(self.reader.first_block().0.saturating_add(margin));
+        let old = OldIndex::open(&self.options.directory, self.memory_limit(), first_block)?;
+        Ok(old.and_then(|old| old.first_height(self.reader.chain(), first_block)))
     }
 
     fn create(&self, start: Start) -> Result<Store> {

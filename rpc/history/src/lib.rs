@@ -43,7 +43,7 @@ mod terms;
 pub use error::HistoryError;
 pub use follower::Follower;
 pub use legacy_form::LegacyForm;
-pub use old_index::set_aside;
+pub use old_index::{has_history, set_aside};
 pub use query::LogBlocks;
 pub use query::{PastState, Query};
 
@@ -67,7 +67,7 @@ const WAKE_EVERY: Duration = Duration::from_millis(2);
 /// The settings of an index.
 pub struct Options {
     /// Whether to index past states and transactions, as well as the lists of current assets, accounts and
-    /// other entries.
+    /// other entries. Without it, the history that the index has is deleted.
     pub history: bool,
     /// The free disk space that the index leaves to the ledger, in bytes.
     pub reserve_bytes: u64,

@@ -3,26 +3,42 @@
 //! The journal has only new values and the state snapshots are recent, so nothing else has the state at the oldest stored
 //! block. The old index may be damaged or forged. It therefore supplies only values: the keys come from the ledger, and
 //! the result must have the certified state root. It waits in the subdirectory `old/`, and answers no query.
+//!
+//! The state before the oldest stored block has no certified root. It is taken only from an index that has not been through a
+//! proactive recovery, and must have that index's own root and lead to the certified root of that block.
 
 use crate::error::{HistoryError, Result};
+use crate::keys::{Table, damaged};
 use crate::memory::MemoryLimit;
 use crate::past_tree;
 use crate::store::{MANIFEST, Store};
 use quorate_ledger::{Lack, Reader};
+use quorate_types::state::tree::Prefix;
 use quorate_types::state::{StateKey, StateValue};
-use quorate_types::{ChainId, Height};
+use quorate_types::{ChainId, Height, StateRoot, TimestampMs};
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
 const NAME: &str = "old";
+/// The name of the old index's directory while files are moved into it.
+const UNFINISHED: &str = "old.new";
+/// The entry in the old index's directory which records that an intruder may have changed that index.
+const UNTRUSTED: &str = "untrusted";
 
 fn is_directory(path: &Path) -> bool {
     path.symlink_metadata().is_ok_and(|found| found.is_dir())
 }
 
-/// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger.
-/// The index must not be running. Returns the subdirectory that holds the old index, which a pruned ledger needs in order
+/// Returns whether the index in `directory` has history, also if it is set aside for a rebuild.
+#[must_use]
+pub fn has_history(directory: &Path) -> bool {
+    let places = [directory.to_owned(), directory.join(NAME), directory.join(UNFINISHED)];
+    places.iter().filter_map(|place| Store::recorded_coverage(place)).any(|coverage| coverage.history)
+}
+
+/// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger and
+/// takes only certified state from it. The index must not be running. Returns the subdirectory that holds the old index, which a pruned ledger needs in order
 /// to keep its history.
 ///
 /// If an earlier rebuild is unfinished, its old index stays in that subdirectory and nothing is moved. The caller must then
@@ -31,8 +47,20 @@ fn is_directory(path: &Path) -> bool {
 /// # Errors
 /// Fails if a file cannot be moved. Another call continues the work.
 pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
+    let old = move_aside(directory)?;
+    // Creating a directory never follows a planted link.
+    match fs::create_dir(old.join(UNTRUSTED)) {
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+        created => created?,
+    }
+    File::open(&old)?.sync_all()?;
+    Ok(old)
+}
+
+/// Moves the index as [`set_aside`] does, without distrusting it.
+pub(crate) fn move_aside(directory: &Path) -> io::Result<PathBuf> {
     let old = directory.join(NAME);
-    let unfinished = old.with_extension("new");
+    let unfinished = directory.join(UNFINISHED);
     for path in [&old, &unfinished] {
         if path.symlink_metadata().is_ok_and(|found| !found.is_dir()) {
             fs::remove_file(path)?;
@@ -94,7 +122,10 @@ fn unreadable() -> HistoryError {
     )
 }
 
-pub(crate) struct OldIndex(Store);
+pub(crate) struct OldIndex {
+    store: Store,
+    is_trusted: bool,
+}
 
 impl OldIndex {
     /// Opens the predecessor of the index in `directory`, with a small part of that index's memory. It must keep
@@ -103,31 +134,45 @@ impl OldIndex {
         if !exists(directory) {
             return Ok(None);
         }
-        match Store::open(&directory.join(NAME), 0, MemoryLimit(memory_limit.0 / 4), height.next())
-            .map_err(judged)
-        {
+        let old = directory.join(NAME);
+        let marker = old.join(UNTRUSTED).symlink_metadata();
+        let is_trusted = marker.is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
+        match Store::open(&old, 0, MemoryLimit(memory_limit.0 / 4), height.next()).map_err(judged) {
             Err(HistoryError::Unusable(_)) => Ok(None),
-            opened => Ok(Some(Self(opened?))),
+            opened => Ok(Some(Self { store: opened?, is_trusted })),
         }
     }
 
-    /// Returns the first height from `lowest` on for which the index claims to have the state of this chain.
-    pub(crate) fn first_height(&self, chain: ChainId, lowest: Height) -> Option<Height> {
-        let coverage = self.0.coverage();
-        let height = coverage.floor.max(lowest);
+    /// Returns the lowest height whose state the index can supply to a rebuild of this chain from the block `first_block` on.
+    pub(crate) fn first_height(&self, chain: ChainId, first_block: Height) -> Option<Height> {
+        let coverage = self.store.coverage();
+        let height = coverage.floor.max(if self.is_trusted { first_block.previous() } else { first_block });
         (coverage.history && coverage.chain == chain && height <= coverage.durable?).then_some(height)
+    }
+
+    /// Returns the time and the state root that the index has recorded for a block, or `None` if it is not trusted.
+    pub(crate) fn time_and_root(&self, height: Height) -> Result<Option<(TimestampMs, StateRoot)>> {
+        let read = || {
+            let time = self.store.version(Table::Blocks, &[], height)?;
+            let time = self.store.decode(&time.ok_or_else(|| damaged("it lacks the time of a block"))?)?;
+            Ok((time, StateRoot(past_tree::node(&self.store, &Prefix::ROOT, height)?.0)))
+        };
+        self.checked(self.is_trusted.then(read).transpose())
     }
 
     /// Returns those of the keys that existed at `height`, with their unverified values.
     pub(crate) fn entries(&self, keys: &[StateKey], height: Height) -> Result<Vec<(StateKey, StateValue)>> {
         let mut entries = Vec::new();
         for key in keys {
-            let found = past_tree::entry(&self.0, &key.hash(), height);
-            let found =
-                found.map_err(|error| if self.0.has_read_error() { unreadable() } else { judged(error) })?;
+            let found = self.checked(past_tree::entry(&self.store, &key.hash(), height))?;
             entries.extend(found.map(|(_, value)| (key.clone(), value)));
         }
         Ok(entries)
+    }
+
+    /// Classifies the failure of a read as damage or as temporary.
+    fn checked<T>(&self, read: Result<T>) -> Result<T> {
+        read.map_err(|error| if self.store.has_read_error() { unreadable() } else { judged(error) })
     }
 }
 

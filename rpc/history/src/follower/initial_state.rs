@@ -1,12 +1,12 @@
 //! Indexes the state from which a new index starts. It comes from genesis, a state snapshot or the previous index.
 
+use super::Worker;
 use super::pass::Pass;
 use crate::error::{HistoryError, Result};
 use crate::indexer::Indexer;
 use crate::old_index::{OldIndex, possible_keys};
-use quorate_types::certificate::CertifiedHeader;
 use quorate_types::state::{Changes, StateKey, StateValue};
-use quorate_types::{Height, TimestampMs};
+use quorate_types::{Height, StateRoot, TimestampMs};
 
 /// The number of genesis entries that are indexed at a time.
 const GENESIS_BATCH: usize = 10_000;
@@ -23,14 +23,13 @@ impl Pass<'_> {
         if height == Height::ZERO {
             self.import_genesis(indexer)?;
         } else {
-            let reader = &self.worker.reader;
-            let certified = reader.certified(height)?.ok_or_else(gone)?;
-            match reader.snapshot_headers().first().filter(|oldest| oldest.height > height) {
-                Some(oldest) => self.import_from_old_index(indexer, &certified, oldest.height)?,
-                None => self.import_snapshot(indexer, &certified)?,
-            }
+            let root =
+                match self.worker.reader.snapshot_headers().first().filter(|oldest| oldest.height > height) {
+                    Some(oldest) => self.import_from_old_index(indexer, height, oldest.height)?,
+                    None => self.import_snapshot(indexer, height)?,
+                };
             if !(self.is_over)() {
-                indexer.check_root(height, certified.result.state_root)?;
+                indexer.check_root(height, root)?;
             }
         }
         if !(self.is_over)() {
@@ -49,34 +48,40 @@ impl Pass<'_> {
         Ok(())
     }
 
-    fn import_snapshot(&self, indexer: &mut Indexer<'_>, certified: &CertifiedHeader) -> Result<()> {
-        let header = &certified.header;
-        for entries in self.worker.reader.snapshot_entries(header.height)?.take_while(|_| !(self.is_over)()) {
-            self.add(indexer, header.height, header.timestamp_ms, entries?)?;
+    /// Indexes the state snapshot at `height`, and returns the root that it must have.
+    fn import_snapshot(&self, indexer: &mut Indexer<'_>, height: Height) -> Result<StateRoot> {
+        let certified = self.worker.reader.certified(height)?.ok_or_else(gone)?;
+        for entries in self.worker.reader.snapshot_entries(height)?.take_while(|_| !(self.is_over)()) {
+            self.add(indexer, height, certified.header.timestamp_ms, entries?)?;
         }
-        Ok(())
+        Ok(certified.result.state_root)
     }
 
-    /// Indexes the state after a block that is older than the oldest state snapshot, which is at `snapshot`.
+    /// Indexes the state after a block that is older than the oldest state snapshot, which is at `snapshot`. Returns the root
+    /// that it must have.
     fn import_from_old_index(
         &self,
         indexer: &mut Indexer<'_>,
-        certified: &CertifiedHeader,
+        height: Height,
         snapshot: Height,
-    ) -> Result<()> {
-        let (worker, header) = (self.worker, &certified.header);
-        let old = OldIndex::open(&worker.options.directory, worker.memory_limit(), header.height)?
-            .ok_or_else(gone)?;
-        for keys in possible_keys(&worker.reader, header.height, snapshot)? {
+    ) -> Result<StateRoot> {
+        let Worker { reader, options, .. } = self.worker;
+        let old = OldIndex::open(&options.directory, self.worker.memory_limit(), height)?.ok_or_else(gone)?;
+        let (time, root) = match reader.certified(height)? {
+            Some(certified) => (certified.header.timestamp_ms, certified.result.state_root),
+            None if height.next() == reader.first_block() => old.time_and_root(height)?.ok_or_else(gone)?,
+            None => return Err(gone()),
+        };
+        for keys in possible_keys(reader, height, snapshot)? {
             for keys in keys?.chunks(OLD_INDEX_BATCH).take_while(|_| !(self.is_over)()) {
-                self.add(indexer, header.height, header.timestamp_ms, old.entries(keys, header.height)?)?;
+                self.add(indexer, height, time, old.entries(keys, height)?)?;
             }
             // Once the state is complete, the remaining blocks need not be searched for keys.
-            if (self.is_over)() || indexer.check_root(header.height, certified.result.state_root).is_ok() {
+            if (self.is_over)() || indexer.check_root(height, root).is_ok() {
                 break;
             }
         }
-        Ok(())
+        Ok(root)
     }
 
     fn add(

@@ -3,7 +3,8 @@
 use crate::chain::{Chain, START_MS, id, put, until};
 use crate::model::{check_lists, check_searches, check_states, request, time};
 use crate::statements::check_statements;
-use quorate_history::{HistoryError, Query, set_aside};
+use quorate_history::{HistoryError, Query, has_history, set_aside};
+use quorate_rpc_types::statement::balance_of;
 use quorate_types::codec::Bytes;
 use quorate_types::{AssetId, Height, Instruction, TimestampMs};
 use serde_json::json;
@@ -349,6 +350,48 @@ fn a_rebuild_keeps_the_history_of_a_pruned_ledger() {
     check_statements(&mut chain, first + 1);
     chain.stop_index();
     assert!(!old.exists());
+}
+
+#[test]
+fn the_migration_of_a_pruned_index_from_0_5_0_loses_no_height() {
+    let mut chain = pruned_with_history(27);
+    // The states have the same format in that release. A manifest starts with its version, and ends with a checksum.
+    let path = chain.index_directory().join("manifest");
+    let manifest = fs::read(&path).unwrap();
+    let earlier = [&3_u32.to_le_bytes(), &manifest[4..manifest.len() - 4]].concat();
+    fs::write(&path, [&earlier[..], &crc32fast::hash(&earlier).to_le_bytes()].concat()).unwrap();
+    // The migration is interrupted once.
+    chain.reserve_bytes = u64::MAX;
+    chain.start_index(true);
+    until("the migration has begun", || chain.index_directory().join("old").exists() && path.exists());
+    chain.reserve_bytes = 0;
+    chain.start_index(true);
+
+    let first = chain.reader.first_block().0;
+    assert_eq!(check_pruned(&chain), first);
+    check_lists(&chain);
+    check_searches(&chain, &chain.query(), first);
+    check_states(&chain, first);
+    let (before, asset) = (Height(first - 1), AssetId::NATIVE);
+    for account in (0..4).map(id) {
+        let found = balance_of(&chain.query().state_at(before).unwrap(), account, asset).unwrap();
+        assert_eq!(found, chain.balance(before, account, asset));
+    }
+    check_statements(&mut chain, first + 1);
+}
+
+#[test]
+fn the_directory_shows_that_it_has_history_until_that_is_turned_off() {
+    let mut chain = Chain::new(20);
+    assert!(!has_history(&chain.index_directory()));
+    for history in [true, false] {
+        chain.start_index(history);
+        chain.query();
+        chain.stop_index();
+        assert_eq!(has_history(&chain.index_directory()), history);
+        set_aside(&chain.index_directory()).unwrap();
+        assert_eq!(has_history(&chain.index_directory()), history);
+    }
 }
 
 #[test]
