@@ -129,7 +129,7 @@ pub struct ConfigFile {
     /// queries for heights beyond `retain_states` need it. A devnet turns it on. See
     /// `docs/operating/history.md`.
     ///
-    /// Default: `false`, or `true` with `ethereum_listen`.
+    /// Default: `false`, or `true` with `ethereum_listen` or if the node already has history.
     pub history: Option<bool>,
     /// The minimum number of recent blocks to keep. Setting it enables pruning. See
     /// `docs/operating/pruning.md`.

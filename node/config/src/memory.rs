@@ -2,6 +2,7 @@
 
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
+use std::path::Path;
 
 const MIB: u64 = 1024 * 1024;
 /// The default memory budget of a node, in bytes.
@@ -76,6 +77,13 @@ impl ConfigFile {
     /// Returns whether the node indexes historical state and transactions.
     pub(crate) fn has_history(&self) -> bool {
         self.history.unwrap_or(self.ethereum_listen.is_some())
+    }
+
+    /// Returns these settings with `history` turned on if it is not set and the index in `home` has history. A node that has
+    /// pruned cannot restore its history, so only an explicit `history = false` may delete it.
+    pub(crate) fn keeping_history(&self, home: &Path) -> Self {
+        let kept = || quorate_history::has_history(&home.join("data/history")).then_some(true);
+        Self { history: self.history.or_else(kept), ..self.clone() }
     }
 
     /// Returns the memory budget and the limits of its parts.

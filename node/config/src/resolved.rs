@@ -162,6 +162,7 @@ impl NodeConfig {
             .as_deref()
             .map(|address| SignerAddress::new(address, home, identity.as_deref(), ca.as_deref()))
             .transpose()?;
+        let with_history = settings.keeping_history(home);
         let own = member::load_card(&member::card_path(home)).ok();
         let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
         let card_name = card.map(|card| card.validator.name.to_string());
@@ -171,11 +172,11 @@ impl NodeConfig {
             home: home.to_owned(),
             clean: clean.map(Path::to_owned),
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
-            memory: settings.memory()?,
+            memory: with_history.memory()?,
             ledger: settings.ledger()?,
             retention: settings.keeping()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
-            history: settings.has_history(),
+            history: with_history.has_history(),
             workers: workers(settings.workers)?,
             keep_pool: settings.keep_pool.unwrap_or(true),
             relaying: settings.relaying.unwrap_or(true),

@@ -123,7 +123,7 @@ pub(crate) struct NodeArgs {
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
     /// Index the history of all kept blocks, for statements, charts, fast searches and the state at any height
-    /// [default: false, or true with ethereum_listen].
+    /// [default: false, or true with ethereum_listen or if the node already has history].
     #[arg(long, env = "QUORATE_HISTORY", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     history: Option<bool>,
     /// The number of threads that verify signatures, from 1 to 256. Half as many compute the state root [default: the

@@ -253,6 +253,12 @@ fn pruned_or_missing_history_is_reported_and_leaves_no_file() {
         fs::write(&file, original.replace("history = true", settings)).unwrap();
         books.devnet.start_again();
     };
+    // Only an explicit setting deletes the history.
+    restart_with(&mut books, "");
+    wait_until("the history is served", || {
+        run(&books.online(&format!("statement {payee}"))).status.success()
+    });
+
     restart_with(&mut books, "history = false");
     // The ledger keeps the states of its 32 latest blocks.
     (0..40).for_each(|_| books.devnet.pay());
