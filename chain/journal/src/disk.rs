@@ -3,6 +3,7 @@
 use std::fmt;
 use std::fs::File;
 use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -65,7 +66,7 @@ pub trait Disk: Send + Sync + fmt::Debug {
     /// Returns `WouldBlock` if the lock is already held, or another I/O error.
     fn lock(&self, path: &Path) -> io::Result<DiskLock>;
 
-    /// Returns the free space in the file system of `dir`, in bytes.
+    /// Returns the free space in the file system of `dir`, in bytes. It is 0 if the inodes are nearly used up.
     ///
     /// # Errors
     /// Returns the file system's error.
@@ -118,17 +119,38 @@ pub trait DiskFile: Send + Sync + fmt::Debug {
     /// # Errors
     /// Fails like [`sync_data`](Self::sync_data).
     fn sync_all(&self) -> io::Result<()>;
+
+    /// Returns whether `path` still names this file. The default implementation is for disks that nobody else changes.
+    fn is_at(&self, _path: &Path) -> bool {
+        true
+    }
 }
 
 /// An exclusive lock on a directory, which is released on drop.
 #[derive(Debug)]
 pub struct DiskLock {
-    _file: Option<File>,
+    file: Option<File>,
 }
 
 impl DiskLock {
     pub(super) fn new(file: Option<File>) -> Self {
-        Self { _file: file }
+        Self { file }
+    }
+
+    /// Returns whether `path` still names the locked file, so that no other process can lock it.
+    pub(super) fn is_at(&self, path: &Path) -> bool {
+        self.file.as_ref().is_none_or(|file| is_at(file, path))
+    }
+}
+
+/// Returns whether `path` names an open file. If the path cannot be examined, it suffices that the file has any name.
+pub(super) fn is_at(file: &File, path: &Path) -> bool {
+    match (file.metadata(), path.metadata()) {
+        (Ok(own), Ok(named)) => (own.dev(), own.ino()) == (named.dev(), named.ino()),
+        (_, Err(error)) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => {
+            false
+        }
+        (own, _) => own.map_or(true, |own| own.nlink() > 0),
     }
 }
 

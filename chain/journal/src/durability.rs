@@ -1,19 +1,24 @@
 //! Syncing a journal, from the writer's thread or from another one.
 
 use super::catalog::Shared;
-use super::disk::DiskFile;
-use super::error::Error;
+use super::disk::{DiskFile, DiskLock};
+use super::error::{Corruption, Error};
 use super::format::segment_path;
+use super::owner::Owner;
+use super::restore::copy_last_segment;
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
 /// Records how much of a journal is durable.
 #[derive(Debug)]
 pub(super) struct Durability {
     /// Held during a sync. The kernel reports a write error to only one caller, so a concurrent sync could succeed
-    /// although the data was lost.
-    syncing: Mutex<()>,
+    /// although the data was lost. It holds the directory's lock until the journal is closed.
+    syncing: Mutex<Option<DiskLock>>,
+    /// The file of the last segment. An append holds the read lock, and only the holder of `syncing` replaces the file.
+    file: RwLock<Arc<dyn DiskFile>>,
+    owner: Owner,
     /// The sequence number of the last durable record.
     synced: AtomicU64,
     /// The segment whose sync failed, and the error.
@@ -21,16 +26,46 @@ pub(super) struct Durability {
 }
 
 impl Durability {
-    pub(super) fn new(synced: u64) -> Arc<Self> {
-        Arc::new(Self { syncing: Mutex::new(()), synced: AtomicU64::new(synced), failure: OnceLock::new() })
+    pub(super) fn new(synced: u64, file: Arc<dyn DiskFile>, owner: Owner, lock: DiskLock) -> Arc<Self> {
+        Arc::new(Self {
+            syncing: Mutex::new(Some(lock)),
+            file: RwLock::new(file),
+            owner,
+            synced: AtomicU64::new(synced),
+            failure: OnceLock::new(),
+        })
     }
 
     pub(super) fn synced(&self) -> u64 {
         self.synced.load(Ordering::Acquire)
     }
 
-    pub(super) fn lock(&self) -> MutexGuard<'_, ()> {
+    pub(super) fn lock(&self) -> MutexGuard<'_, Option<DiskLock>> {
         self.syncing.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn file(&self) -> RwLockReadGuard<'_, Arc<dyn DiskFile>> {
+        self.file.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Continues in the file of a new segment, with the records up to `synced` durable. The caller holds [`Self::lock`].
+    pub(super) fn continue_in(&self, file: Arc<dyn DiskFile>, synced: u64) {
+        *self.file.write().unwrap_or_else(PoisonError::into_inner) = file;
+        self.synced.store(synced, Ordering::Release);
+    }
+
+    /// Ensures that the last segment's file still has its name (`restore.rs`). `held` is the content of [`Self::lock`].
+    pub(super) fn keep_in_place(&self, shared: &Shared, held: &mut Option<DiskLock>) -> Result<(), Error> {
+        let path = segment_path(&shared.dir, shared.end().segment);
+        if self.file().is_at(&path) {
+            return Ok(());
+        }
+        let (Owner::Chain(_), Some(held)) = (self.owner, held) else {
+            return Err(Error::corrupt(&path, 0, Corruption::MissingSegment));
+        };
+        let mut file = self.file.write().unwrap_or_else(PoisonError::into_inner);
+        *file = copy_last_segment(shared, held, file.as_ref())?;
+        Ok(())
     }
 }
 
@@ -41,8 +76,6 @@ impl Durability {
 pub struct PendingSync {
     pub(super) shared: Arc<Shared>,
     pub(super) durability: Arc<Durability>,
-    /// The segment that holds the last record to sync. Earlier segments were synced before it was created.
-    pub(super) segment: (u64, Arc<dyn DiskFile>),
     /// The sequence number of the last record to sync.
     pub(super) sequence: u64,
 }
@@ -63,17 +96,19 @@ impl PendingSync {
         if self.is_done() {
             return Ok(());
         }
-        let _syncing = self.durability.lock();
+        let mut held = self.durability.lock();
         self.shared.check_poison()?;
         if self.is_done() {
             return Ok(());
         }
-        let (number, file) = &self.segment;
+        // Each earlier segment was synced before its successor was created.
+        let file = Arc::clone(&self.durability.file());
         if let Err(source) = file.sync_data() {
-            let failure = self.durability.failure.get_or_init(|| (*number, source));
+            let failure = self.durability.failure.get_or_init(|| (self.shared.end().segment, source));
             self.shared.poisoned.store(true, Ordering::Release);
             return Err(self.describe(failure));
         }
+        self.durability.keep_in_place(&self.shared, &mut held)?;
         // R61: records that were appended meanwhile may have missed this sync.
         self.durability.synced.store(self.sequence, Ordering::Release);
         Ok(())

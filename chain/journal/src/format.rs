@@ -190,6 +190,10 @@ pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
 pub(super) const TEMPORARY_NAME: &str = "compressing.tmp";
 /// The name of a repaired copy until it replaces the damaged segment file.
 pub(super) const REPAIR_NAME: &str = "repairing.tmp";
+/// The name of a new last segment until it takes the place of lost files.
+pub(super) const RESTORE_NAME: &str = "restoring.tmp";
+/// The name of the file that the journal's writer locks.
+pub(super) const LOCK_NAME: &str = "lock";
 
 /// Returns the path of the segment with this number.
 pub(super) fn segment_path(dir: &Path, number: u64) -> PathBuf {

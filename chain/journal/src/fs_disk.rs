@@ -9,13 +9,16 @@ use std::os::unix::fs::{DirBuilderExt, FileExt};
 use std::path::Path;
 use std::sync::Arc;
 
-use rustix::fs::{FallocateFlags, fallocate, statvfs};
+use rustix::fs::{FallocateFlags, StatVfs, fallocate, statvfs};
 use rustix::io::{Errno, retry_on_intr};
 
-use super::disk::{Disk, DiskFile, DiskLock};
+use super::disk::{Disk, DiskFile, DiskLock, is_at};
 
 /// Errors from a file system that cannot reserve space. The first two are equal on Linux, but differ on macOS.
 const CANNOT_RESERVE: [Errno; 4] = [Errno::OPNOTSUPP, Errno::NOTSUP, Errno::NOSYS, Errno::INVAL];
+
+/// A file system with fewer free inodes than this counts as full, so that a node pauses before it fails to create a file.
+const INODES_RESERVED: u64 = 64;
 
 /// The file system of the operating system.
 #[derive(Debug, Clone, Copy, Default)]
@@ -113,14 +116,22 @@ impl Disk for FsDisk {
     }
 
     fn free_bytes(&self, dir: &Path) -> io::Result<u64> {
-        let stat = statvfs(dir)?;
-        Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
+        Ok(usable_bytes(&statvfs(dir)?))
     }
 
     fn fresh_identity(&self) -> io::Result<[u8; 16]> {
         let mut identity = [0; 16];
         getrandom::fill(&mut identity)?;
         Ok(identity)
+    }
+}
+
+/// Returns the free space that new files can use. A file system without a limit on inodes reports none at all.
+const fn usable_bytes(stat: &StatVfs) -> u64 {
+    if stat.f_files > 0 && stat.f_favail < INODES_RESERVED {
+        0
+    } else {
+        stat.f_bavail.saturating_mul(stat.f_frsize)
     }
 }
 
@@ -146,5 +157,24 @@ impl DiskFile for FsFile {
 
     fn sync_all(&self) -> io::Result<()> {
         self.0.sync_all()
+    }
+
+    fn is_at(&self, path: &Path) -> bool {
+        is_at(&self.0, path)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_disk_without_inodes_is_full() {
+        for (f_files, f_favail, expected) in
+            [(1_000, INODES_RESERVED, 6), (1_000, INODES_RESERVED - 1, 0), (0, 0, 6)]
+        {
+            let stat = StatVfs { f_files, f_favail, f_bavail: 2, f_frsize: 3, ..statvfs("/").unwrap() };
+            assert_eq!(usable_bytes(&stat), expected);
+        }
     }
 }

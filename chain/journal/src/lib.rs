@@ -26,8 +26,10 @@
 //! - `remains`: the intact records of a damaged segment file
 //! - `recovery`: crash recovery when a journal is opened
 //! - `pruner`: [`Pruner`], deletion of old segments
+//! - `restore`: writing the files of an open journal again after they were lost
 //! - `durability`: [`PendingSync`], a sync that any thread can run
 //! - `writer`: [`Journal`], append and group commit, creation of segments
+//! - `verification`: [`Verification`], a check of an open journal in small steps
 //! - `compressor`: [`Compressor`], which replaces closed segments with compressed copies
 //! - `repair`: [`Repairer`], which replaces a damaged segment with a repaired copy
 //! - `set_aside`: [`AsideSegment`], a segment that was taken out of the journal
@@ -52,6 +54,8 @@
 //!   original or the complete copy (R67, R68).
 //! - Repairing a segment changes the position, kind and payload of no intact record. After a power loss, its file
 //!   is either the damaged one or the complete copy (R70).
+//! - A sync succeeds only if the last segment's file still has its name afterwards. A chain's journal puts a deleted
+//!   one back, with its directory.
 //! - A record never verifies in another segment. A scan also detects a record at a wrong offset of its own segment, but
 //!   [`Reader::read`] cannot, so its caller must check that the payload is the expected one.
 //! - The journal cannot detect the loss of the whole last synced batch, as when an older copy of the file is
@@ -82,10 +86,12 @@ mod recovery;
 mod remains;
 mod repair;
 mod resource_shortage;
+mod restore;
 mod segments;
 mod set_aside;
 #[cfg(test)]
 mod tests;
+mod verification;
 mod writer;
 
 pub use catalog::{SEGMENTS_OPEN_MAX, Size};
@@ -106,4 +112,5 @@ pub use recovery::{Recovered, TornTail};
 pub use repair::{Repairer, SegmentRepair};
 pub use resource_shortage::Lack;
 pub use set_aside::AsideSegment;
+pub use verification::Verification;
 pub use writer::{BODIES_SEGMENT_BYTES, Journal, Options, RECORD_BYTES_MAX, VOTES_SEGMENT_BYTES};

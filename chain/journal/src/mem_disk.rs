@@ -189,6 +189,14 @@ impl MemDisk {
         Ok(())
     }
 
+    /// Durably shortens an existing file.
+    #[cfg(test)]
+    pub(crate) fn truncate(&self, path: &Path, bytes: u64) {
+        let mut state = self.lock_state();
+        let number = state.names[path];
+        state.files.get_mut(&number).unwrap().bytes = bytes;
+    }
+
     fn handle(&self, state: &State, number: u64) -> MemFile {
         let _keeps_file = state.files.get(&number).map(|file| Arc::clone(&file.handles));
         MemFile { disk: self.clone(), number, cycle: state.cycle, _keeps_file }
@@ -396,6 +404,10 @@ impl DiskFile for MemFile {
 
     fn sync_all(&self) -> io::Result<()> {
         self.sync()
+    }
+
+    fn is_at(&self, path: &Path) -> bool {
+        self.disk.lock_state().names.get(path) == Some(&self.number)
     }
 }
 

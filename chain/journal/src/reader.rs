@@ -273,7 +273,7 @@ impl Reader {
     }
 
     /// Compares a segment's file with what opening found, and returns its first sequence number.
-    fn check_header(&self, number: u64) -> Result<u64, Error> {
+    pub(super) fn check_header(&self, number: u64) -> Result<u64, Error> {
         let (segment, _) = self.shared.segment(Position::start_of(number))?;
         let (file, path) = (self.shared.file(number)?, segment_path(&self.shared.dir, number));
         let mut sector = [0; SEGMENT_HEADER_BYTES as usize];

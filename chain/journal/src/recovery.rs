@@ -9,7 +9,9 @@ use super::catalog::{Catalog, Form, Segment, Shared};
 use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::{Corruption, Error};
-use super::format::{REPAIR_NAME, RecordHeader, SegmentHeader, TEMPORARY_NAME, is_zero, segment_path};
+use super::format::{
+    LOCK_NAME, REPAIR_NAME, RESTORE_NAME, RecordHeader, SegmentHeader, TEMPORARY_NAME, is_zero, segment_path,
+};
 use super::layout::{
     ALIGNMENT, Position, RECORD_HEADER_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES, segment_number,
 };
@@ -62,7 +64,7 @@ pub(super) enum OnDamage {
 
 /// Takes the lock of a journal's directory.
 pub(super) fn lock(disk: &dyn Disk, dir: &Path) -> Result<DiskLock, Error> {
-    disk.lock(&dir.join("lock")).map_err(|source| match source.kind() {
+    disk.lock(&dir.join(LOCK_NAME)).map_err(|source| match source.kind() {
         std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
         _ => Error::io("lock", dir)(source),
     })
@@ -123,7 +125,9 @@ fn first_segment(disk: &dyn Disk, dir: &Path, owner: Owner, bytes: u64) -> Resul
 /// the segment that was removed, if any.
 fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<(Vec<u64>, Option<TornTail>), Error> {
     let names = disk.list(dir).map_err(Error::io("list", dir))?;
-    for name in names.iter().filter(|name| [TEMPORARY_NAME, REPAIR_NAME].contains(&name.as_str())) {
+    for name in
+        names.iter().filter(|name| [TEMPORARY_NAME, REPAIR_NAME, RESTORE_NAME].contains(&name.as_str()))
+    {
         let path = dir.join(name);
         disk.remove(&path).map_err(Error::io("remove", &path))?;
     }

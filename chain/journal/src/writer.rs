@@ -5,15 +5,16 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Segment, Shared};
-use super::disk::{Disk, DiskFile, DiskLock, write_all_at};
+use super::disk::{Disk, DiskFile, write_all_at};
 use super::durability::{Durability, PendingSync};
 use super::error::Error;
-use super::format::{RecordHeader, SegmentHeader, record_bytes, segment_path};
+use super::format::{LOCK_NAME, RecordHeader, SegmentHeader, record_bytes, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
 use super::pruner::Pruner;
 use super::reader::{Reader, Scan};
 use super::recovery::{self, OnDamage, Recovered};
+use super::restore::{adopt_segment_files, put_segment};
 use super::segments::{MakeSegment, make_segment};
 
 /// Default segment size of a journal of block bodies, certificates and state deltas.
@@ -74,7 +75,6 @@ pub struct Journal {
     options: Options,
     pub(super) identity: [u8; 16],
     pub(super) owner: Owner,
-    file: Arc<dyn DiskFile>,
     number: u64,
     segment: Segment,
     /// The offset in the current segment at which the next record is written, if it fits.
@@ -84,7 +84,13 @@ pub struct Journal {
     synced_sequence: u64,
     durability: Arc<Durability>,
     buffer: Vec<u8>,
-    _lock: DiskLock,
+}
+
+/// Releases the directory's lock, although a [`PendingSync`] may outlive the journal.
+impl Drop for Journal {
+    fn drop(&mut self) {
+        self.durability.lock().take();
+    }
 }
 
 impl Journal {
@@ -133,15 +139,13 @@ impl Journal {
             options,
             identity: opened.identity,
             owner: opened.owner,
-            file: opened.file,
             number: recovered.end.segment,
             segment: opened.segment,
             tail: recovered.end.offset,
             next_sequence: opened.next_sequence,
             synced_sequence: opened.next_sequence - 1,
-            durability: Durability::new(opened.next_sequence - 1),
+            durability: Durability::new(opened.next_sequence - 1, opened.file, opened.owner, lock),
             buffer: Vec::new(),
-            _lock: lock,
         };
         Ok((journal, recovered))
     }
@@ -175,7 +179,10 @@ impl Journal {
         self.buffer.clear();
         self.buffer.shrink_to(BUFFER_KEPT_BYTES);
         header.encode(&self.segment.key, payload, &mut self.buffer);
-        if let Err((written, source)) = write_all_at(self.file.as_ref(), self.tail, &self.buffer) {
+        // A sync that copies the segment must not miss this record.
+        let file = self.durability.file();
+        if let Err((written, source)) = write_all_at(file.as_ref(), self.tail, &self.buffer) {
+            drop(file);
             self.erase(written);
             return Err(Error::io("write", &segment_path(&self.shared().dir, self.number))(source));
         }
@@ -190,7 +197,8 @@ impl Journal {
     ///
     /// # Errors
     /// After [`Error::Io`], it is unknown which records since the last sync are durable. Every later call,
-    /// including those of readers, returns [`Error::Poisoned`], and the node must stop.
+    /// including those of readers, returns [`Error::Poisoned`], and the node must stop. A vote log whose last file has
+    /// lost its name returns [`Error::Corrupt`] until [`Self::replace_all`] is called.
     pub fn sync(&mut self) -> Result<(), Error> {
         self.prepare_sync().run()?;
         self.synced_sequence = self.next_sequence - 1;
@@ -202,7 +210,6 @@ impl Journal {
         PendingSync {
             shared: Arc::clone(&self.reader.shared),
             durability: Arc::clone(&self.durability),
-            segment: (self.number, Arc::clone(&self.file)),
             sequence: self.next_sequence - 1,
         }
     }
@@ -305,15 +312,9 @@ impl Journal {
     /// Begins a segment that has room for a first record of `first_record_bytes`.
     fn start_segment_for(&mut self, first_record_bytes: u64) -> Result<(), Error> {
         self.sync()?;
-        let needed = SEGMENT_HEADER_BYTES + first_record_bytes;
-        let header = SegmentHeader {
-            number: self.number + 1,
-            bytes: needed.next_multiple_of(self.options.segment_bytes).min(SEGMENT_BYTES_MAX),
-            first_sequence: self.next_sequence,
-            identity: self.identity,
-            owner: self.owner,
-        };
+        let header = self.header_for(self.number + 1, first_record_bytes);
         let shared = self.shared();
+        self.durability.keep_in_place(shared, &mut self.durability.lock())?;
         let file = make_segment(shared.disk.as_ref(), &shared.dir, &header).map_err(|failure| {
             match failure {
                 // Nothing refers to the new segment yet, so the next attempt can start over.
@@ -324,14 +325,81 @@ impl Journal {
                 }
             }
         })?;
-        self.file = file;
+        self.continue_in(file, &header, SEGMENT_HEADER_BYTES);
+        Ok(())
+    }
+
+    fn header_for(&self, number: u64, first_record_bytes: u64) -> SegmentHeader {
+        let needed = SEGMENT_HEADER_BYTES + first_record_bytes;
+        SegmentHeader {
+            number,
+            bytes: needed.next_multiple_of(self.options.segment_bytes).min(SEGMENT_BYTES_MAX),
+            first_sequence: self.next_sequence,
+            identity: self.identity,
+            owner: self.owner,
+        }
+    }
+
+    /// Makes a new segment the last one. It is durable up to the offset `tail`.
+    fn continue_in(&mut self, file: Arc<dyn DiskFile>, header: &SegmentHeader, tail: u64) {
+        let _syncing = self.durability.lock();
+        self.synced_sequence = self.next_sequence - 1;
+        self.durability.continue_in(file, self.synced_sequence);
         self.number = header.number;
-        self.segment = Segment::of(&header);
-        self.tail = SEGMENT_HEADER_BYTES;
+        self.segment = Segment::of(header);
+        self.tail = tail;
         let mut catalog = self.reader.shared.catalog.write().unwrap_or_else(PoisonError::into_inner);
         catalog.segments.insert(self.number, self.segment);
-        catalog.end = Position::start_of(self.number);
-        Ok(())
+        catalog.end = Position { segment: self.number, offset: tail };
+    }
+
+    /// Returns whether the last segment and the lock file still have their names.
+    pub(super) fn is_in_place(&self) -> bool {
+        let (dir, held) = (&self.shared().dir, self.durability.lock());
+        held.as_ref().is_some_and(|held| held.is_at(&dir.join(LOCK_NAME)))
+            && self.durability.file().is_at(&segment_path(dir, self.number))
+    }
+
+    /// Durably replaces all records with one that sums them up, whatever has happened to the files or their directory (R47).
+    ///
+    /// The record's segment appears in one rename, above every other, and the others are then removed from the oldest on. After
+    /// a power loss, the files are therefore unchanged, or end with this record. A last segment that was moved away is made
+    /// unusable, because it lacks the records that follow.
+    ///
+    /// # Errors
+    /// Returns [`Error::Io`] or [`Error::Locked`], and [`Error::Poisoned`] from then on.
+    pub fn replace_all(&mut self, kind: u8, payload: &[u8]) -> Result<(), Error> {
+        self.shared().check_poison()?;
+        self.try_replace_all(kind, payload)
+            .inspect_err(|_| self.shared().poisoned.store(true, Ordering::Release))
+    }
+
+    fn try_replace_all(&mut self, kind: u8, payload: &[u8]) -> Result<(), Error> {
+        let (bytes, max) = (payload.len() as u64, self.options.record_bytes_max);
+        if bytes > max {
+            return Err(Error::TooLarge { bytes, max });
+        }
+        let number = adopt_segment_files(self.shared())?.saturating_add(1);
+        let header = self.header_for(number, record_bytes(bytes));
+        let sequence = self.next_sequence;
+        let record = RecordHeader { length: bytes as u32, sequence, synced: sequence - 1, kind, slack: 0 };
+        let mut content = header.encode().to_vec();
+        record.encode(&header.key(), payload, &mut content);
+        let fill = |file: &dyn DiskFile| write_all_at(file, 0, &content).map_err(|(_, source)| source);
+        let mut held = self.durability.lock();
+        let file =
+            put_segment(self.shared(), held.as_mut().ok_or(Error::Poisoned)?, (number, header.bytes), &fill)?;
+        drop(held);
+
+        let (old, path) =
+            (Arc::clone(&self.durability.file()), segment_path(&self.shared().dir, self.number));
+        if !old.is_at(&path) {
+            let spoiled = write_all_at(old.as_ref(), 0, b"replaced").map_err(|(_, source)| source);
+            spoiled.and_then(|()| old.sync_data()).map_err(Error::io("overwrite the former", &path))?;
+        }
+        self.next_sequence += 1;
+        self.continue_in(file, &header, content.len() as u64);
+        self.prune_before(self.end()).map(drop)
     }
 
     /// Zeroes the bytes that a failed append wrote, because recovery expects zeros after the last record.
@@ -340,8 +408,9 @@ impl Journal {
             return;
         }
         let _syncing = self.durability.lock();
-        let erased = write_all_at(self.file.as_ref(), self.tail, &vec![0; written]).is_ok();
-        if !(erased && self.file.sync_data().is_ok()) {
+        let file = self.durability.file();
+        let erased = write_all_at(file.as_ref(), self.tail, &vec![0; written]).is_ok();
+        if !(erased && file.sync_data().is_ok()) {
             self.shared().poisoned.store(true, Ordering::Release);
         }
     }

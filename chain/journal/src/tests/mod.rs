@@ -6,6 +6,7 @@ mod golden;
 mod power;
 mod records;
 mod repair;
+mod restore;
 mod survey;
 
 use std::path::{Path, PathBuf};

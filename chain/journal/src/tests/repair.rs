@@ -92,9 +92,7 @@ fn a_segment_that_shrinks_in_an_open_journal_loses_only_the_records_after_the_cu
         let (intact, lost) = (&records[first], records[first + 1].position);
         let mut journal = open_damaged(&disk).unwrap();
         let (path, cut) = (segment(lost.segment), lost.offset + kept_bytes);
-        let contents = disk.contents(&path).unwrap();
-        disk.remove(&path).unwrap();
-        crate::write_all_at(disk.create(&path, cut).unwrap().as_ref(), 0, &contents[..cut as usize]).unwrap();
+        disk.truncate(&path, cut);
         assert!(journal.reader().check_segment(lost.segment).unwrap_err().is_damage());
 
         assert_eq!(journal.read(intact.position).unwrap(), (intact.kind, intact.payload.clone()));
