@@ -32,7 +32,9 @@ pub(crate) fn directory(home: &Path, id: Option<VoteRecordId>) -> PathBuf {
     home.join("data").join("journal").join(name)
 }
 
-fn mark(directory: &Path) -> PathBuf {
+/// Returns the path of the `RECORD` marker file in the directory of a vote log (double-sign protection).
+#[must_use]
+pub fn mark(directory: &Path) -> PathBuf {
     directory.join("RECORD")
 }
 

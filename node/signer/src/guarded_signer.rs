@@ -68,12 +68,15 @@ impl<'a> GuardedSigner<'a> {
 
 impl Signer for GuardedSigner<'_> {
     fn keys(&mut self) -> Result<HeldKeys, SignerError> {
+        // Keys are not loaded without their vote logs.
+        self.write(Vec::new())?;
         let consensus = self.keys.refresh()?.iter().map(|keys| keys.consensus().public()).collect();
         let network = HotKeys::network_keys(&self.keys.home)?;
         Ok(HeldKeys { consensus, network: network.iter().map(|file| file.secret().clone()).collect() })
     }
 
     fn take_up(&mut self, public: PublicKey, new: bool) -> Result<Voter, SignerError> {
+        self.check_vote_log()?;
         self.selected = None;
         let files = self.keys.refresh()?.into_iter().find(|keys| keys.consensus().public() == public);
         let Some((files, key)) = files.zip(self.keys.open.get(&public).cloned()) else {
@@ -87,6 +90,10 @@ impl Signer for GuardedSigner<'_> {
 
     fn write(&mut self, records: Vec<Record>) -> Result<(), SignerError> {
         self.selected.as_mut().map_or(Ok(()), |selected| selected.guard.write(records))
+    }
+
+    fn check_vote_log(&mut self) -> Result<(), SignerError> {
+        self.selected.as_mut().map_or(Ok(()), |selected| selected.guard.check_log())
     }
 
     fn sign(&mut self, what: Signable) -> Result<Signature, SignerError> {

@@ -209,7 +209,11 @@ impl Folder {
         tracing::info!(peer, "a node connected, and the signer now accepts its signing requests");
         let mut keeper = GuardedSigner::new(&mut keys, self.chain);
         loop {
-            let request = read(stream).await?;
+            // After the connection has ended, the log is closed and can no longer be repaired.
+            let request = match read(stream).await {
+                Ok(request) => request,
+                Err(ended) => return keeper.check_vote_log().map_err(io::Error::other).and(Err(ended)),
+            };
             NodeTicket::check(&self.home, fingerprint).map_err(io::Error::other)?;
             // The disk and the token are waited for right here: nobody else is served meanwhile anyway.
             let answer = answer(&mut keeper, request).map_err(io::Error::other)?;

@@ -22,8 +22,14 @@ pub trait Signer: Send {
     fn take_up(&mut self, key: PublicKey, new: bool) -> Result<Voter, SignerError>;
 
     /// Makes records durable in the vote log of the selected key. If no key is selected, nothing is signed,
-    /// so nothing needs to be stored.
+    /// so nothing needs to be stored. A call without records checks a part of the log, and repairs any damage (R47).
     fn write(&mut self, records: Vec<Record>) -> Result<(), SignerError>;
+
+    /// Checks the whole vote log of the selected key, and repairs any damage. Call it before the signer is dropped. A remote
+    /// signer does that itself when its node disconnects.
+    fn check_vote_log(&mut self) -> Result<(), SignerError> {
+        Ok(())
+    }
 
     /// Signs with the consensus key that is selected for voting.
     fn sign(&mut self, what: Signable) -> Result<Signature, SignerError>;

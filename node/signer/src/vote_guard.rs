@@ -98,8 +98,11 @@ impl VoteGuard {
         state
     }
 
-    /// Makes the admissible records durable with one sync, and drops the others.
+    /// Makes the admissible records durable with one sync, and drops the others. Without records, it checks a part of the log.
     pub(crate) fn write(&mut self, records: Vec<Record>) -> Result<(), SignerError> {
+        if records.is_empty() {
+            return Ok(self.journal.check_part()?);
+        }
         let mut has_appended = false;
         for record in records {
             if self.admits(&record) {
@@ -114,6 +117,11 @@ impl VoteGuard {
             self.journal.sync()?;
         }
         Ok(())
+    }
+
+    /// Checks the whole log, and repairs any damage.
+    pub(crate) fn check_log(&mut self) -> Result<(), SignerError> {
+        Ok(self.journal.check_all()?)
     }
 
     fn admits(&self, record: &Record) -> bool {

@@ -1,23 +1,28 @@
 //! The vote log of a consensus key on disk, which protects it from signing twice (R10–R14).
+//!
+//! An open log has its whole state in memory. It checks its files, and writes them again from that state if they are damaged
+//! or gone (R47). Damage that opening finds cannot be repaired.
+
+#[cfg(test)]
+mod tests;
 
 use crate::error::SignerError;
 use quorate_consensus::{DurableState, Record};
-use quorate_genesis::HotKeyFiles;
-use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position};
+use quorate_genesis::{HotKeyFiles, vote_record};
+use quorate_journal::{Disk, Entry, Found, FsDisk, Journal, Lack, Options, Owner, Survey, Verification};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
 use quorate_types::codec::{decode, encode};
 use quorate_types::{ChainId, Height};
-use std::io::ErrorKind;
-use std::path::Path;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// The journal record kind of all vote log entries.
 const RECORD: u8 = 1;
-/// The number of records after which the vote log is compacted, by writing its state as one record and
-/// pruning the earlier ones.
-const SNAPSHOT_RECORDS: usize = 50_000;
+/// The number of records that one periodic check reads. A vote waits for at most one check.
+const CHECKED_RECORDS: usize = 1_024;
 /// The name of the file that records which chain the vote log belongs to.
 const CHAIN: &str = "CHAIN";
 
@@ -25,7 +30,9 @@ const CHAIN: &str = "CHAIN";
 pub struct VoteJournal {
     journal: Journal,
     state: DurableState,
-    records: usize,
+    verification: Verification,
+    /// The path and content of each file that ties the log to its chain and its key, in the order in which they are restored.
+    markers: Vec<(PathBuf, Vec<u8>)>,
     /// Discards old votes before a compaction.
     forget: fn(&mut DurableState),
     #[cfg(debug_assertions)]
@@ -40,8 +47,12 @@ impl VoteJournal {
     /// opened.
     pub fn of(keys: &HotKeyFiles, chain: ChainId, new: bool) -> Result<Self, SignerError> {
         let folder = keys.record();
-        let votes = Self::open(&folder, keys.owner())?;
+        let mut votes = Self::open(&folder, keys.owner())?;
         votes.belong_to(&folder, chain, new)?;
+        for path in [folder.join(CHAIN), vote_record::mark(&folder)] {
+            let content = std::fs::read(&path).map_err(SignerError::file("read", &path))?;
+            votes.markers.push((path, content));
+        }
         Ok(votes)
     }
 
@@ -61,21 +72,12 @@ impl VoteJournal {
                  behind"
             );
         }
-        let mut state = DurableState::default();
-        let mut records = 0;
-        for entry in journal.scan(recovered.first) {
-            let entry = entry?;
-            let record: Record = decode(&entry.payload).map_err(|error| LedgerError::Damaged {
-                height: Height::ZERO,
-                what: format!("cannot decode the vote log record at position {}: {error}", entry.position),
-            })?;
-            state.apply(record);
-            records += 1;
-        }
+        let state = replay(folder, journal.scan(recovered.first), recovered.records)?;
         Ok(Self {
             journal,
             state,
-            records,
+            verification: Verification::default(),
+            markers: Vec::new(),
             forget: forget_committed,
             #[cfg(debug_assertions)]
             skips_sync: false,
@@ -135,6 +137,35 @@ impl VoteJournal {
             && Self::open(&keys.record(), keys.owner()).is_err_and(|error| is_damage(&error))
     }
 
+    /// Returns a description of the damage for which these keys cannot vote, if there is any. It changes nothing, and does not
+    /// read a log that a signer has open.
+    ///
+    /// # Errors
+    /// Fails if a resource shortage keeps the log from being read.
+    pub fn find_damage(keys: &HotKeyFiles) -> Result<Option<String>, SignerError> {
+        if let Err(error) = keys.check_record() {
+            return if keys.is_lost() { Ok(Some(error.to_string())) } else { Err(error.into()) };
+        }
+        let folder = keys.record();
+        let read = || {
+            let mut entries = Vec::new();
+            for found in Survey::open(Arc::new(FsDisk), &folder, keys.owner())? {
+                match found {
+                    Found::Record(entry) => entries.push(entry),
+                    Found::Damaged(error) => return Err(error.into()),
+                    Found::Torn(_) => {}
+                }
+            }
+            let written = entries.last().map_or(0, |last| last.sequence);
+            replay(&folder, entries.into_iter().map(Ok), written)
+        };
+        match read() {
+            Ok(_) | Err(LedgerError::Locked(_)) => Ok(None),
+            Err(error) if is_damage(&error) => Ok(Some(error.to_string())),
+            Err(error) => Err(error.into()),
+        }
+    }
+
     /// Returns the validator's voting state, which results from applying all records of the vote log. It lacks the old
     /// votes that a replica no longer needs (R42).
     pub fn state(&self) -> DurableState {
@@ -150,11 +181,10 @@ impl VoteJournal {
     }
 
     /// Adds a record, which is not durable before the next [`Self::sync`].
-    pub(crate) fn append(&mut self, record: Record) -> Result<Position, LedgerError> {
-        let position = self.journal.append(RECORD, &encode(&record))?;
+    pub(crate) fn append(&mut self, record: Record) -> Result<(), LedgerError> {
+        let appended = self.journal.append(RECORD, &encode(&record));
         self.state.apply(record);
-        self.records += 1;
-        Ok(position)
+        self.repair_after(appended.map(drop))
     }
 
     /// Discards old votes with `forget`, now and before each compaction.
@@ -163,14 +193,53 @@ impl VoteJournal {
         forget(&mut self.state);
     }
 
+    /// Durably replaces all records with their state.
     fn snapshot(&mut self) -> Result<(), LedgerError> {
         (self.forget)(&mut self.state);
         let snapshot = Record::Snapshot(Box::new(self.state.clone()));
-        let position = self.append(snapshot)?;
-        self.journal.sync()?;
-        self.journal.prune_before(position)?;
-        self.records = 1;
+        self.verification = Verification::default();
+        Ok(self.journal.replace_all(RECORD, &encode(&snapshot))?)
+    }
+
+    /// Writes the log again if a call of the journal has found damage, and passes other errors on.
+    fn repair_after(&mut self, called: Result<(), quorate_journal::Error>) -> Result<(), LedgerError> {
+        match called {
+            Err(error) if error.is_damage() => self.repair(&error),
+            called => Ok(called?),
+        }
+    }
+
+    /// Writes the log again from the state in memory. The markers come last, because they declare a log usable.
+    fn repair(&mut self, cause: &dyn std::fmt::Display) -> Result<(), LedgerError> {
+        tracing::error!(%cause, "the vote log is damaged or missing, so it is written again from memory. Check the disk");
+        self.snapshot()?;
+        for (path, content) in self.markers.iter().filter(|marker| is_changed(marker)) {
+            let failed = |error| LedgerError::Io { path: path.clone(), source: io::Error::other(error) };
+            files::replace(path, content).map_err(failed)?;
+        }
         Ok(())
+    }
+
+    /// Checks the log's files and the next of its records, and repairs any damage. Call it periodically.
+    pub(crate) fn check_part(&mut self) -> Result<(), LedgerError> {
+        self.check(CHECKED_RECORDS)
+    }
+
+    /// Checks the whole log, and repairs any damage. Call it before the log is closed, which ends the chance of a repair.
+    pub(crate) fn check_all(&mut self) -> Result<(), LedgerError> {
+        self.verification = Verification::default();
+        self.check(usize::MAX)
+    }
+
+    fn check(&mut self, records_max: usize) -> Result<(), LedgerError> {
+        if let Some((path, _)) = self.markers.iter().find(|marker| is_changed(marker)) {
+            return self.repair(&format!("{} has changed", path.display()));
+        }
+        match self.verification.step(&self.journal, records_max) {
+            // A check that lacks a resource shows nothing, and the next one repeats it.
+            Err(error @ quorate_journal::Error::Io { .. }) if !error.is_damage() => Ok(()),
+            checked => self.repair_after(checked),
+        }
     }
 
     /// Makes records durable, with one sync.
@@ -187,8 +256,42 @@ impl VoteJournal {
         if self.skips_sync {
             return Ok(());
         }
-        self.journal.sync()?;
-        if self.records >= SNAPSHOT_RECORDS { self.snapshot() } else { Ok(()) }
+        let synced = self.journal.sync();
+        self.repair_after(synced)?;
+        // Votes depend on only one file, because opening could not notice the loss of the last of several (R47).
+        if self.journal.first().segment < self.journal.end().segment { self.snapshot() } else { Ok(()) }
+    }
+}
+
+/// Adds up the entries of a vote log to which `written` records have been written, including those that were compacted.
+fn replay(
+    folder: &Path,
+    entries: impl Iterator<Item = Result<Entry, quorate_journal::Error>>,
+    written: u64,
+) -> Result<DurableState, LedgerError> {
+    let mut state = DurableState::default();
+    let mut covered = 0;
+    for entry in entries {
+        let entry = entry?;
+        let record: Record = decode(&entry.payload).map_err(|error| LedgerError::Damaged {
+            height: Height::ZERO,
+            what: format!("cannot decode the vote log record at position {}: {error}", entry.position),
+        })?;
+        covered = if matches!(record, Record::Snapshot(_)) { entry.sequence } else { covered + 1 };
+        state.apply(record);
+    }
+    if covered < written {
+        let (path, what) = (folder.join("*.journal"), quorate_journal::Corruption::MissingRecord);
+        return Err(quorate_journal::Error::Corrupt { path, offset: 0, what }.into());
+    }
+    Ok(state)
+}
+
+/// Returns whether a marker file has lost its content. A resource shortage does not count.
+fn is_changed((path, content): &(PathBuf, Vec<u8>)) -> bool {
+    match std::fs::read(path) {
+        Ok(found) => found != *content,
+        Err(error) => Lack::of(&error).is_none_or(|lack| lack == Lack::Disk),
     }
 }
 
@@ -205,102 +308,5 @@ fn is_damage(error: &LedgerError) -> bool {
         LedgerError::Journal(error) if error.is_damage() => true,
         LedgerError::Locked(_) => false,
         _ => error.lack().is_none(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use quorate_genesis::HotKeys;
-    use quorate_types::certificate::PrepareVote;
-    use quorate_types::{BlockHash, Epoch, View};
-
-    const OWNER: Owner = Owner::Votes([7; 16]);
-
-    #[test]
-    fn a_key_that_has_voted_stays_on_its_chain() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
-        let [wrong, right] = [ChainId([1; 32]), ChainId([2; 32])];
-        votes.write([Record::Start(1)]).unwrap();
-        votes.belong_to(folder.path(), wrong, true).unwrap();
-        votes.belong_to(folder.path(), right, true).unwrap();
-        let vote =
-            PrepareVote { epoch: Epoch(0), view: View(0), height: Height(1), block: BlockHash([1; 32]) };
-        votes.write([Record::Prepare(vote)]).unwrap();
-        votes.belong_to(folder.path(), right, true).unwrap();
-        let refused = |new| {
-            matches!(votes.belong_to(folder.path(), wrong, new), Err(SignerError::VotedElsewhere { .. }))
-        };
-        assert!(refused(true) && refused(false));
-        // Simulate a vote log that does not name its chain.
-        std::fs::remove_file(folder.path().join("CHAIN")).unwrap();
-        assert!(refused(true));
-        votes.belong_to(folder.path(), right, false).unwrap();
-        assert!(refused(false));
-    }
-
-    #[test]
-    fn a_corrupt_vote_log_counts_as_damaged_and_its_error_names_the_next_step() {
-        let home = tempfile::tempdir().unwrap();
-        let keys = HotKeys::make(home.path()).unwrap().files().clone();
-        let open = || VoteJournal::open(&keys.record(), keys.owner());
-        let mut votes = open().unwrap();
-        (1..=2).for_each(|start| votes.write([Record::Start(start)]).unwrap());
-        assert!(!VoteJournal::is_damaged(&keys), "it is in use");
-        drop(votes);
-        assert!(!VoteJournal::is_damaged(&keys));
-
-        let segment = keys.record().join("0000000001.journal");
-        let mut bytes = std::fs::read(&segment).unwrap();
-        // The first record follows the segment's header of 512 bytes.
-        bytes[520] ^= 1;
-        std::fs::write(&segment, bytes).unwrap();
-        assert!(VoteJournal::is_damaged(&keys));
-        let error = open().err().unwrap().to_string();
-        assert!(error.contains("the vote log") && error.contains("quorate validator renew"), "{error}");
-    }
-
-    #[test]
-    fn an_unreadable_vote_log_counts_as_damaged_but_a_failed_sync_does_not() {
-        const EIO: i32 = 5;
-        for (operation, expected) in [("read", true), ("sync", false)] {
-            let path = "journal/votes/0000000001.journal".into();
-            let source = std::io::Error::from_raw_os_error(EIO);
-            let error = LedgerError::Journal(quorate_journal::Error::Io { operation, path, source });
-            assert_eq!(is_damage(&error), expected);
-            assert_eq!(error.to_string().contains("quorate validator renew"), expected, "{error}");
-        }
-    }
-
-    #[test]
-    fn r42_a_local_vote_log_discards_no_vote_above_its_highest_commit() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
-        let (epoch, view, block) = (Epoch(0), View(0), BlockHash([1; 32]));
-        let prepare = |height| Record::Prepare(PrepareVote { epoch, view, height: Height(height), block });
-        votes.write((1..=300).map(prepare)).unwrap();
-        votes.snapshot().unwrap();
-        assert_eq!(votes.state().prepares.len(), 300);
-    }
-
-    #[test]
-    fn what_is_said_to_be_durable_is_there_again_and_snapshots_keep_it() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
-        let vote = |height| PrepareVote {
-            epoch: Epoch(0),
-            view: View(0),
-            height: Height(height),
-            block: BlockHash([u8::try_from(height).unwrap(); 32]),
-        };
-        votes.write([Record::Start(1), Record::Prepare(vote(1))]).unwrap();
-        votes.snapshot().unwrap();
-        votes.write([Record::Prepare(vote(2))]).unwrap();
-        let state = votes.state();
-        drop(votes);
-        let again = VoteJournal::open(folder.path(), OWNER).unwrap();
-        assert_eq!(again.state(), state);
-        assert_eq!((again.state().starts, again.state().prepares.len()), (1, 2));
     }
 }

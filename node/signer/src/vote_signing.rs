@@ -44,6 +44,8 @@ impl LocalSigner {
 
 impl Signer for LocalSigner {
     fn keys(&mut self) -> Result<HeldKeys, SignerError> {
+        // Keys are not loaded without their vote logs.
+        self.write(Vec::new())?;
         let keys = OwnKeys::load(&self.home)?;
         Ok(HeldKeys {
             consensus: keys.hot().iter().map(|keys| keys.consensus().public()).collect(),
@@ -52,6 +54,7 @@ impl Signer for LocalSigner {
     }
 
     fn take_up(&mut self, key: PublicKey, new: bool) -> Result<Voter, SignerError> {
+        self.check_vote_log()?;
         self.voting = None;
         let keys = self.find(key)?.ok_or_else(|| SignerError::key_not_found(key, &self.home))?;
         let journal = VoteJournal::of(keys.files(), self.chain, new)?;
@@ -60,9 +63,14 @@ impl Signer for LocalSigner {
 
     fn write(&mut self, records: Vec<Record>) -> Result<(), SignerError> {
         match &mut self.voting {
-            Some((_, journal)) if !records.is_empty() => Ok(journal.write(records)?),
-            _ => Ok(()),
+            Some((_, journal)) if records.is_empty() => Ok(journal.check_part()?),
+            Some((_, journal)) => Ok(journal.write(records)?),
+            None => Ok(()),
         }
+    }
+
+    fn check_vote_log(&mut self) -> Result<(), SignerError> {
+        self.voting.as_mut().map_or(Ok(()), |(_, journal)| Ok(journal.check_all()?))
     }
 
     fn sign(&mut self, what: Signable) -> Result<Signature, SignerError> {

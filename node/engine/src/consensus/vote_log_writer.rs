@@ -131,7 +131,12 @@ impl Votes {
         self.call(move |signer| signer.erase(key));
     }
 
-    /// Sends keep-alive pings to a remote signer until one fails.
+    /// Has the signer check the whole vote log, and waits for that.
+    pub(crate) async fn check_log(&self) {
+        self.ask(|signer| signer.check_vote_log()).await;
+    }
+
+    /// Sends empty writes until one fails. They make the signer check its vote log, and keep a remote signer connected.
     pub(crate) async fn ping(self) {
         while self.ask(|signer| signer.write(Vec::new())).await.is_some() {
             tokio::time::sleep(PING_EVERY).await;

@@ -144,9 +144,7 @@ impl Run {
         tasks.start_checks(config, signer_expiry);
         vault_relay::start(config, &held, tasks.reader.clone(), tasks.core.context.clone()).await?;
         tasks.follow_seats(config, admission, held, fatal);
-        if config.signer.is_some() {
-            tokio::spawn(tasks.core.votes.clone().ping());
-        }
+        tokio::spawn(tasks.core.votes.clone().ping());
         let view = tasks.view(config, &self.options, fatal);
         let sources = (tasks.recovery.heard.clone(), tasks.diagnosis.clone(), tasks.mempool.clone());
         let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await?;

@@ -24,7 +24,12 @@ pub(super) async fn stop(
             tasks.core.hand_over(&tasks.network).await;
             tasks.core.give_lease_back().await;
         }
+        let votes = tasks.core.votes.clone();
         tasks.stop(config.keep_pool.then(|| config.pool_file())).await;
+        // A remote signer checks its own log, and may not respond.
+        if config.signer.is_none() {
+            votes.check_log().await;
+        }
         let _ = index_saved.await;
     };
     if host.dedicated {
