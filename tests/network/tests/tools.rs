@@ -157,3 +157,22 @@ fn an_import_that_is_interrupted_goes_on() {
         (&second["height"], &second["state"]["entries"])
     );
 }
+
+#[test]
+fn a_damaged_vote_log_is_found_by_verification() {
+    let mut devnet = Devnet::start(1);
+    let mut wallets = devnet.wallets();
+    let receiver = wallets[1].address();
+    devnet.chain().transfer(0, &mut wallets[0], receiver, 1);
+    devnet.stop();
+    let home = devnet.home(0);
+    let votes = home.join("data/journal/votes/0000000001.journal");
+    let mut bytes = fs::read(&votes).unwrap();
+    // The first record follows the segment's header of 512 bytes.
+    bytes[520] ^= 1;
+    fs::write(&votes, &bytes).unwrap();
+    let verified = run(&["ledger", "verify", "--home", text(&home), "--json"]);
+    assert_eq!(verified.status.code(), Some(1));
+    let report: Value = serde_json::from_slice(&verified.stdout).unwrap();
+    assert_eq!(report["damage"][0]["part"], "votes", "{report}");
+}

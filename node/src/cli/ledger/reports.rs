@@ -44,8 +44,7 @@ fn verify_text(verified: &Verified) -> String {
         rows.push(("unsynced tail", text));
     }
     for Damage { part, what, .. } in findings.listed() {
-        let part = if *part == Part::Journal { "journal" } else { "store" };
-        rows.push(("damaged", format!("{part}: {what}")));
+        rows.push(("damaged", format!("{}: {what}", part_name(*part))));
     }
     let unlisted = findings.count() - findings.listed().len() as u64;
     if unlisted > 0 {
@@ -56,6 +55,14 @@ fn verify_text(verified: &Verified) -> String {
     }
     rows.push(("what to do", remedy(findings).to_owned()));
     table(&rows)
+}
+
+const fn part_name(part: Part) -> &'static str {
+    match part {
+        Part::Journal => "journal",
+        Part::Store => "store",
+        Part::VoteLog => "votes",
+    }
 }
 
 fn state(state: &StateVerdict) -> String {
@@ -84,6 +91,10 @@ const fn remedy(findings: &Findings) -> &'static str {
              data/journal/chain and data/state elsewhere, and run `quorate ledger import`. Leave the vote \
              log in data/journal/votes in place"
         }
+        Remedy::NewKeys => {
+            "the vote log is damaged, so its key must not vote again. Give the validator new keys with \
+             `quorate validator renew`, and then run this command again"
+        }
     }
 }
 
@@ -96,10 +107,7 @@ fn verify_json(verified: &Verified) -> Value {
         StateVerdict::Damaged => json!({ "verdict": "damaged" }),
         StateVerdict::NotChecked(why) => json!({ "verdict": "not_checked", "reason": why }),
     };
-    let damage = |damage: &Damage| {
-        let part = if damage.part == Part::Journal { "journal" } else { "store" };
-        json!({ "part": part, "from_height": damage.height, "what": damage.what })
-    };
+    let damage = |damage: &Damage| json!({ "part": part_name(damage.part), "from_height": damage.height, "what": damage.what });
     json!({
         "whole": findings.count() == 0, "height": verified.tip, "time_ms": verified.tip_time_ms,
         "blocks_proven": verified.proven, "transactions": verified.transactions,

@@ -12,6 +12,8 @@ pub enum Part {
     Journal,
     /// The state, the indexes or a state snapshot.
     Store,
+    /// The vote log (double-sign protection) of one of the node's consensus keys.
+    VoteLog,
 }
 
 /// One instance of damage in a ledger.
@@ -31,6 +33,7 @@ pub struct Findings {
     listed: Vec<Damage>,
     journal: u64,
     store: u64,
+    vote_logs: u64,
     first: Option<Height>,
 }
 
@@ -44,16 +47,20 @@ pub enum Remedy {
     RepairIndex,
     /// The journal is damaged: blocks must come from another node.
     Import,
+    /// A vote log is damaged, so its validator needs new keys before the node can repair anything else.
+    NewKeys,
 }
 
 impl Findings {
-    pub(super) fn add(&mut self, part: Part, height: Option<Height>, what: String) {
+    /// Records an instance of damage.
+    pub fn add(&mut self, part: Part, height: Option<Height>, what: String) {
         match part {
             Part::Journal => {
                 self.journal += 1;
                 self.first = self.first.into_iter().chain(height).min();
             }
             Part::Store => self.store += 1,
+            Part::VoteLog => self.vote_logs += 1,
         }
         if self.listed.len() < DAMAGE_LISTED_MAX {
             self.listed.push(Damage { part, height, what });
@@ -70,7 +77,7 @@ impl Findings {
     /// are not listed.
     #[must_use]
     pub const fn count(&self) -> u64 {
-        self.journal + self.store
+        self.journal + self.store + self.vote_logs
     }
 
     /// Returns the number of instances of damage that ledger verification found in the journal.
@@ -88,10 +95,11 @@ impl Findings {
     /// Returns the action that the operator should take to repair the damage that ledger verification found.
     #[must_use]
     pub const fn remedy(&self) -> Remedy {
-        match (self.journal, self.store) {
-            (0, 0) => Remedy::Nothing,
-            (0, _) => Remedy::RepairIndex,
-            _ => Remedy::Import,
+        match (self.vote_logs, self.journal, self.store) {
+            (0, 0, 0) => Remedy::Nothing,
+            (0, 0, _) => Remedy::RepairIndex,
+            (0, _, _) => Remedy::Import,
+            _ => Remedy::NewKeys,
         }
     }
 }
