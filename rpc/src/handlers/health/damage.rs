@@ -17,8 +17,8 @@ pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, is_history_damaged:
     }
     if let Some(last) = journal.set_aside_up_to {
         notes.push(format!(
-            "This node's journal was damaged, so it restarted from an earlier block. It is restoring the blocks up to \
-             at least {last}, and needs the damaged ones from its peers. Check its disk."
+            "This node's journal was damaged, so it restarted from an earlier block. It lacks blocks up to at \
+             least {last}, and can restore the damaged ones only from a peer or a backup that has them. Check its disk."
         ));
     }
     let indexes = reader.store_usage().damaged_index_files;
@@ -39,13 +39,23 @@ pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, is_history_damaged:
                 .to_owned(),
         );
     }
-    for (id, _) in snapshots.bases.iter().filter(|(_, damage)| damage.is_some()) {
-        notes.push(format!(
-            "The state snapshot at height {} is damaged. This node is repairing it.",
-            id.height
-        ));
-    }
+    notes.extend(snapshot_notes(snapshots));
     notes
+}
+
+/// Returns a note for each damaged state snapshot. It claims a repair only while one is in progress.
+fn snapshot_notes(snapshots: &BaseStatus) -> impl Iterator<Item = String> {
+    let newest_intact = snapshots.bases.iter().rfind(|(_, damage)| damage.is_none()).map(|(id, _)| id.height);
+    snapshots.bases.iter().filter(|(_, damage)| damage.is_some()).map(move |(id, _)| {
+        let repair = if snapshots.work.is_some_and(|work| work.height == id.height) {
+            "This node is repairing it"
+        } else if newest_intact > Some(id.height) {
+            "This node cannot rebuild it, and no peer has supplied it yet. Its next snapshot replaces it"
+        } else {
+            "No peer has supplied it yet, and this node has not rebuilt it"
+        };
+        format!("The state snapshot at height {} is damaged. {repair}. Check its disk.", id.height)
+    })
 }
 
 fn files(count: u64) -> String {
@@ -57,11 +67,32 @@ mod tests {
     use crate::test_chain::TestChain;
     use crate::view::{NodeStatus, NodeView, Presence};
     use crate::{ApiError, Diagnosis};
-    use quorate_ledger::LedgerOptions;
+    use quorate_ledger::{BaseId, BaseStatus, LedgerOptions};
     use quorate_rpc_types::node::HealthStatus;
-    use quorate_types::Rejection;
+    use quorate_types::{Epoch, Height, Rejection};
     use std::os::unix::fs::FileExt;
     use tokio::sync::watch;
+
+    #[test]
+    fn no_repair_of_a_snapshot_is_claimed_while_none_is_in_progress() {
+        let snapshot = |height, is_damaged: bool| {
+            let id = BaseId {
+                height: Height(height),
+                epoch: Epoch::ZERO,
+                bytes: 1,
+                ranges: 1,
+                table: [0; 32],
+                ends: [0; 32],
+            };
+            (id, is_damaged.then(String::new))
+        };
+        for (is_older_damaged, expected) in [(true, "cannot rebuild it"), (false, "has not rebuilt it")] {
+            let bases = vec![snapshot(10, is_older_damaged), snapshot(20, !is_older_damaged)];
+            let notes: Vec<_> =
+                super::snapshot_notes(&BaseStatus { bases, ..BaseStatus::default() }).collect();
+            assert!(matches!(&notes[..], [note] if note.contains(expected)), "{notes:?}");
+        }
+    }
 
     #[test]
     fn a_node_that_knows_of_damage_is_not_healthy() {
