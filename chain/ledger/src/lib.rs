@@ -90,7 +90,7 @@ pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 pub use index_runs::fuzzing::decode_store_files;
 #[cfg(any(test, debug_assertions))]
 pub use index_runs::legacy::move_runs_to_table;
-pub use journal_repair::{JournalRepair, UnverifiedBlock};
+pub use journal_repair::{JournalRepair, OutcomePart, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;

@@ -174,8 +174,11 @@ mod tests {
             let segments = opened.ledger.release_damaged_segments().unwrap();
             let repair =
                 JournalRepair::new(&opened.ledger, Arc::new(genesis()), directory.path().join("scratch"), 0);
-            let attempt =
-                || repair.repair(&segments, 1, &mut |_, _| Vec::new(), &mut || ControlFlow::Continue(()));
+            let attempt = || {
+                repair.repair(&segments, 1, &mut |_, _| Vec::new(), &mut |_, _, _| None, &mut || {
+                    ControlFlow::Continue(())
+                })
+            };
             for _ in 0..FAILED_REPAIRS {
                 assert_eq!(host.changes(Height(1)).ok(), None);
                 attempt();

@@ -5,7 +5,7 @@
 
 use super::downloads::{Path, Proven};
 use super::missing::Missing;
-use super::past_state::Outcome;
+use super::outcomes::Outcome;
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRef, Reference, find_references, write_commit};
 use crate::shared::Shared;

@@ -1,6 +1,7 @@
 //! Asks one peer after the other for a missing block, and verifies what they send.
 
 use super::missing::Missing;
+use super::outcomes::{FetchOutcome, Witnesses};
 use crate::error::LedgerError;
 use crate::reader::Reader;
 use crate::snapshot::{Pace, rest};
@@ -43,11 +44,14 @@ pub(super) struct Downloads<'a> {
     peer: usize,
     /// The rest of the last response.
     received: VecDeque<UnverifiedBlock>,
+    pub(super) witnesses: Witnesses<'a>,
 }
 
 impl<'a> Downloads<'a> {
-    pub(super) fn new(reader: &'a Reader, peers: usize, fetch: Fetch<'a>) -> Self {
-        Self { reader, peers, fetch, peer: 0, received: VecDeque::new() }
+    pub(super) fn new(reader: &'a Reader, peers: usize, fetch: Fetch<'a>, outcome: FetchOutcome<'a>) -> Self {
+        let witnesses =
+            Witnesses { peers, enough: reader.tip().validators.quorum().one_honest(), fetch: outcome };
+        Self { reader, peers, fetch, peer: 0, received: VecDeque::new(), witnesses }
     }
 
     /// Returns another peer's copy of a block, or `None` once all have been asked. `asked` counts those peers.

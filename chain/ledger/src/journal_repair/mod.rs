@@ -5,14 +5,15 @@
 //!                                       past state ─► execution ─► certified result ─► commit ──┘
 //! ```
 //!
-//! Peers send only blocks and certificates. A damaged commit's receipts and state changes therefore come from executing
-//! its block again. Every record keeps its position, so the state store does not change.
+//! A damaged commit's receipts and state changes come from executing its block again, or from other validators if the state
+//! before the block is pruned. Every record keeps its position, so the state store does not change.
 //!
 //! | file | content |
 //! | --- | --- |
 //! | `obstacle.rs` | the reasons why a segment is not repaired |
 //! | `missing.rs` | finds the blocks whose records a segment lacks |
 //! | `downloads.rs` | asks one peer after the other for a block, and verifies it |
+//! | `outcomes.rs` | obtains a block's receipts and state changes from validators |
 //! | `past_state.rs` | restores the state before a block in a temporary store, and executes the block |
 //! | `commit_layout.rs` | encodes a commit so that it fits where the damaged one was |
 //! | `set_aside.rs` | reads the blocks in the segments that opening has set aside |
@@ -21,10 +22,12 @@ mod commit_layout;
 mod downloads;
 mod missing;
 mod obstacle;
+mod outcomes;
 mod past_state;
 mod set_aside;
 
 pub use downloads::UnverifiedBlock;
+pub use outcomes::OutcomePart;
 
 use crate::error::LedgerError;
 use crate::journal_records::{BODY, CHANGES};
@@ -35,6 +38,7 @@ use crate::writer::Ledger;
 use downloads::{Downloads, Fetch};
 use missing::Missing;
 use obstacle::Obstacle;
+use outcomes::FetchOutcome;
 use past_state::PastStates;
 use quorate_journal::{Lack, Repairer, SegmentRepair};
 use quorate_types::block::Block;
@@ -105,9 +109,17 @@ impl JournalRepair {
     /// [`Reader::journal_damage`] then reports those that remain, and why.
     ///
     /// `fetch` asks the peer with an index below `peers` for the blocks from a height on, and returns none if the peer
-    /// fails. No peer is trusted. `pace` may sleep, or cancel the attempt.
-    pub fn repair(&self, segments: &[u64], peers: usize, fetch: Fetch<'_>, pace: Pace<'_>) {
-        let mut downloads = Downloads::new(&self.reader, peers, fetch);
+    /// fails. `outcome` asks it for [`Reader::outcome_part`], and must return `None` unless the peer is a current validator.
+    /// No single peer is trusted. `pace` may sleep, or cancel the attempt.
+    pub fn repair(
+        &self,
+        segments: &[u64],
+        peers: usize,
+        fetch: Fetch<'_>,
+        outcome: FetchOutcome<'_>,
+        pace: Pace<'_>,
+    ) {
+        let mut downloads = Downloads::new(&self.reader, peers, fetch, outcome);
         let mut states = PastStates::new(&self.shared, &self.reader, self.genesis.as_deref(), &self.scratch);
         let before = self.shared.repair.lock().obstacle.clone();
         let report = |first: Option<&(&u64, Obstacle)>| {
@@ -147,6 +159,13 @@ impl JournalRepair {
         }
     }
 
+    /// Reports that a repair cannot start because [`Ledger::release_damaged_segments`] has failed.
+    pub fn report_failure(&self, error: LedgerError) {
+        let reason = Obstacle::Failed(error).for_clients();
+        let segment = self.shared.journal.damaged_segments().first().copied();
+        self.shared.repair.lock().obstacle = segment.map(|segment| (segment, reason));
+    }
+
     /// Repairs one segment. `on_start` is called once the disk space and the blocks are available, before the long
     /// part of the work, during which the obstacle of an earlier attempt must not be reported.
     fn repair_segment(
@@ -165,6 +184,7 @@ impl JournalRepair {
             return Ok(());
         }
         let last_executed = missing.iter().rfind(|block| block.lacks_commit).map(|block| block.height);
+        let last_executed = last_executed.filter(|height| states.can_execute(*height));
         let state_bytes = last_executed.map_or(0, |_| states.disk_bytes_needed());
         let segment_bytes = self.shared.options.segments.segment_bytes;
         let copy_bytes = segment.copy_bytes().max(segment_bytes);
@@ -180,7 +200,8 @@ impl JournalRepair {
         on_start();
         for block in &missing {
             // The state changes of a block whose body is damaged cannot be read for a later execution.
-            let states = (Some(block.height) <= last_executed).then_some(&mut *states);
+            let is_executed = Some(block.height) <= last_executed && states.can_execute(block.height);
+            let states = is_executed.then_some(&mut *states);
             self.restore(block, &mut segment, downloads, states, pace)?;
         }
         Ok(segment.finish(CHANGES, pace)?)
@@ -200,8 +221,14 @@ impl JournalRepair {
         if missing.lacks_body {
             segment.supply(missing.place.body, BODY, &encode(&copy.block))?;
         }
-        let Some(states) = states else { return Ok(()) };
-        let outcome = states.execute(&copy.block, copy.certified_result(), pace)?;
+        let certified = copy.certified_result();
+        let outcome = match states {
+            Some(states) => states.execute(&copy.block, certified, pace)?,
+            None if missing.lacks_commit => {
+                downloads.witnesses.outcome(height, certified, pace)?.ok_or(Obstacle::NoState(height))?
+            }
+            None => return Ok(()),
+        };
         while missing.lacks_commit && !commit_layout::supply(&self.shared, segment, missing, &copy, &outcome)?
         {
             copy = downloads.next(missing, &mut asked, pace)?.ok_or(Obstacle::NoRoom(height))?;

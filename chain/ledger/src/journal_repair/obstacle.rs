@@ -13,8 +13,9 @@ pub(super) enum Obstacle {
     )]
     Unavailable(Height),
     #[error(
-        "the receipts of block {0} cannot be computed again, because this node has pruned the state before it. Wait \
-         until the block is pruned, or replace the ledger"
+        "the receipts of block {0} cannot be computed again, because this node has pruned the state before it, and \
+         too few validators have supplied them. Validators of release 0.6.0 do not. Wait until the block is pruned, or \
+         replace the ledger"
     )]
     NoState(Height),
     #[error(

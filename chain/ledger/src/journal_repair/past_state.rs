@@ -4,6 +4,7 @@
 //! blocks that need a repair are executed.
 
 use super::obstacle::Obstacle;
+use super::outcomes::Outcome;
 use crate::error::LedgerError;
 use crate::executor::ParentState;
 use crate::file_errors::remove_directory;
@@ -15,7 +16,6 @@ use crate::snapshot::{Pace, Snapshot, rest};
 use crate::state_and_index_updates::{state_entry, state_value};
 use crate::store::{SledStore, Store, Table};
 use quorate_types::block::{Block, BlockResult};
-use quorate_types::execution::Executed;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Height, ResultHash, StateRoot};
 use quorate_types::receipt::receipts_root;
@@ -31,12 +31,6 @@ const CACHE_BYTES: u64 = 8 * 1024 * 1024;
 const BATCH_BYTES: usize = 8 * 1024 * 1024;
 /// Estimated memory of a collected change in addition to its value, in bytes.
 const CHANGE_BYTES: usize = 96;
-
-/// The outcome of executing a block again, which matches the certified result.
-pub(super) struct Outcome {
-    pub(super) executed: Executed,
-    pub(super) result: BlockResult,
-}
 
 /// Executes old blocks in ascending order of height. Dropping it deletes the temporary store.
 pub(super) struct PastStates<'a> {
@@ -60,6 +54,13 @@ impl<'a> PastStates<'a> {
     /// Estimates the further disk space that an execution needs, in bytes.
     pub(super) fn disk_bytes_needed(&self) -> u64 {
         if self.state.is_some() { 0 } else { self.shared.store.database_bytes() }
+    }
+
+    /// Returns whether the ledger has a state from which the block at `height` can be reached.
+    pub(super) fn can_execute(&self, height: Height) -> bool {
+        let shelf = &self.shared.shelf;
+        (self.genesis.is_some() && !shelf.is_pruned())
+            || shelf.good().iter().any(|snapshot| snapshot.id.height < height)
     }
 
     /// Executes a committed block, and checks that its result has the hash `certified`.

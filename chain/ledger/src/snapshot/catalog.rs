@@ -246,6 +246,30 @@ impl Shelf {
         Ok(())
     }
 
+    /// Marks the snapshots whose files were deleted as damaged, and records the lowest kept height again if that file was
+    /// deleted. Only the thread that writes snapshots may call it.
+    ///
+    /// # Errors
+    /// Fails if the directory cannot be read or written.
+    pub fn look_for_deleted_files(&self) -> Result<(), LedgerError> {
+        for kind in [Kind::Snapshot, Kind::Note] {
+            let present = self.directory.list(kind)?;
+            for snapshot in self.good().iter().filter(|snapshot| !present.contains(&snapshot.id.height.0)) {
+                let height = snapshot.id.height;
+                let _ = snapshot.judge::<()>(Err(self.missing(height, kind, height.0)));
+            }
+        }
+        if self.is_pruned() && !self.directory.list(Kind::First)?.contains(&self.first().0) {
+            self.write_first(self.first())?;
+        }
+        Ok(())
+    }
+
+    fn write_first(&self, first: Height) -> Result<(), LedgerError> {
+        self.directory.create(Kind::First, first.0, 0)?.sync()?;
+        self.directory.sync()
+    }
+
     /// Adds a snapshot to the catalog. It counts only once it is durable and has been read back, together
     /// with the last headers of all earlier epochs (R56).
     pub(crate) fn add(
@@ -327,8 +351,7 @@ impl Shelf {
         if first <= self.first() {
             return Ok(());
         }
-        self.directory.create(Kind::First, first.0, 0)?.sync()?;
-        self.directory.sync()?;
+        self.write_first(first)?;
         self.first.store(first.0, Ordering::SeqCst);
         let mut lower = self.directory.list(Kind::First)?.into_iter().filter(|height| *height < first.0);
         lower.try_for_each(|height| self.directory.remove(Kind::First, height))?;

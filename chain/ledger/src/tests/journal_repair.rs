@@ -118,7 +118,8 @@ impl Node {
     /// Tries once to repair the known damage, and returns what remains.
     fn repair(&mut self, peers: &[&dyn Fn(Height) -> Vec<UnverifiedBlock>]) -> JournalDamage {
         let segments = self.opened.ledger.release_damaged_segments().unwrap();
-        self.service().repair(&segments, peers.len(), &mut |peer, from| peers[peer](from), &mut go_on);
+        let fetch = &mut |peer: usize, from| peers[peer](from);
+        self.service().repair(&segments, peers.len(), fetch, &mut |_, _, _| None, &mut go_on);
         assert!(!self.data.path().join("scratch").exists());
         self.opened.reader.journal_damage()
     }
@@ -233,7 +234,8 @@ fn segments_that_are_deleted_while_they_are_open_are_repaired_and_counted_once()
         }
         node.opened.ledger.shared.look_for_deleted_files();
         assert_eq!((reader.journal_damage().segments, reader.damaged_files_found()), (2, 2 * round));
-        assert_eq!(node.repair(&[]).segments, 2);
+        // In the first round, the second segment is the last one, which is copied from its open file.
+        assert_eq!(node.repair(&[]).segments, round);
         assert_eq!(node.repair(&[&|from| peer.blocks(from)]), JournalDamage::default());
         assert_eq!(reader.damaged_files_found(), 2 * round);
     }
@@ -343,6 +345,50 @@ fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
             (!is_repaired).then_some(true)
         );
     }
+}
+
+#[test]
+fn r70_a_pruned_ledger_takes_an_old_commit_from_enough_validators_that_agree() {
+    let (mut node, peer) = (pruned(), Node::new(3, false));
+    let height = node.opened.reader.first_block();
+    flip(node.data.path(), node.place(height.0).commit);
+    node.scrub();
+    let block = peer.opened.reader.block_with_changes(height).unwrap().unwrap();
+    let (result, receipts) = (&block.committed.result, &block.committed.receipts);
+    let encoded = |receipts: &[_], changes| {
+        OutcomePart::of(&quorate_types::codec::encode(&(result, receipts, changes)), 0)
+    };
+    let no_changes = quorate_types::state::Changes::default();
+    let honest = peer.opened.reader.outcome_part(height, 0);
+    let false_changes = encoded(receipts, &no_changes);
+    let false_receipts = encoded(&[], &block.changes);
+    for (answers, remaining) in [
+        ([&honest, &None, &false_changes], 1),
+        ([&false_receipts, &false_receipts, &honest], 1),
+        ([&false_changes, &honest, &honest], 0),
+    ] {
+        let segments = node.opened.ledger.release_damaged_segments().unwrap();
+        let outcome = &mut |peer: usize, _, _| answers[peer].clone();
+        node.service().repair(&segments, 3, &mut |_, from| peer.blocks(from), outcome, &mut go_on);
+        assert_eq!(node.opened.reader.journal_damage().segments, remaining);
+    }
+    node.assert_whole(&peer);
+}
+
+#[test]
+fn a_pruned_ledger_without_peers_commits_and_knows_its_losses_when_its_directory_is_deleted() {
+    let mut node = pruned();
+    let first = node.opened.reader.first_block();
+    fs::remove_dir_all(node.data.path().join("journal")).unwrap();
+    commit_next(&mut node.opened.ledger).unwrap();
+    node.opened.ledger.shared.look_for_deleted_files();
+    let shelf = node.opened.reader.shelf();
+    shelf.look_for_deleted_files().unwrap();
+    assert!(shelf.is_bare());
+    assert!(node.repair(&[]).obstacle.is_some());
+    let Node { opened, data } = node;
+    drop(opened);
+    assert_eq!(Shelf::open(data.path(), &genesis()).unwrap().first(), first);
 }
 
 #[test]

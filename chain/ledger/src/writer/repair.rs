@@ -137,7 +137,9 @@ impl Ledger {
             body.map_or(Ok(()), |body| self.append_body(&body))?;
         }
         // The next opening must not start its replay in a repaired segment, where a record may have another length.
-        if self.journal.end() != end || !uncommitted.is_empty() {
+        let replayed_from = self.shared.store.applied().map_or(0, |applied| applied.scan_from.segment);
+        let is_replayed = damaged.last().is_some_and(|last| *last >= replayed_from);
+        if self.journal.end() != end || !uncommitted.is_empty() || is_replayed {
             self.checkpoint()?;
         }
         Ok(damaged)

@@ -172,6 +172,7 @@ impl Server {
                 self.name_if_pruned(from, height);
                 &self.past
             }
+            Request::Outcome(..) => &self.past,
             Request::Base(_) => &self.snapshots,
             Request::Body(_) | Request::Transactions(..) | Request::Pending(_) => &self.urgent,
         };
@@ -207,6 +208,12 @@ impl Server {
             Request::Base(ask) => {
                 let reader = self.reader.clone();
                 tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
+            }
+            Request::Outcome(height, offset) => {
+                let reader = self.reader.clone();
+                tokio::task::spawn_blocking(move || encode(&reader.outcome_part(height, offset)).into())
+                    .await
+                    .ok()
             }
             // Answered at once.
             Request::Hello | Request::Recovery | Request::Report | Request::Routes => None,

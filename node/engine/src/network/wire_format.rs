@@ -108,6 +108,9 @@ pub(crate) enum Request {
     Pending(Ids) = 9,
     /// Requests the response to [`Request::Report`], followed by the peer's [`Routes`].
     Routes = 10,
+    /// Requests a block's result, receipts and state changes from a byte offset on. The response is an optional
+    /// [`OutcomePart`](quorate_ledger::OutcomePart). Release 0.6.0 does not respond.
+    Outcome(Height, u64) = 11,
 }
 
 /// A node's account of its own state and of the validators that it sees.
@@ -215,6 +218,10 @@ mod tests {
         assert_eq!(encode(&Request::Blocks(Height(5))), [1, 5, 0, 0, 0, 0, 0, 0, 0]);
         assert_eq!(encode(&Request::Body(BlockHash([9; 32]))), [&[2][..], &[9; 32]].concat());
         assert_eq!(encode(&Request::Hello), [4]);
+        assert_eq!(
+            encode(&Request::Outcome(Height(5), 6)),
+            [11, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0]
+        );
         let ids = Ids::new(vec![TransactionId([9; 32])]).unwrap();
         assert_eq!(encode(&Request::Pending(ids.clone())), [&[9, 1, 0, 0, 0][..], &[9; 32]].concat());
         assert_eq!(encode(&Frame::Probe(ids.clone()))[0], Frame::PROBE);

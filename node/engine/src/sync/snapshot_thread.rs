@@ -38,6 +38,8 @@ const LOOK_AT_START_EVERY: Duration = Duration::from_millis(25);
 const STARTING_FOR: Duration = Duration::from_secs(2);
 /// The interval between two requests for the lists of state snapshots that peers offer.
 pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
+/// The interval between two checks that the snapshots' files still exist.
+const FILES_EVERY: Duration = Duration::from_secs(5);
 /// The pause before a failed snapshot operation is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
@@ -80,8 +82,9 @@ struct Thread {
     /// The time since which enough peers have been connected to vouch for a snapshot.
     witnesses_since: Option<Instant>,
     /// The earliest time for the next attempt at state transfer. The following fields are the next times to
-    /// repair, create and scrub snapshots.
+    /// look for, repair, create and scrub snapshots.
     transfer_at: Instant,
+    files_at: Instant,
     repair_at: Instant,
     make_at: Instant,
     scrub_at: Option<Instant>,
@@ -124,6 +127,7 @@ impl SnapshotService {
             missing: MissingBlock::default(),
             witnesses_since: None,
             transfer_at: now,
+            files_at: now,
             repair_at: now,
             make_at: now,
             scrub_at: (!scrub_interval.is_zero()).then_some(now),
@@ -197,6 +201,11 @@ impl Thread {
     /// one.
     fn mend(&mut self) {
         let (shelf, tip) = (self.with.reader.shelf(), self.with.reader.tip());
+        if is_due(&mut self.files_at, FILES_EVERY)
+            && let Err(error) = shelf.look_for_deleted_files()
+        {
+            tracing::warn!(%error, "cannot check that the files of the state snapshots exist. This is tried again");
+        }
         let is_damaged = shelf.is_bare() || shelf.status().bases.iter().any(|(_, damage)| damage.is_some());
         if !is_damaged || !is_due(&mut self.repair_at, AGAIN_AFTER) {
             return;

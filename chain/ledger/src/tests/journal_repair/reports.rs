@@ -34,7 +34,13 @@ fn an_obstacle_is_reported_no_longer_than_its_cause_lasts() {
     // Cancel the next attempt as soon as it reports no obstacle, which must be before its end.
     let mut pace =
         || if reader.journal_damage().obstacle.is_some() { go_on() } else { ControlFlow::Break(()) };
-    node.service().repair(&[record.segment], 1, &mut |_, from| peer.blocks(from), &mut pace);
+    node.service().repair(
+        &[record.segment],
+        1,
+        &mut |_, from| peer.blocks(from),
+        &mut |_, _, _| None,
+        &mut pace,
+    );
     let damage = reader.journal_damage();
     assert_eq!((damage.segments, damage.obstacle), (1, None));
 }
@@ -47,7 +53,7 @@ fn a_repair_needs_the_space_for_the_damaged_segments_own_size() {
     node.scrub();
     let scratch = node.data.path().join("scratch");
     let service = JournalRepair::new(&node.opened.ledger, Arc::new(genesis()), scratch, RESERVE_MIB << 20);
-    service.repair(&[1], 0, &mut |_, _| Vec::new(), &mut go_on);
+    service.repair(&[1], 0, &mut |_, _| Vec::new(), &mut |_, _, _| None, &mut go_on);
     let obstacle = node.opened.reader.journal_damage().obstacle.unwrap();
     // The copy takes 2 MiB, and the writer's next segment is rounded up to 1 MiB.
     assert!(obstacle.contains(&format!("needs {} MiB", 2 * RESERVE_MIB + 3)), "{obstacle}");

@@ -32,7 +32,7 @@ impl Means {
         let reader = &view.reader;
         responder.respond(match (manner, asked) {
             (ResponseMode::Nonsense, asked)
-            | (_, asked @ (Request::Recovery | Request::Report | Request::Routes)) => {
+            | (_, asked @ (Request::Recovery | Request::Report | Request::Routes | Request::Outcome(..))) => {
                 nonsense(reader, &asked)
             }
             (ResponseMode::Drip, Request::Blocks(from) | Request::Range { from, .. }) => {
@@ -75,9 +75,12 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
             let all = tip().map(|block| block.transactions.into_inner()).unwrap_or_default();
             encode::<Found>(&List::new(all).ok()).into()
         }
-        Request::Hello | Request::Base(_) | Request::Recovery | Request::Report | Request::Routes => {
-            Bytes::new()
-        }
+        Request::Hello
+        | Request::Base(_)
+        | Request::Recovery
+        | Request::Report
+        | Request::Routes
+        | Request::Outcome(..) => Bytes::new(),
     }
 }
 

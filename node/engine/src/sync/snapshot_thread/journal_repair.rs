@@ -3,10 +3,11 @@
 //! Damaged segments are repaired with blocks from peers while the node votes (R70). The blocks in segments that were set
 //! aside at the start go to the core, as if a peer had sent them (R71). So does a missing block that a last request obtains.
 
-use crate::messages::Job;
+use crate::messages::{Job, ValidatorKeys};
 use crate::network::wire_format::{Blocks, Request};
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::sync::block_sync::Fetcher;
+use borsh::BorshDeserialize;
 use quorate_consensus::Input;
 use quorate_consensus::fetched::certified;
 use quorate_consensus::message::EpochContext;
@@ -70,6 +71,7 @@ impl JournalRepairs {
             let mut pause = PAUSES.0;
             if let Err(error) = self.repair_segments(rest) {
                 tracing::warn!(%error, "cannot start the repair of the journal. This is tried again");
+                self.repair.report_failure(error);
                 pause = AGAIN_AFTER;
             }
             if self.reader.journal_damage().obstacle.is_some() {
@@ -83,6 +85,11 @@ impl JournalRepairs {
         let segments = self.on_executor(Ledger::release_damaged_segments)?;
         let (peers, rest) = (self.network.connected(), RefCell::new(rest));
         let mut fetch = |peer: usize, from| self.fetch(peers[peer], from, &rest.borrow()).unwrap_or_default();
+        let validators = ValidatorKeys::of(&self.reader.tip().validators);
+        let mut outcome = |peer: usize, height, offset| {
+            validators.seat_of(peers[peer])?;
+            self.request(peers[peer], &Request::Outcome(height, offset), &rest.borrow())?
+        };
         let mut pace = || {
             rest.borrow().none()?;
             // Damage to the store needs a restart, which must not wait for a long repair.
@@ -91,7 +98,7 @@ impl JournalRepairs {
             }
             rest.borrow_mut().share(|| CoreShare::Quarter)
         };
-        self.repair.repair(&segments, peers.len(), &mut fetch, &mut pace);
+        self.repair.repair(&segments, peers.len(), &mut fetch, &mut outcome, &mut pace);
         Ok(())
     }
 
@@ -117,9 +124,16 @@ impl JournalRepairs {
 
     /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
     fn fetch(&self, peer: NetworkKey, from: Height, rest: &Rest) -> Option<Vec<UnverifiedBlock>> {
+        let blocks = self.request::<Blocks>(peer, &Request::Blocks(from), rest)?.into_inner().into_iter();
+        Some(blocks.map(|one| (one.block, one.path, one.certificate)).collect())
+    }
+
+    /// Sends a request and decodes the response. Returns `None` if the peer fails or the node stops.
+    fn request<T: BorshDeserialize>(&self, peer: NetworkKey, request: &Request, rest: &Rest) -> Option<T> {
         let (network, (answer, answered)) = (self.network.clone(), channel());
+        let request = encode(request).into();
         self.runtime.spawn(async move {
-            let _ = answer.send(network.request(peer, encode(&Request::Blocks(from)).into()).await);
+            let _ = answer.send(network.request(peer, request).await);
         });
         let response = loop {
             match answered.recv_timeout(LOOK_EVERY) {
@@ -127,8 +141,7 @@ impl JournalRepairs {
                 response => break response.ok()?.ok()?,
             }
         };
-        let blocks = decode::<Blocks>(&response).ok()?.into_inner().into_iter();
-        Some(blocks.map(|one| (one.block, one.path, one.certificate)).collect())
+        decode(&response).ok()
     }
 
     /// Passes blocks from the segments that were set aside to the core, for as long as it commits them.
