@@ -12,7 +12,7 @@ use quorate_governance::GovernanceError;
 use quorate_governance::check_trust;
 use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::tools::{ToolError, VerifyOptions};
-use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore, NativeExecutor};
+use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore, NativeExecutor, SledStore};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::sync_name;
@@ -59,7 +59,7 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
     }
     let is_whole = doubt != Doubt::Journal && passes(verify_journal(&data, &genesis))?;
     if is_whole && doubt == Doubt::Store {
-        remove(&data.join("state"))?;
+        delete_store(&data.join("state"))?;
         found.push("the state store was damaged, and is rebuilt from the block journal");
     } else if !is_whole || !passes(open(&data, &genesis, clean))? {
         set_aside(&data)?;
@@ -122,13 +122,21 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
 fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), SupervisorError> {
     let mut options = LedgerOptions { background: false, ..LedgerOptions::default() };
     // With another index level, opening the ledger would build or drop indexes.
-    options.index = quorate_ledger::SledStore::noted_in(&data.join("state"))
-        .map_or(options.index, |applied| applied.index);
+    options.index = SledStore::noted_in(&data.join("state")).map_or(options.index, |applied| applied.index);
     options.cache_bytes = ConfigFile::load(clean)?.ledger()?.cache_bytes;
     let opened = options.open(data, genesis)?;
     check_trust(Notice::read(clean)?.trust, &opened.reader)?;
     opened.reader.audit_changes(genesis, &mut || ControlFlow::Continue(()))?;
     Ok(())
+}
+
+/// Deletes the state store, or whatever an intruder has put in the place of its directory.
+fn delete_store(store: &Path) -> Result<(), SupervisorError> {
+    if store.is_dir() {
+        SledStore::delete(store).map_err(SupervisorError::file("remove", store))
+    } else {
+        remove(store)
+    }
 }
 
 /// Moves the ledger aside, so that the node fetches it again. The vote logs stay in place.
@@ -137,9 +145,14 @@ fn set_aside(data: &Path) -> Result<(), SupervisorError> {
     FsDisk
         .create_dir_all(&aside.join("journal"))
         .map_err(SupervisorError::file("create the directory", &aside))?;
-    for part in ["state", "journal/chain", "chain"]
-        .into_iter()
-        .filter(|part| data.join(part).symlink_metadata().is_ok())
+    let store = data.join("state");
+    if store.symlink_metadata().is_ok() {
+        SledStore::move_aside(&store)
+            .and_then(|moved| sync_name(&moved))
+            .map_err(SupervisorError::file("move aside", &store))?;
+    }
+    for part in
+        ["journal/chain", "chain"].into_iter().filter(|part| data.join(part).symlink_metadata().is_ok())
     {
         let (from, to) = (data.join(part), aside.join(part));
         std::fs::rename(&from, &to)

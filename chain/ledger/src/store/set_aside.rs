@@ -1,7 +1,8 @@
-//! Deletes the damaged state stores that were moved aside (`state.damaged-N`) when the disk is short of space.
+//! Deletes the damaged state stores that were moved aside (`state.damaged-N`) when there are too many, or when the disk is short
+//! of space.
 //!
-//! Such a copy must not keep a new store from being built, or the node from voting. It stays only if it may hold the
-//! last copy of the current state.
+//! Such a copy must not keep a new store from being built, or the node from voting. The one with the highest block stays if it
+//! may hold the last copy of the current state.
 
 use super::SledStore;
 use crate::data_directory::directory_bytes;
@@ -10,15 +11,18 @@ use crate::file_errors::failed;
 use crate::journal_records::{front, is_commit};
 use quorate_journal::{self as journal, Disk};
 use quorate_types::Height;
-use std::cell::LazyCell;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Bytes that must stay free beside a complete store for the copies to be kept, which is twice the default of
 /// `disk_reserve_bytes`.
 const MARGIN_BYTES: u64 = 1024 * 1024 * 1024;
 
-/// Deletes copies of the store in `directory` until that store has room to reach their size. A copy stays if it is
-/// ahead of what the store and the intact part of the journal can restore. `first_block` is the first one that is not
+/// Maximum number of damaged state stores that are kept.
+const COPIES_MAX: usize = 3;
+
+/// Deletes the oldest copies of the store in `directory` until at most [`COPIES_MAX`] remain, and the store has room to reach their
+/// size. The most advanced copy stays if it is ahead of what the store and the intact part of the journal can restore.
+/// `first_block` is the first one that is not
 /// pruned. The caller must hold the journal's lock.
 pub(crate) fn make_room_for_store(
     disk: &dyn Disk,
@@ -45,46 +49,40 @@ fn restorable_height(directory: &Path, journal: &journal::Reader) -> Height {
 fn delete_copies(
     disk: &dyn Disk,
     directory: &Path,
-    restorable: impl FnOnce() -> Height,
+    restorable: impl Fn() -> Height,
 ) -> Result<(), LedgerError> {
-    let Some(data) = directory.parent() else { return Ok(()) };
-    let copies = copies_in(data)?;
-    let Some(largest) = copies.iter().map(|(_, bytes)| *bytes).max() else { return Ok(()) };
-    let needed = largest.saturating_sub(directory_bytes(directory)?) + MARGIN_BYTES;
-    let mut free = disk.free_bytes(data).map_err(failed(data))?;
-    let restorable = LazyCell::new(restorable);
-    for (copy, bytes) in copies {
-        if free >= needed {
+    let mut copies = Vec::new();
+    for (_, path) in SledStore::copies_of(directory).map_err(failed(directory))? {
+        if path.is_dir() && !path.is_symlink() {
+            copies.push((directory_bytes(&path)?, path));
+        }
+    }
+    let Some((largest, largest_path)) = copies.iter().max() else { return Ok(()) };
+    let inside: u64 =
+        copies.iter().filter(|(_, path)| path.starts_with(directory)).map(|(bytes, _)| bytes).sum();
+    let needed = largest.saturating_sub(directory_bytes(directory)?.saturating_sub(inside)) + MARGIN_BYTES;
+    let mut free = disk.free_bytes(largest_path).map_err(failed(largest_path))?;
+    let noted = copies.iter().filter_map(|(_, path)| Some((SledStore::noted_in(path)?.height, path)));
+    let most_advanced = noted.max_by_key(|(height, _)| *height);
+    let mut kept = copies.len();
+    for (bytes, copy) in &copies {
+        if free >= needed && kept <= COPIES_MAX {
             break;
         }
-        if SledStore::noted_in(&copy).is_some_and(|applied| applied.height > *restorable) {
+        if most_advanced.is_some_and(|(height, path)| path == copy && height > restorable()) {
             tracing::warn!(
                 path = %copy.display(),
-                "disk space is low, but this old state store is kept, because the journal cannot restore it. \
-                 Delete it if other nodes have the chain"
+                "this old state store is kept, because the journal cannot restore it. Delete it if other nodes have \
+                 the chain"
             );
             continue;
         }
-        std::fs::remove_dir_all(&copy).map_err(failed(&copy))?;
-        tracing::warn!(path = %copy.display(), bytes, "deleted a damaged state store, because disk space is low");
+        std::fs::remove_dir_all(copy).map_err(failed(copy))?;
+        tracing::warn!(path = %copy.display(), bytes, "deleted a damaged state store to make room");
         free += bytes;
+        kept -= 1;
     }
     Ok(())
-}
-
-/// Returns the path and the size of each store that was moved aside in a data directory.
-fn copies_in(data: &Path) -> Result<Vec<(PathBuf, u64)>, LedgerError> {
-    let mut numbered = Vec::new();
-    for entry in std::fs::read_dir(data).map_err(failed(data))? {
-        let entry = entry.map_err(failed(data))?;
-        let name = entry.file_name();
-        let number = name.to_str().and_then(|name| name.strip_prefix("state.damaged-")?.parse::<u32>().ok());
-        if number.is_some() && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            numbered.push((number, entry.path()));
-        }
-    }
-    numbered.sort_unstable();
-    numbered.into_iter().map(|(_, path)| directory_bytes(&path).map(|bytes| (path, bytes))).collect()
 }
 
 #[cfg(test)]
@@ -97,6 +95,19 @@ mod tests {
     use quorate_types::ChainId;
     use quorate_types::codec::encode;
     use std::sync::Arc;
+
+    #[test]
+    fn only_the_newest_copies_are_kept() {
+        let data = tempfile::tempdir().unwrap();
+        let directory = data.path().join("state");
+        for _ in 0..COPIES_MAX + 2 {
+            std::fs::create_dir(&directory).unwrap();
+            SledStore::move_aside(&directory).unwrap();
+            delete_copies(&MemDisk::new(0), &directory, || Height::ZERO).unwrap();
+        }
+        let numbers = SledStore::copies_of(&directory).unwrap().into_iter().map(|(number, _)| number);
+        assert!(numbers.eq(3..=COPIES_MAX as u64 + 2));
+    }
 
     #[test]
     fn copies_are_deleted_only_for_room_and_only_if_the_journal_can_replace_them() {

@@ -20,6 +20,7 @@
 mod blobs;
 #[cfg(test)]
 mod blobs_tests;
+mod discard;
 mod files;
 mod floor;
 #[cfg(test)]

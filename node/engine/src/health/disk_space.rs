@@ -67,8 +67,8 @@ fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow
         };
         let now = (free < enough).then(|| {
             format!(
-                "the disk has less than {} MiB free (disk_reserve_bytes), so this node has paused voting \
-                 and rejects transactions. If you make space on that disk, the node goes on by itself",
+                "the disk has less than {} MiB free (disk_reserve_bytes) or lacks inodes, so this node has paused \
+                 voting and rejects transactions. If you make space on that disk, the node goes on by itself",
                 reserve_bytes / 1024 / 1024
             )
         });

@@ -30,13 +30,16 @@ pub(crate) trait FreeSpace: Send + Sync + 'static {
     fn free_bytes(&self) -> io::Result<u64>;
 }
 
-/// The file system that holds a directory.
+/// The file systems that hold a data directory. Its store and its journal may be on their own disks, and the fullest counts.
 #[derive(Debug)]
 pub(crate) struct FolderDisk(pub(crate) PathBuf);
 
 impl FreeSpace for FolderDisk {
     fn free_bytes(&self) -> io::Result<u64> {
-        FsDisk.free_bytes(&self.0)
+        let parts = ["state", "journal/chain"]
+            .into_iter()
+            .filter_map(|part| FsDisk.free_bytes(&self.0.join(part)).ok());
+        Ok(parts.fold(FsDisk.free_bytes(&self.0)?, u64::min))
     }
 }
 

@@ -117,6 +117,8 @@ fn opening_removes_the_blobs_that_an_older_program_leaked() {
     }
     database.flush().unwrap();
     drop((table, database));
+    // A database with neither a floor nor a checkpoint file counts as unfinished.
+    fs::write(directory.path().join(APPLIED), b"").unwrap();
     let before = blob_names(directory.path());
     let _store = opened(directory.path());
     let after = blob_names(directory.path());

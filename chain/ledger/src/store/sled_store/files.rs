@@ -75,15 +75,6 @@ pub(super) fn remove_unfinished_snapshots(sled: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Removes the configuration file of a database that has no data yet. sled writes it in place, and fails with
-/// `Corruption` if a crash or a full disk has cut it short.
-pub(super) fn remove_unused_configuration(sled: &Path) -> io::Result<()> {
-    if found(fs::metadata(sled.join("db")))?.is_none_or(|database| database.len() == 0) {
-        found(fs::remove_file(sled.join("conf")))?;
-    }
-    Ok(())
-}
-
 /// Fails with `WouldBlock` if another process has the database open, which sled reports only as a generic
 /// error. It retries for a second, because a thread of a just closed store may still hold the lock.
 pub(super) fn check_unlocked(sled: &Path) -> io::Result<()> {

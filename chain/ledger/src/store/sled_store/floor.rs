@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// The name of the file that records the floor, the position up to which sled's log is durable. It fits into
 /// one sector and is overwritten in place.
-const FLOOR: &str = "floor";
+pub(super) const FLOOR: &str = "floor";
 /// Bytes of written and replaced values after which sled's log is synced and the floor (its durable position)
 /// is raised, although no segment is full. Large values take almost no room in the log, so their dead blobs
 /// would otherwise pile up.
@@ -106,6 +106,15 @@ impl Floor {
         self.disk_bytes.store(self.log.metadata()?.len() + blobs.live_bytes(), Ordering::Relaxed);
         blobs.remove_dead()
     }
+}
+
+/// Removes a database whose creation was interrupted. It has no data yet, and sled may take its unsynced files for corrupt.
+pub(super) fn remove_unfinished_database(directory: &Path) -> io::Result<()> {
+    // The stores of releases that kept no floor have a checkpoint.
+    if !directory.join(FLOOR).try_exists()? && !directory.join(APPLIED).try_exists()? {
+        found(std::fs::remove_dir_all(directory.join("sled")))?;
+    }
+    Ok(())
 }
 
 /// Returns the log position just after the last byte that sled has passed to the operating system.

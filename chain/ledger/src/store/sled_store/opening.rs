@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 /// The number of threads that sled starts for its I/O. It ignores a failure to start them, and then waits forever.
@@ -25,13 +25,6 @@ impl SledStore {
     /// Deletes the saved Merkle tree of a store that is not open, and returns whether there was one.
     pub(crate) fn remove_saved_tree(directory: &Path) -> io::Result<bool> {
         Ok(found(fs::remove_file(directory.join(super::TREE)))?.is_some())
-    }
-
-    /// Deletes a store that is not open. The database goes first, because it would look damaged without its checkpoint.
-    pub(crate) fn delete(directory: &Path) -> io::Result<()> {
-        found(fs::remove_dir_all(directory.join(SLED)))?;
-        File::open(directory)?.sync_all()?;
-        fs::remove_dir_all(directory)
     }
 
     /// Opens or creates the store in `directory`.
@@ -70,6 +63,7 @@ impl SledStore {
         files::check_unlocked(&path)?;
         let note = files::read_note(directory)?;
         rewrite::settle(directory, &note)?;
+        floor::remove_unfinished_database(directory)?;
         fs::create_dir_all(&path)?;
         if Self::was_left_open(directory) {
             // Opening overwrites data that a killed process had replaced, so the replacements must be durable
@@ -78,7 +72,6 @@ impl SledStore {
         }
         fs::write(directory.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
-        files::remove_unused_configuration(&path)?;
         let noted = Mutex::new(Rank::Store, note);
         // Fail now if the damage mark cannot be opened, because it would later appear to be absent.
         found(File::open(directory.join(DAMAGED)))?;
@@ -159,25 +152,6 @@ impl SledStore {
     pub fn noted_in(directory: &Path) -> Option<Applied> {
         files::read_note(directory).ok()?.checkpoint.map(|(applied, _)| applied)
     }
-
-    /// Renames a store directory that cannot be opened, so that it is kept for inspection. Returns the new
-    /// path.
-    ///
-    /// # Errors
-    /// Fails if it can't be renamed.
-    pub fn move_aside(directory: &Path) -> io::Result<PathBuf> {
-        for number in 1..1000 {
-            let aside = directory.with_extension(format!("damaged-{number}"));
-            if !aside.exists() {
-                fs::rename(directory, &aside)?;
-                return Ok(aside);
-            }
-        }
-        Err(io::Error::other(
-            "cannot move the damaged state store aside, because 999 state.damaged-N directories already \
-             exist. Delete some of them",
-        ))
-    }
 }
 
 /// Reports a refused thread as a resource shortage. Its own error has the kind `WouldBlock`, which stands for a held lock.
@@ -217,13 +191,16 @@ mod tests {
 
     #[test]
     fn a_store_whose_creation_was_interrupted_is_not_damaged() {
-        let directory = tempfile::tempdir().unwrap();
-        let sled = directory.path().join(SLED);
-        fs::create_dir(&sled).unwrap();
-        fs::write(sled.join("conf"), "segment_size: 524288\nuse_compression: false\nversion: 0.34\n")
-            .unwrap();
-        SledStore::probe(directory.path(), 1 << 20).unwrap();
-        assert!(fs::metadata(sled.join("db")).unwrap().len() > 0);
+        let cut_short = &b"segment_size: 524288\nuse_compression: false\nversion: 0.34\n"[..];
+        for (configuration, log) in [(cut_short, &[][..]), (&[0; 62], &[0; 4_096])] {
+            let directory = tempfile::tempdir().unwrap();
+            let sled = directory.path().join(SLED);
+            fs::create_dir(&sled).unwrap();
+            fs::write(sled.join("conf"), configuration).unwrap();
+            fs::write(sled.join("db"), log).unwrap();
+            SledStore::probe(directory.path(), 1 << 20).unwrap();
+            assert!(fs::metadata(sled.join("db")).unwrap().len() > 0);
+        }
     }
 
     #[test]

@@ -16,10 +16,10 @@ use std::path::Path;
 
 /// The directory name of the temporary store into which the migration of indexes to files copies the other
 /// tables.
-const SCRATCH: &str = "migration";
+pub(super) const SCRATCH: &str = "migration";
 /// The name of the complete copy of sled's directory, which replaces the original once the indexes have moved
 /// to files.
-const COPY: &str = "sled.new";
+pub(super) const COPY: &str = "sled.new";
 /// Cache size of the temporary store into which a migration copies the database. Keys arrive in order, so it
 /// needs few pages.
 const SCRATCH_CACHE_BYTES: u64 = 8 * 1024 * 1024;
