@@ -20,6 +20,7 @@ use std::backtrace::{Backtrace, BacktraceStatus};
 use std::io::Write;
 use std::panic::PanicHookInfo;
 use std::path::PathBuf;
+use std::sync::mpsc;
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing_appender::non_blocking::{ErrorCounter, NonBlocking, NonBlockingBuilder, WorkerGuard};
@@ -32,6 +33,41 @@ use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
 const LINES_WAITING_MAX: usize = 8_192;
 /// The interval at which the numbers of suppressed and dropped log lines are reported.
 const TELL_EVERY: Duration = Duration::from_secs(30);
+
+/// The time for which a process that ends waits for its last output.
+const LAST_OUTPUT_WITHIN: Duration = Duration::from_secs(2);
+
+/// A guard that writes the queued log lines when it is dropped, unless the output is blocked.
+#[derive(Debug)]
+pub struct LogGuard(Option<WorkerGuard>);
+
+impl Drop for LogGuard {
+    fn drop(&mut self) {
+        // With a full queue, the inner guard prints a message on standard output, which may be blocked too.
+        let guard = self.0.take();
+        write_last(move || drop(guard));
+    }
+}
+
+/// Writes the last output of a process. A service, which is a process with a log, gives up if its output is blocked, because it
+/// must end so that it can be started again.
+pub fn write_last(write: impl FnOnce() + Send + 'static) {
+    if tracing::dispatcher::has_been_set() { run_within(LAST_OUTPUT_WITHIN, write) } else { write() }
+}
+
+/// Runs `work` on another thread, and waits for it at most for `limit`. If no thread can be started, it runs on this one.
+fn run_within<W: FnOnce() + Send + 'static>(limit: Duration, work: W) {
+    let (give, given) = mpsc::channel::<W>();
+    let (running, ended) = mpsc::channel::<()>();
+    let _ = std::thread::Builder::new().name("last output".to_owned()).spawn(move || {
+        given.into_iter().take(1).for_each(|work| work());
+        drop(running);
+    });
+    match give.send(work) {
+        Ok(()) => ended.recv_timeout(limit).unwrap_or_default(),
+        Err(mpsc::SendError(work)) => work(),
+    }
+}
 
 /// The log of this process.
 #[derive(Debug)]
@@ -49,7 +85,7 @@ impl Log {
     ///
     /// # Errors
     /// Fails if the filter is invalid, or if the process already has a log.
-    pub fn start(settings: &ConfigFile) -> Result<(Self, WorkerGuard), LogError> {
+    pub fn start(settings: &ConfigFile) -> Result<(Self, LogGuard), LogError> {
         let first = settings.log().to_owned();
         let (filtered, filter) = reload::Layer::new(parse(&first)?);
         let (lines, written) = background_writer(std::io::stderr());
@@ -68,7 +104,7 @@ impl Log {
         let started = log.try_init();
         started.map_err(|error| LogError::Setting(format!("cannot set up logging: {error}")))?;
         std::panic::set_hook(Box::new(panicked));
-        Ok((Self { filter, first, budget, lost }, written))
+        Ok((Self { filter, first, budget, lost }, LogGuard(Some(written))))
     }
 
     /// Returns a function that replaces the filter, for the admin API.
@@ -178,6 +214,16 @@ mod tests {
         fn flush(&mut self) -> std::io::Result<()> {
             Ok(())
         }
+    }
+
+    #[test]
+    fn the_last_output_is_awaited_unless_it_blocks() {
+        let (written, is_written) = channel();
+        run_within(Duration::MAX, move || written.send(()).unwrap());
+        is_written.try_recv().unwrap();
+        let (release, released) = channel::<()>();
+        run_within(Duration::ZERO, move || released.recv().unwrap());
+        assert!(release.send(()).is_ok(), "the output is still blocked");
     }
 
     #[test]

@@ -92,6 +92,7 @@ pub(crate) fn conclude(error: Option<&CliError>, output: Output) {
         json["warnings"] = json!(warnings);
     }
     if !json.is_null() {
-        output.error(&error.map(CliError::to_string).unwrap_or_default(), &json);
+        let message = error.map(CliError::to_string).unwrap_or_default();
+        quorate_logging::write_last(move || output.error(&message, &json));
     }
 }
