@@ -24,6 +24,7 @@ const COUNTED: &[&str] = &[
     "equivocation detected",
     "two nodes are running with the same key",
     "vote log is incomplete",
+    "written again from memory",
     "make space on that disk",
     "waiting for free disk space",
 ];

@@ -51,7 +51,6 @@ impl Harm {
     }
 
     pub(super) fn generate(random: &mut Random, node: &str, is_stopped: bool) -> Self {
-        // The manual requires a restart if the whole journal is deleted under a running node.
         if is_stopped && random.chance(0.15) {
             let directory = random.pick(&[JOURNAL, JOURNAL, STORE, SLED, INDEXES, HISTORY]);
             return Self::new(node, Kind::DeletedDirectory, directory);

@@ -38,7 +38,7 @@ pub(super) fn inspect(node: &Node) {
         |rebuilt| rebuilt["height"].as_u64() >= stats.and_then(|stats| stats["checkpoint_height"].as_u64()),
     );
     require(has_lost_nothing, "`repair-index` keeps a store that it cannot rebuild");
-    if is_whole || !node.has_ever_suffered(&[Fault::FileDamage]) {
+    if is_whole || !node.has_ever_suffered(&[Fault::FileDamage, Fault::VoteLogDamage]) {
         require(
             rebuilt.is_some() && run("verify").is_some(),
             "`repair-index` repairs any damage to the store",
