@@ -3,14 +3,15 @@
 use crate::error::{Error, reject};
 use crate::session::User;
 use quorate_evm::EvmExecutor;
-use quorate_genesis::Genesis;
+use quorate_genesis::{Genesis, HotKeyFiles};
 use quorate_ledger::tools::{
-    self, Exported, Imported, Range, Repaired, Stats, ToolError, Verified, VerifyOptions,
+    self, Exported, Imported, Part, Range, Repaired, Stats, ToolError, Verified, VerifyOptions,
 };
 use quorate_ledger::{GenesisState, LedgerError, LedgerOptions, Opened, Shelf};
 use quorate_platform::ErrorContext;
 use quorate_platform::interruption::{Temporary, create_file, passively};
 use quorate_platform::ownership::OwnerGuard;
+use quorate_signer::VoteJournal;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -52,6 +53,7 @@ pub(crate) fn open_input(path: &Path) -> Result<(Box<dyn BufRead>, u64), Error> 
 
 /// The ledger in the directory of a stopped node.
 pub struct StoppedLedger {
+    home: PathBuf,
     data: PathBuf,
     genesis: GenesisState,
     /// Keeps the ledger's files with the node's user. Even a procedure that only reads writes some when it opens the store.
@@ -62,10 +64,11 @@ impl StoppedLedger {
     /// Reads the genesis document in a node directory.
     pub fn new(home: &Path) -> Result<Self, Error> {
         let (data, genesis) = (home.join("data"), genesis_state(&home.join("genesis.json"))?);
-        Ok(Self { _owner: OwnerGuard::new(data.clone()), data, genesis })
+        Ok(Self { _owner: OwnerGuard::new(data.clone()), home: home.to_owned(), data, genesis })
     }
 
-    /// Checks the blocks in `range` for damage. With `execute`, it also executes them again and compares the results.
+    /// Checks the blocks in `range` and the vote logs for damage. With `execute`, it also executes the blocks again and compares
+    /// the results.
     pub fn verify(&self, range: Range, execute: bool, user: &dyn User) -> Result<Verified, Error> {
         let options =
             VerifyOptions { from: range.from, to: range.to, execute_in: execute.then(|| self.data.clone()) };
@@ -73,7 +76,16 @@ impl StoppedLedger {
         let register = || Temporary::register(self.data.join("verify-scratch"));
         let _scratch = execute.then(|| passively(register)).transpose()?;
         let options = options.with_executor(Arc::new(EvmExecutor::default()));
-        Ok(options.verify(&self.data, &self.genesis, &mut *meter)?)
+        let mut verified = options.verify(&self.data, &self.genesis, &mut *meter)?;
+        // An auditor may be allowed to read the ledger, but not the keys.
+        let keys = HotKeyFiles::found(&self.home)
+            .inspect_err(|error| user.warn(&format!("the vote log is not verified: {error}")));
+        for keys in keys.iter().flatten() {
+            if let Some(what) = VoteJournal::find_damage(keys)? {
+                verified.findings.add(Part::VoteLog, None, what);
+            }
+        }
+        Ok(verified)
     }
 
     /// Rebuilds the state store and the indexes from the stored blocks.
