@@ -431,7 +431,7 @@ impl Core {
     }
 
     fn show(&self) {
-        self.tracker.note_step(self.replica.tip().height, self.replica.phase());
+        self.tracker.note_step(self.replica.tip().height, self.replica.view(), self.replica.phase());
         self.tempo.set(self.replica.tip().height, self.replica.seat().map(|_| self.replica.commit_ms()));
         let disk_low = self.disk_low.borrow().clone();
         let mut status = CoreStatus::of(&self.replica, self.seats.clone(), disk_low);

@@ -35,6 +35,7 @@ struct Tracked {
     seats: Vec<Seat>,
     status_ms: u32,
     tip: Height,
+    view: View,
     /// The time of the core's last step. Others' silence is measured up to it, because a paused core receives nothing.
     active_at: Instant,
     /// The view and height of this validator's latest Prepare.
@@ -47,7 +48,10 @@ struct Tracked {
 struct Seat {
     heard_at: Instant,
     voted: Option<(View, Height)>,
+    /// The highest view for which the validator has sent a ViewChange.
     view_change: View,
+    /// The time at which that ViewChange first arrived.
+    view_change_at: Instant,
     missed: Option<Missed>,
     /// Whether the validator was behind or silent, which excuses the proposals that it missed until it has
     /// caught up.
@@ -74,6 +78,7 @@ impl Seat {
             heard_at: now,
             voted: None,
             view_change: View::ZERO,
+            view_change_at: now,
             missed: None,
             was_away: false,
             doubt: Some(NotVoting::Unconfirmed),
@@ -105,6 +110,7 @@ impl Tracked {
             seats,
             status_ms,
             tip: context.start_height,
+            view: View::ZERO,
             active_at: now,
             prepared: None,
             changing: None,
@@ -128,8 +134,9 @@ impl Tracked {
         match message {
             Message::Prepare(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
             Message::Commit(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
-            Message::ViewChange(asked) => {
-                seat.view_change = seat.view_change.max(asked.claims.payload.target)
+            Message::ViewChange(asked) if asked.claims.payload.target > seat.view_change => {
+                seat.view_change = asked.claims.payload.target;
+                seat.view_change_at = now;
             }
             // Only a Status shows that its signer is alive, because others may relay or replay the rest.
             Message::Status(status) => {
@@ -182,9 +189,10 @@ impl Tracked {
             .is_some_and(|(target, since)| is_stalled && seat.view_change < target && age(since) >= PATIENCE);
         // R26: a ViewChange cannot be withdrawn, although the requests that led to it can.
         let has_left =
-            self.changing.is_none() && self.prepared.is_some_and(|(view, _)| seat.view_change == view.next());
-        let cause = if has_left { NotVoting::AwaitsView } else { NotVoting::MissesVotes };
-        seat.doubt.or((misses_proposals || misses_view_change).then_some(cause))
+            self.changing.is_none() && seat.view_change > self.view && age(seat.view_change_at) >= PATIENCE;
+        let awaits_next_view = has_left && seat.view_change == self.view.next();
+        let cause = if awaits_next_view { NotVoting::AwaitsView } else { NotVoting::MissesVotes };
+        seat.doubt.or((has_left || misses_proposals || misses_view_change).then_some(cause))
     }
 }
 
@@ -236,10 +244,12 @@ impl VoteTracker {
         self.lock().own(message, Instant::now());
     }
 
-    /// Records the consensus core's committed height and phase after it has processed an input.
-    pub(super) fn note_step(&self, tip: Height, phase: Phase) {
+    /// Records the consensus core's committed height, view and phase after it has processed an input.
+    pub(super) fn note_step(&self, tip: Height, view: View, phase: Phase) {
         let mut tracked = self.lock();
-        (tracked.tip, tracked.active_at) = (tip, Instant::now());
+        tracked.tip = tip;
+        tracked.view = view;
+        tracked.active_at = Instant::now();
         if phase == Phase::Normal {
             tracked.changing = None;
         }
@@ -301,15 +311,19 @@ mod tests {
     }
 
     #[test]
-    fn a_validator_that_has_left_the_view_alone_awaits_the_next_one() {
+    fn a_validator_that_has_left_the_view_alone_does_not_vote_on_an_idle_chain_either() {
         let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        tracked.seats[2].view_change = View(2);
         tracked.seats[3].view_change = View(1);
-        commit(&mut tracked, 1..=2);
-        assert_eq!(verdicts(&tracked, false), [None; 3]);
-        commit(&mut tracked, 3..=3);
-        assert_eq!(verdicts(&tracked, false), [None, None, Some(NotVoting::AwaitsView)]);
-        tracked.prepared = Some((View(1), Height(4)));
-        assert_eq!(verdicts(&tracked, false), [None, None, Some(NotVoting::MissesVotes)]);
+        commit(&mut tracked, 1..=1);
+        assert_eq!(verdicts(&tracked, false), [None; 3], "the others may be about to follow");
+        tracked.active_at += PATIENCE;
+        assert_eq!(
+            verdicts(&tracked, false),
+            [None, Some(NotVoting::MissesVotes), Some(NotVoting::AwaitsView)]
+        );
+        tracked.view = View(1);
+        assert_eq!(verdicts(&tracked, false), [None, Some(NotVoting::AwaitsView), None]);
     }
 
     #[test]

@@ -182,7 +182,9 @@ impl StatusTask {
         let (epoch, role) = (snapshot.core.epoch, snapshot.role());
         let of = |(index, key)| {
             if snapshot.own == Some(index) {
-                return Evidence { clock_ahead_ms: Some(0), role: Some(role), ..Evidence::default() };
+                let is_changing_view = !snapshot.core.voting && !snapshot.core.cannot_sign;
+                let tracked = is_changing_view.then_some(NotVoting::AwaitsView);
+                return Evidence { clock_ahead_ms: Some(0), role: Some(role), report: None, tracked };
             }
             let report = snapshot.report(key);
             Evidence {

@@ -25,7 +25,8 @@ pub(super) struct Evidence {
     pub(super) role: Option<Role>,
     /// The validator's health report, if it is another node, reachable, and in the same epoch.
     pub(super) report: Option<Report>,
-    /// The reason why the validator does not vote, if the votes that this node has received show one.
+    /// The reason why the validator does not vote, if the votes that this node has received show one. This node's
+    /// own reason counts only once its peers report that it does not vote.
     pub(super) tracked: Option<NotVoting>,
 }
 
@@ -99,7 +100,10 @@ fn judge_each(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participatio
             Some(Role::Halted) => Some(NotVoting::Halted),
             Some(Role::CatchingUp) => Some(NotVoting::CatchingUp),
             _ if is_clock_wrong(one) => Some(NotVoting::WrongClock),
-            _ if own.is_none_or(|own| own == index) => (denied >= enough).then_some(NotVoting::MissesVotes),
+            _ if own.is_none() => (denied >= enough).then_some(NotVoting::MissesVotes),
+            _ if own == Some(index) => {
+                (denied >= enough).then(|| one.tracked.unwrap_or(NotVoting::MissesVotes))
+            }
             _ => one.tracked.filter(|_| tracks),
         };
         why.map_or(Participation::Voting, Participation::NotVoting)
@@ -174,6 +178,15 @@ mod tests {
         assert_eq!(judge(&[reachable(), denies(), reachable(), reachable()], OWN, false)[0], Voting);
         let own = judge(&[reachable(), denies(), denies(), reachable()], OWN, false)[0];
         assert_eq!(own, Participation::NotVoting(NotVoting::MissesVotes));
+    }
+
+    #[test]
+    fn a_validator_in_a_view_change_awaits_the_view_only_if_its_peers_have_not_followed() {
+        let changing = || Evidence { tracked: Some(NotVoting::AwaitsView), ..reachable() };
+        let denies = || reporting(&[1, 2, 3], &[0]);
+        assert_eq!(judge(&[changing(), reachable(), reachable(), reachable()], OWN, false)[0], Voting);
+        let own = judge(&[changing(), denies(), denies(), reachable()], OWN, false)[0];
+        assert_eq!(own, Participation::NotVoting(NotVoting::AwaitsView));
     }
 
     #[test]
