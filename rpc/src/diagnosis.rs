@@ -4,7 +4,7 @@
 use crate::view::NodeStatus;
 use quorate_ledger::Tip;
 use quorate_rpc_types::links::LinkView;
-use quorate_types::{Epoch, PublicKey, TimestampMs, ValidatorIndex};
+use quorate_types::{Epoch, Height, PublicKey, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The faults of validators and of this node's configuration that health reports show. They supplement
@@ -19,6 +19,8 @@ pub struct Diagnosis {
     pub cannot_sign: bool,
     /// The validators that are reachable but do not vote, with the cause.
     pub not_voting: BTreeMap<ValidatorIndex, NotVoting>,
+    /// The block that cannot be committed because the validators computed different results for it.
+    pub disagreement: Option<Disagreement>,
     /// The validators that this node is not connected to, but that its peers report as voting.
     pub indirect: BTreeSet<ValidatorIndex>,
     /// Whether this node is an observer whose peers do not report on the validators that it cannot reach.
@@ -63,6 +65,15 @@ impl Diagnosis {
         let spare = present.checked_sub(tip.validators.quorum().q()).filter(|_| !self.is_split)?;
         u32::try_from(spare.saturating_sub(self.lost_tolerance)).ok()
     }
+}
+
+/// The different execution results of one block, none of which can reach a quorum.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Disagreement {
+    /// The height of the block.
+    pub height: Height,
+    /// The validators that have voted, grouped by their result.
+    pub groups: Vec<Vec<ValidatorIndex>>,
 }
 
 /// The reason why a reachable validator does not vote.

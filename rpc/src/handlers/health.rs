@@ -92,6 +92,8 @@ impl<'a> Facts<'a> {
             (HealthStatus::NoQuorum, Some(self.no_quorum()), self.steps_without_quorum())
         } else if diagnosis.is_split {
             (HealthStatus::NoQuorum, Some(topology::split(diagnosis, tip)), Vec::new())
+        } else if let Some(disagreement) = &diagnosis.disagreement {
+            (HealthStatus::NoQuorum, Some(warnings::disagreement(disagreement, tip)), Vec::new())
         } else if node.catching_up {
             (HealthStatus::CatchingUp, trust.clone().or_else(|| Some(FETCHING.to_owned())), self.steps())
         } else if let Some(lost) = &node.record_lost {

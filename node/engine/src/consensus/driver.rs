@@ -52,9 +52,6 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 const VOTE_LOG_INCOMPLETE: &str = "this validator's vote log is incomplete, so it follows the chain without \
     voting. Rotate its keys with `quorate validator renew`";
-const RESULTS_DIFFER: &str = "validators computed different execution results for the same block. Check \
-    that all of them run an unmodified release on healthy hardware, and that the chain's service is \
-    deterministic if it has one";
 const HALTED: &str = "this node has stopped voting because its own chain or execution result contradicts a \
     certificate. Keep its directory for analysis, and see docs/operating/troubleshooting.md";
 
@@ -357,7 +354,7 @@ impl Core {
                     evidence_store::keep(self.evidence.clone(), evidence);
                 }
                 Effect::RecordLost(lost) => tracing::error!(%lost, "{VOTE_LOG_INCOMPLETE}"),
-                Effect::ResultsDiffer(votes) => tracing::error!(?votes, "{RESULTS_DIFFER}"),
+                Effect::ResultsDiffer(votes) => self.tracker.note_differing_results(&votes),
                 Effect::Halted(halt) => tracing::error!(%halt, "{HALTED}"),
             }
         }

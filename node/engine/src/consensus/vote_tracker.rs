@@ -3,10 +3,12 @@
 //! This needs no cooperation, so it also covers validators that misreport their own state. It affects only
 //! health reports and safety checks, and never consensus.
 
-use quorate_consensus::message::EpochContext;
+use quorate_consensus::message::{EpochContext, Signed};
 use quorate_consensus::{Input, Message, Phase};
-use quorate_rpc::NotVoting;
+use quorate_rpc::{Disagreement, NotVoting};
+use quorate_types::certificate::CommitVote;
 use quorate_types::{Epoch, Height, ValidatorIndex, View};
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -42,6 +44,8 @@ struct Tracked {
     prepared: Option<(View, Height)>,
     /// The first view that this validator has requested in the current view change, and when.
     changing: Option<(View, Instant)>,
+    /// The latest block for which no execution result could reach a quorum.
+    disagreement: Option<Disagreement>,
 }
 
 #[derive(Clone, Copy)]
@@ -114,6 +118,7 @@ impl Tracked {
             active_at: now,
             prepared: None,
             changing: None,
+            disagreement: None,
         }
     }
 
@@ -255,6 +260,28 @@ impl VoteTracker {
         }
     }
 
+    /// Logs and records the Commit votes for a block whose execution results differ so much that none can reach a quorum.
+    pub(super) fn note_differing_results(&self, votes: &[Signed<CommitVote>]) {
+        tracing::error!(
+            ?votes,
+            "validators computed different execution results for the same block. Check that all of them run an unmodified \
+             release on healthy hardware, and that the chain's service is deterministic if it has one"
+        );
+        let mut by_result = BTreeMap::<_, Vec<_>>::new();
+        for vote in votes {
+            by_result.entry(vote.payload.result).or_default().push(vote.signer);
+        }
+        let groups = by_result.into_values().collect();
+        self.lock().disagreement =
+            votes.first().map(|vote| Disagreement { height: vote.payload.height, groups });
+    }
+
+    /// Returns the validators' disagreement about a block's result, until a block of that height is committed.
+    pub(crate) fn disagreement(&self) -> Option<Disagreement> {
+        let tracked = self.lock();
+        tracked.disagreement.clone().filter(|found| found.height > tracked.tip)
+    }
+
     /// Forgets the votes that a validator has missed for a known cause, so that it counts again when that cause ends.
     pub(crate) fn excuse(&self, seat: ValidatorIndex) {
         if let Some(seat) = self.lock().seats.get_mut(usize::from(seat.0)) {
@@ -276,9 +303,9 @@ mod tests {
     use crate::test_support::{CHAIN, context};
     use quorate_consensus::Unsigned;
     use quorate_consensus::message::Status;
-    use quorate_types::BlockHash;
     use quorate_types::certificate::PrepareVote;
     use quorate_types::validator::fixture::consensus_key;
+    use quorate_types::{BlockHash, ResultHash};
 
     const SECOND: Duration = Duration::from_secs(1);
 
@@ -346,6 +373,26 @@ mod tests {
             (verdicts(&tracked, false)[2], verdicts(&tracked, true)[2]),
             (None, Some(NotVoting::MissesVotes))
         );
+    }
+
+    #[test]
+    fn a_disagreement_about_results_lasts_until_its_height_is_committed() {
+        let commit_vote = |(signer, result)| {
+            let block = BlockHash([1; 32]);
+            let result = ResultHash([result; 32]);
+            let vote = CommitVote { epoch: Epoch(0), view: View(0), height: Height(5), block, result };
+            match Unsigned::Commit(vote).sign(CHAIN, ValidatorIndex(signer), &consensus_key(signer)) {
+                Message::Commit(signed) => signed,
+                other => panic!("{other:?}"),
+            }
+        };
+        let tracker = VoteTracker::new(&context(), 500);
+        tracker.note_differing_results(&[(0, 1), (1, 2), (2, 1), (3, 2)].map(commit_vote));
+        tracker.note_step(Height(4), View(3), Phase::Normal);
+        let groups = [[0, 2], [1, 3]].map(|group| group.map(ValidatorIndex).to_vec()).to_vec();
+        assert_eq!(tracker.disagreement(), Some(Disagreement { height: Height(5), groups }));
+        tracker.note_step(Height(5), View(3), Phase::Normal);
+        assert_eq!(tracker.disagreement(), None);
     }
 
     #[test]

@@ -293,6 +293,7 @@ impl StatusTask {
         let other_keys = status.unreached.iter().filter(|(_, why)| why.ends_with(OTHER_KEY));
         diagnosis.other_keys = other_keys.map(|(index, _)| *index).collect();
         diagnosis.cannot_sign = snapshot.core.cannot_sign;
+        diagnosis.disagreement = self.tracker.disagreement();
         diagnosis.is_starting = self.started.elapsed() < STARTING_FOR;
         diagnosis.is_partial = snapshot.is_uninformed_observer();
         let present = status.validators.iter().filter(|validator| validator.present).count();

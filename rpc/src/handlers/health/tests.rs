@@ -64,6 +64,16 @@ fn who_is_missing_and_what_is_needed() {
 }
 
 #[test]
+fn a_disagreement_about_results_is_named_although_all_validators_vote() {
+    let groups = vec![vec![ValidatorIndex(0), ValidatorIndex(2)], vec![ValidatorIndex(1), ValidatorIndex(3)]];
+    let disagreement = Some(crate::Disagreement { height: Height(10), groups });
+    let (status, text) = diagnosed(&hearing([true; 4]), &Diagnosis { disagreement, ..Diagnosis::default() });
+    assert_eq!(status, HealthStatus::NoQuorum);
+    let expected = "block 10. One result comes from validator 0 (validator-0) and validator 2 (validator-2), and another from validator 1";
+    assert!(text.contains(expected), "{text}");
+}
+
+#[test]
 fn the_next_step_is_named_by_its_command() {
     let notes = |node: &NodeStatus, tip: &Tip| judge(node, tip, NOW).notes.join(" ");
     let mut node = NodeStatus { me: Some(ValidatorIndex(0)), ..hearing([true, true, false, true]) };

@@ -1,7 +1,7 @@
 //! Builds the health report's warnings about faults that need attention although they do not stop the chain.
 
 use super::words::{named, span};
-use crate::diagnosis::Diagnosis;
+use crate::diagnosis::{Diagnosis, Disagreement};
 use crate::view::NodeStatus;
 use quorate_ledger::Tip;
 use quorate_rpc_types::links::LinkView;
@@ -108,6 +108,18 @@ pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = St
         format!("The link to {names} is saturated, so transactions or blocks wait for it. The limit can be at either end, and can also be a busy processor. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
     });
     stalled.into_iter().chain(saturated)
+}
+
+/// Explains that the validators' execution results keep a block from being committed.
+pub(super) fn disagreement(found: &Disagreement, tip: &Tip) -> String {
+    let names = |group: &Vec<_>| Vec::from_iter(group.iter().map(|index| named(tip, *index))).join(" and ");
+    format!(
+        "No block can be committed, because the validators computed different results for block {}. One result comes from {}. \
+         Check that all run the same unmodified release on healthy hardware, and that the chain's service is deterministic \
+         if it has one.",
+        found.height,
+        Vec::from_iter(found.groups.iter().map(names)).join(", and another from ")
+    )
 }
 
 /// Explains that no reachable validator has reached the epoch of the trusted checkpoint in the node's
