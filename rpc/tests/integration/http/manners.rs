@@ -113,6 +113,14 @@ fn probes_are_answered_whoever_asks_and_whatever_the_load() {
     assert_eq!(get(&node, "/v1/status").status, 401, "without any token nobody is served");
     node.status
         .send_modify(|status| status.validators[1..3].iter_mut().for_each(|heard| heard.present = false));
+    assert_eq!(get(&node, "/readyz").status, 503, "it has no block, so it may have lost its ledger");
+}
+
+#[test]
+fn a_node_with_blocks_is_ready_without_a_quorum_unless_the_probe_asks_for_one() {
+    let node = Node::with_block(|_| {}, vec![payment(0, 1)]);
+    node.status
+        .send_modify(|status| status.validators[1..3].iter_mut().for_each(|heard| heard.present = false));
     assert_eq!(get(&node, "/readyz").status, 200, "it can still be read from");
     let alone = get(&node, "/readyz?quorum=true");
     assert_eq!((alone.status, alone.header("retry-after")), (503, "1"));
