@@ -8,12 +8,14 @@ use quorate_types::{TimestampMs, Transaction, TransactionId};
 impl MempoolService {
     /// Returns a transaction that is valid for the next block and has waited too long. `now` is the mempool's time.
     ///
-    /// The write throttle is ignored, because a primary can keep its bucket empty with transactions of its own.
+    /// The write throttle excuses only a sender that has itself just written much, because a primary can keep the bucket empty with
+    /// transactions of its own.
     pub(super) fn overdue(&mut self, now: TimestampMs) -> Option<TransactionId> {
         if now >= self.overdue.again_at {
             let timeout_ms = u64::from(self.tip.chain_parameters().timeout_base_ms);
             let since = now.0.checked_sub(OVERDUE_TIMEOUTS * timeout_ms + self.pacing.interval_ms)?;
-            let found = self.find_valid(TimestampMs(since), |_| true);
+            let found =
+                self.find_valid(TimestampMs(since), |transaction| !self.pace.paces(&self.tip, transaction));
             self.overdue = OverdueSearch { found, again_at: TimestampMs(now.0 + timeout_ms / 2) };
         }
         self.overdue.found

@@ -11,7 +11,7 @@
 //!   not full    │ no        │ absent: no timer runs (R32)
 //! ```
 //!
-//! In every case, a transaction that keeps waiting ends the primary's term (R41).
+//! In every case, a transaction that keeps waiting ends the primary's term (R41), unless its own sender has just drained the bucket.
 //!
 //! A contract call is also due if the bucket covers it with a second's refill to spare. A primary could otherwise censor all
 //! calls by emitting a few logs in each block.
@@ -36,8 +36,8 @@ use quorate_types::contracts::{BASE_GAS, GAS_PER_BYTE, TRANSACTION_GAS_MAX};
 use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::StateReader;
-use quorate_types::{Block, Height, Transaction, TransactionId};
-use std::collections::BTreeMap;
+use quorate_types::{AccountId, Block, Height, Transaction, TransactionId};
+use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 /// The refill rate of the token bucket for write amplification, in bytes per second.
@@ -55,21 +55,25 @@ const REFILL: Duration = Duration::from_secs(EXCESS_MAX / EXCESS_PER_SECOND);
 /// leave, unless it is full. It covers a call with the highest gas limit.
 const HEAVY_WRITERS_LEAVE: u64 = TRANSACTION_GAS_MAX / GAS_PER_BYTE;
 
-/// The latest senders whose contract calls wrote more than their share, newest first. Each is identified by the last eight
+/// The time after a sender's heavy write during which its throttled transactions are not overdue (R41). An honest primary
+/// includes the next one within [`REFILL`], unless other senders write too.
+const PACED_FOR: Duration = REFILL.saturating_mul(2);
+
+/// The number of heavy writers that the write throttle remembers.
+const HEAVY_WRITERS: usize = 16;
+
+/// The latest senders whose transactions wrote more than their share. Each is identified by the last eight
 /// bytes of its id, which keeps [`Allowance`] cheap to copy.
 #[derive(Clone, Copy, Debug, Default)]
-struct HeavyWriters([Option<[u8; 8]>; 16]);
+struct HeavyWriters([Option<[u8; 8]>; HEAVY_WRITERS]);
 
 impl HeavyWriters {
-    fn contains(&self, transaction: &Transaction) -> bool {
-        transaction.gas_limit() > 0 && self.0.contains(&transaction.body().account.0.last_chunk().copied())
+    fn of(senders: &VecDeque<(AccountId, Instant)>) -> Self {
+        Self(std::array::from_fn(|index| senders.get(index)?.0.0.last_chunk().copied()))
     }
 
-    fn add(&mut self, transaction: &Transaction) {
-        if !self.contains(transaction) {
-            self.0.rotate_right(1);
-            self.0[0] = transaction.body().account.0.last_chunk().copied();
-        }
+    fn contains(&self, transaction: &Transaction) -> bool {
+        transaction.gas_limit() > 0 && self.0.contains(&transaction.body().account.0.last_chunk().copied())
     }
 }
 
@@ -114,7 +118,8 @@ pub(super) struct WriteThrottle {
     /// The throttled contract call that is next to get bytes reserved in the token bucket. The reservation
     /// lasts from one to two [`REFILL`] periods after the call was found.
     uncovered: Option<Uncovered>,
-    heavy_writers: HeavyWriters,
+    /// The latest heavy writers, newest first, each with the time at which its last heavy write was committed.
+    heavy_writers: VecDeque<(AccountId, Instant)>,
 }
 
 impl WriteThrottle {
@@ -124,7 +129,7 @@ impl WriteThrottle {
             proposed: BTreeMap::new(),
             short_since: None,
             uncovered: None,
-            heavy_writers: HeavyWriters::default(),
+            heavy_writers: VecDeque::new(),
         }
     }
 
@@ -135,7 +140,8 @@ impl WriteThrottle {
         // With a full bucket, backups expect every transaction, and they may not know of the call.
         let has_waited = |call: &Uncovered| (REFILL..2 * REFILL).contains(&call.since.elapsed());
         let reserved = self.uncovered.filter(|call| spent > 0 && has_waited(call));
-        let heavy_writers = if spent > 0 { self.heavy_writers } else { HeavyWriters::default() };
+        let heavy_writers =
+            if spent > 0 { HeavyWriters::of(&self.heavy_writers) } else { HeavyWriters::default() };
         Allowance {
             left,
             reserved,
@@ -169,20 +175,45 @@ impl WriteThrottle {
         self.bucket.spend(Instant::now(), excess);
     }
 
-    /// Records the senders whose contract calls in a committed block wrote more than their share. Call it
-    /// before [`Self::committed`].
-    pub(super) fn find_heavy_writers(&mut self, transactions: &[Transaction], receipts: &[Receipt]) {
-        if self.bucket.spent(Instant::now()) == 0 {
-            self.heavy_writers = HeavyWriters::default();
+    /// Records the senders whose transactions in a committed block wrote more than their share. `state` is the state after the
+    /// block. Call it before [`Self::committed`].
+    pub(super) fn find_heavy_writers<R: StateReader>(
+        &mut self,
+        state: &R,
+        transactions: &[Transaction],
+        receipts: &[Receipt],
+    ) {
+        let now = Instant::now();
+        let is_full = self.bucket.spent(now) == 0;
+        if is_full {
+            self.heavy_writers.clear();
         }
-        for (transaction, receipt) in transactions.iter().zip(receipts).filter(|(one, _)| one.gas_limit() > 0)
-        {
-            let share = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
-            let in_receipt = borsh::object_length(receipt).unwrap_or_default() as u64;
-            if in_receipt.max(written_by_service(receipt)) > share {
-                self.heavy_writers.add(transaction);
+        for (transaction, receipt) in transactions.iter().zip(receipts) {
+            let is_heavy = if transaction.gas_limit() > 0 {
+                let share = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
+                let in_receipt = borsh::object_length(receipt).unwrap_or_default() as u64;
+                in_receipt.max(written_by_service(receipt)) > share
+            } else {
+                // The estimate can read the state, which ordinary payments should not pay for.
+                !is_full && is_throttled(state, transaction)
+            };
+            if is_heavy {
+                let sender = transaction.body().account;
+                self.heavy_writers.retain(|(writer, _)| *writer != sender);
+                self.heavy_writers.push_front((sender, now));
+                self.heavy_writers.truncate(HEAVY_WRITERS);
             }
         }
+    }
+
+    /// Checks whether a transaction waits because of its sender's own recent writes. No primary can arrange that for a sender
+    /// without committing one of its transactions.
+    pub(super) fn paces<R: StateReader>(&self, state: &R, transaction: &Transaction) -> bool {
+        let sender = transaction.body().account;
+        self.heavy_writers
+            .iter()
+            .any(|(writer, wrote_at)| *writer == sender && wrote_at.elapsed() < PACED_FOR)
+            && is_throttled(state, transaction)
     }
 
     /// Checks whether a transaction is waiting for the bucket to refill.
@@ -194,6 +225,11 @@ impl WriteThrottle {
     pub(super) fn is_time_to_look(&self) -> bool {
         self.short_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
     }
+}
+
+/// Checks whether a transaction needs bytes from the token bucket.
+fn is_throttled<R: StateReader>(state: &R, transaction: &Transaction) -> bool {
+    excess(state, transaction, 0).is_ok_and(|bytes| bytes > 0)
 }
 
 /// Returns the most bytes that a transaction's operations have written. A receipt shows only their gas.

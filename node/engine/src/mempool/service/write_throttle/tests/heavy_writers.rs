@@ -39,13 +39,51 @@ fn logged(transaction: &Transaction, bytes: usize) -> Receipt {
 #[test]
 fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
     let (mut pace, heavy, light) = (WriteThrottle::new(), call(1, 360_000), call(2, TRANSACTION_GAS_MAX));
-    pace.find_heavy_writers(&[heavy.clone(), light.clone()], &[logged(&heavy, 40_000), logged(&light, 32)]);
+    pace.find_heavy_writers(
+        &Empty,
+        &[heavy.clone(), light.clone()],
+        &[logged(&heavy, 40_000), logged(&light, 32)],
+    );
     // A bucket that is dated in the future does not refill during the test.
     pace.bucket = Bucket { spent: 1, at: Instant::now() + Duration::from_secs(3_600) };
     let rest =
         std::iter::successors(Some(pace.allowance()), |left| left.after(&Empty, &heavy)).last().unwrap();
     assert!(rest.expected > EXCESS_MAX / 3, "proposals in flight hold back what it may write");
     assert_eq!(rest.after(&Empty, &light).map(|after| after.expected), Some(rest.expected));
+}
+
+#[test]
+fn r41_only_a_senders_own_recent_writes_excuse_its_call() {
+    let mut pace = WriteThrottle::new();
+    let calls = [call(1, 360_000), call(2, 360_000)];
+    pace.find_heavy_writers(&Empty, &calls, &[logged(&calls[0], 40_000), logged(&calls[1], 32)]);
+    pace.heavy_writers[0].1 += Duration::from_secs(3_600);
+    assert_eq!(calls.each_ref().map(|call| pace.paces(&Empty, call)), [true, false]);
+    pace.heavy_writers[0].1 = Instant::now() - PACED_FOR;
+    assert!(
+        !pace.paces(&Empty, &calls[0]),
+        "a primary that keeps the bucket low cannot censor it for longer"
+    );
+}
+
+#[test]
+fn r41_an_account_that_rewrites_large_entries_does_not_end_the_term() {
+    let mut node = node();
+    node.commit_all(vec![heaviest(0)]);
+    node.mempool.pace.bucket.at += Duration::from_secs(3_600);
+    node.commit_all(vec![heaviest(1)]);
+    node.mempool.pace.heavy_writers[0].1 += Duration::from_secs(3_600);
+    let after = |ms: u64| TimestampMs(crate::mempool::service::jobs::pool_time().0 + ms);
+    node.insert(&[heaviest(2)]);
+    assert_eq!(node.mempool.overdue(after(10_000)), None);
+    node.commit_all(vec![heaviest(2)]);
+    let payment = transaction(3, 100);
+    node.insert(std::slice::from_ref(&payment));
+    assert_eq!(
+        node.mempool.overdue(after(20_000)),
+        Some(payment.id()),
+        "the throttle does not hold back its payment"
+    );
 }
 
 #[test]
