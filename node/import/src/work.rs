@@ -6,6 +6,8 @@ use crate::error::{ImportError, Result, invalid};
 use alloy_primitives::U256;
 use quorate_types::{Address, Word};
 use rusqlite::{Connection, ErrorCode, OptionalExtension, Row, params};
+use std::fs::File;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 /// Marks a database as a work file of this format. The bytes are `QIM1`.
@@ -63,6 +65,8 @@ impl Work {
         // A relative path could be one of SQLite's special names.
         let path = &std::path::absolute(path).map_err(|error| ImportError::file(path, error))?;
         let is_new = !path.metadata().is_ok_and(|file| file.len() > 0);
+        // SQLite would create a file that every user can read. It reports the cause if this fails.
+        let _ = File::options().write(true).create_new(true).mode(0o600).open(path);
         let database = Connection::open(path)?;
         let id = database.pragma_query_value(None, "application_id", |row| row.get::<_, i32>(0));
         match id {

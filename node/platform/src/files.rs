@@ -1,7 +1,8 @@
 //! Bounded reads and atomic writes of the files that users provide or ask for.
 //!
 //! Readers accept the text encodings that common editors produce. Writers never overwrite an unrelated file,
-//! and leave no partial file if they fail.
+//! and leave no partial file if they fail. Only its owner can read a command's new output file, unless it is a
+//! genesis document.
 
 use crate::error::ErrorContext;
 use crate::error::PlatformError;
@@ -90,8 +91,8 @@ fn filled(mut file: NamedTempFile, bytes: &[u8]) -> std::io::Result<NamedTempFil
 }
 
 /// Atomically and durably creates a file. Fails with [`ErrorKind::AlreadyExists`] if the name is taken.
-fn create(path: &Path, bytes: &[u8]) -> std::io::Result<()> {
-    filled(unnamed_in(folder_of(path), 0o644)?, bytes)?.persist_noclobber(path)?;
+fn create(path: &Path, mode: u32, bytes: &[u8]) -> std::io::Result<()> {
+    filled(unnamed_in(folder_of(path), mode)?, bytes)?.persist_noclobber(path)?;
     sync_name(path)
 }
 
@@ -125,7 +126,8 @@ pub fn check_out(path: &Path, is_older: impl FnOnce(&str) -> bool) -> Result<(),
     }
 }
 
-/// Writes the output file of a command (`--out`), which may also be a pipe or a terminal.
+/// Writes the output file of a command (`--out`), which may also be a pipe or a terminal. A new file is for its
+/// owner alone, and an existing one keeps its permissions.
 ///
 /// # Errors
 /// As [`check_out`], and fails if the file cannot be written.
@@ -135,6 +137,11 @@ pub fn write_out(
     is_older: impl FnOnce(&str) -> bool,
 ) -> Result<(), PlatformError> {
     check_out(path, is_older)?;
+    write_checked(path, 0o600, bytes)
+}
+
+/// Writes an output file that has passed [`check_out`]. `mode` applies if the file is new.
+fn write_checked(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), PlatformError> {
     let failed = |error| PlatformError::file("write", path)(error);
     match path.metadata() {
         Ok(there) if there.is_file() => replace(path, bytes),
@@ -143,17 +150,18 @@ pub fn write_out(
             let file = OpenOptions::new().write(true).open(path);
             file.and_then(|mut file| file.write_all(bytes)).map_err(failed)
         }
-        Err(_) => create(path, bytes).map_err(|error| match error.kind() {
+        Err(_) => create(path, mode, bytes).map_err(|error| match error.kind() {
             ErrorKind::AlreadyExists => PlatformError::OutputExists(path.to_owned()),
             _ => failed(error),
         }),
     }
 }
 
-/// Writes a genesis document. It never overwrites a file.
+/// Writes a genesis document, which every user may read. It never overwrites a file that has content.
 pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError> {
     let json = genesis.to_json().map_err(|error| PlatformError::in_file(path, error))?;
-    create(path, json.as_bytes()).map_err(PlatformError::file("create", path))
+    check_out(path, |_| false)?;
+    write_checked(path, 0o644, json.as_bytes())
 }
 
 #[cfg(test)]
@@ -173,6 +181,7 @@ mod tests {
             let error = write_out(&place(name), b"new", |_| is_older).unwrap_err().to_string();
             assert!(error.contains(name) && error.contains("already exists"), "{error}");
         }
+        assert_eq!(place("out").metadata().unwrap().mode() & 0o777, 0o600);
         write_out(&place("out"), b"second", |text| text == "first").unwrap();
         let read = |name: &str| fs::read_to_string(place(name)).unwrap();
         assert_eq!(
@@ -188,8 +197,8 @@ mod tests {
     fn creating_a_file_neither_overwrites_one_nor_leaves_a_partial_one() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("genesis.json");
-        create(&path, b"first").unwrap();
-        assert_eq!(create(&path, b"second").unwrap_err().kind(), ErrorKind::AlreadyExists);
+        create(&path, 0o600, b"first").unwrap();
+        assert_eq!(create(&path, 0o600, b"second").unwrap_err().kind(), ErrorKind::AlreadyExists);
         assert_eq!(fs::read_to_string(&path).unwrap(), "first");
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
     }

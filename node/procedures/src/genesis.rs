@@ -10,7 +10,7 @@ use quorate_input::FileKind;
 use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, folder_of, read_json, write_out};
+use quorate_platform::files::{check_out, folder_of, read_json, write_genesis};
 use quorate_platform::interruption::{Temporary, all_or_nothing, create_file, passively};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_rpc_client::types::proposals::differences;
@@ -259,8 +259,8 @@ pub fn succeed(
     // A mistake in the file should show before the old ledger is read, which can take minutes.
     changes.iter().try_for_each(|path| changed_parameters(&Default::default(), path).map(drop))?;
     let mut meter = user.meter()?;
-    let (_state, state_file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
-    let (_history, history_file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
+    let (_state, state_file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
+    let (_history, history_file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
     let _owners = keep_owners(home, &remains);
     let mut old = OldChain::open(home, &remains, &mut *meter, &|text| user.progress(text))?;
     let outcome = ChainEnd::of(&mut old, &remains, policy, &mut *meter)?;
@@ -309,7 +309,7 @@ pub(crate) fn publish(
             file.as_file().sync_all().map_err(Error::file("write", &path))?;
             file.persist(&path).map_err(|failed| Error::file("write", &path)(failed.error))?;
         }
-        Ok(write_out(out, genesis.to_json()?.as_bytes(), |_| false)?)
+        Ok(write_genesis(genesis, out)?)
     };
     passively(|| all_or_nothing(&paths, write, |_| true))
 }

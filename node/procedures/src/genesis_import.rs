@@ -157,7 +157,7 @@ impl Plan {
         // A mistake should show before the source is read, which can take hours.
         let parameters = self.parameters()?;
         self.plain(&cards, parameters.clone(), 1, TimestampMs::ZERO)?;
-        let (_temporary, file) = passively(|| Temporary::file(folder_of(out), 0o644))?;
+        let (_temporary, file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
 
         let (snapshot, choices, report) = self.examine(source, user)?;
         refuse_misfits(&report.survey)?;

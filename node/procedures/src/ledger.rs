@@ -9,11 +9,13 @@ use quorate_ledger::tools::{
 };
 use quorate_ledger::{GenesisState, LedgerError, LedgerOptions, Opened, Shelf};
 use quorate_platform::ErrorContext;
+use quorate_platform::data_permissions::restrict_data;
 use quorate_platform::interruption::{Temporary, create_file, passively};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_signer::VoteJournal;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -64,6 +66,7 @@ impl StoppedLedger {
     /// Reads the genesis document in a node directory.
     pub fn new(home: &Path) -> Result<Self, Error> {
         let (data, genesis) = (home.join("data"), genesis_state(&home.join("genesis.json"))?);
+        restrict_data(home);
         Ok(Self { _owner: OwnerGuard::new(data.clone()), home: home.to_owned(), data, genesis })
     }
 
@@ -120,10 +123,11 @@ impl StoppedLedger {
             tools::resume_export(&opened.reader, &self.genesis, file, range, &mut *meter).map_err(Error::from)
         };
         if resume {
-            let file = File::options().read(true).write(true).create(true).truncate(false).open(to);
+            let file =
+                File::options().read(true).write(true).create(true).truncate(false).mode(0o600).open(to);
             append(&mut file.map_err(Error::file("open", to))?)
         } else {
-            passively(|| create_file(to, 0o666, append))
+            passively(|| create_file(to, 0o600, append))
         }
     }
 

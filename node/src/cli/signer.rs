@@ -8,6 +8,7 @@ use quorate_genesis::{HotKeyFiles, HotKeys};
 use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::{of_file, warn_if_near};
 use quorate_platform::clock::now;
+use quorate_platform::data_permissions::restrict_data;
 use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::stop_signals;
 use quorate_signer::{SecretSource, SignerAddress, SignerServer};
@@ -53,6 +54,7 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let (_log, _written) = start_log(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
     let _owner = OwnerGuard::new(args.home.join("data"));
+    restrict_data(&args.home);
     let keys = HotKeyFiles::all(&args.home)?;
     if HotKeys::network_keys(&args.home)?.is_empty() {
         return reject(format!(

@@ -169,7 +169,7 @@ impl Export {
             }
             return Ok(());
         };
-        let movements = create_file(path, 0o644, |file| {
+        let movements = create_file(path, 0o600, |file| {
             statement.write(format, |text| {
                 file.write_all(text).map(|()| true).map_err(CliError::file("write", path))
             })

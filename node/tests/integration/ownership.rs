@@ -1,4 +1,4 @@
-//! Commands that root runs in another user's node directory leave every file with that user.
+//! Commands that root runs in another user's node directory leave every file with that user, and other users cannot read the ledger.
 
 use crate::interruption::{Workspace, entries, start_endless_restore};
 use std::fs;
@@ -72,4 +72,31 @@ fn replaced_settings_keep_their_owner_in_a_directory_of_root() {
             assert_eq!((file.uid(), file.gid(), file.mode() & 0o777), (user, USER, mode), "{kind}");
         }
     }
+}
+
+#[test]
+fn only_the_owner_can_read_files_with_ledger_data() {
+    let workspace = Workspace::new();
+    let mode = |name: &str| workspace.path(name).metadata().unwrap().mode() & 0o777;
+    // Release 0.6.0 has left this mode.
+    let open =
+        |name: &str| fs::set_permissions(workspace.path(name), PermissionsExt::from_mode(0o755)).unwrap();
+    open("v/data");
+    workspace.run_node();
+    assert_eq!(mode("v/data"), 0o700);
+    open("new/data");
+    workspace.succeed(&format!("keys new --home next --name next --address {}", workspace.address()));
+    for command in [
+        "backup restore --home new --from backup",
+        "ledger export --home v --to resumed --resume",
+        "validator seal --home v --out v.seal",
+        "genesis succeed v.seal next/card.json --old v --out next/genesis.json",
+    ] {
+        workspace.succeed(command);
+    }
+    assert_eq!(mode("new/data"), 0o700);
+    for name in ["archive", "resumed", "next/genesis.state", "next/genesis.history"] {
+        assert_eq!(mode(name), 0o600, "{name}");
+    }
+    assert_eq!(mode("next/genesis.json"), mode("next/card.json"), "both files are public");
 }

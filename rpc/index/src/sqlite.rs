@@ -6,7 +6,7 @@ use crate::tables::{Row, Table, Value, joined};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, ErrorCode, Statement};
 use std::fs::{File, TryLockError};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -117,6 +117,9 @@ fn insert(table: &Table, on_conflict: &str) -> String {
 
 impl Sqlite {
     pub(crate) fn open(path: &Path, description: String) -> Result<Self, IndexError> {
+        // A new database is for its owner alone, and SQLite gives its `-wal` and `-shm` files the same permissions. If the file
+        // cannot be created, SQLite reports the cause.
+        let _ = File::options().write(true).create_new(true).mode(0o600).open(path);
         // Without the leading directory, SQLite gives names such as `:memory:` a special meaning.
         let connection =
             Connection::open(Path::new(".").join(path)).map_err(|error| failure(&description, &error))?;
@@ -264,5 +267,20 @@ impl Store for Sqlite {
             };
             keys.iter().map(one).collect()
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_its_owner_can_read_a_new_database_and_its_log() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut store = Sqlite::open(&directory.path().join("index"), "index".to_owned()).unwrap();
+        assert!(store.claim().unwrap());
+        for name in ["index", "index-wal", "index-shm"] {
+            assert_eq!(directory.path().join(name).metadata().unwrap().mode() & 0o777, 0o600, "{name}");
+        }
     }
 }

@@ -18,6 +18,7 @@ use quorate_governance::epoch;
 use quorate_ledger::{GenesisState, Lack, LedgerError, Opened};
 use quorate_p2p::{Event, Network, PeerAddress};
 use quorate_platform::ErrorContext;
+use quorate_platform::data_permissions::restrict_data;
 use quorate_signer::SignerError;
 use quorate_signer::{HeldKeys, LocalSigner, NodeTicket, RemoteSigner, Signer, SignerAddress, Voter};
 use quorate_types::{ChainId, Height, TimestampMs, Transaction, ValidatorSet};
@@ -117,6 +118,7 @@ pub(crate) fn open_when_possible(
 }
 
 pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Result<Stored, EngineError> {
+    restrict_data(&config.home);
     let data = config.home.join("data");
     let genesis = config.genesis_state()?;
     let new = !data.join("chain").exists();

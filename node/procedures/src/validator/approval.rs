@@ -8,7 +8,7 @@ use quorate_config::newcomers_folder;
 use quorate_genesis::{HotKeyFiles, KeyKind, StoredKey, member};
 use quorate_governance::{ChainState, Rows};
 use quorate_input::{FileKind, json};
-use quorate_journal::{Disk, FsDisk};
+use quorate_journal::FsDisk;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, read_json, replace, write_out};
@@ -301,7 +301,7 @@ fn admit(card: &Card, home: Option<&Path>) -> Result<String, Error> {
     };
     let folder = newcomers_folder(home);
     let _owner = OwnerGuard::new(folder.clone());
-    FsDisk.create_dir_all(&folder).map_err(Error::file("create the directory", &folder))?;
+    FsDisk.create_dir_all_with_mode(&folder, 0o777).map_err(Error::file("create the directory", &folder))?;
     let path = folder.join(file_name(&card.validator.name, "card.json"));
     replace(&path, &member::card_json(card)?)?;
     Ok(format!("your node accepts the new node's connections while {} exists", path.display()))
