@@ -1,16 +1,27 @@
-//! Detects durations in which `m` could be meant as months.
+//! Parses the durations in settings and on the command line.
 
-/// Returns a warning if `text`, the value of `setting`, uses the unit `m` where a reader could take it for months. Next to
-/// hours or seconds, as in `1h30m`, the unit is clear.
-#[must_use]
-pub fn ambiguity_warning(setting: &str, text: &str) -> Option<String> {
+use std::time::Duration;
+
+/// Parses a duration such as `90d`, `6months` or `30min`.
+///
+/// The units `m` and `M` are refused, because people write both for minutes and for months, and the wrong reading can
+/// delete data or keep a credential valid. Next to hours or seconds, as in `1h30m`, `m` is clear.
+///
+/// # Errors
+/// Returns the cause and the next step, without the text itself.
+pub fn parse(text: &str) -> Result<Duration, String> {
     let units = || text.split(|character: char| !character.is_alphabetic());
-    let is_clear = units().any(|unit| unit.starts_with(['h', 's']));
-    (units().any(|unit| unit == "m") && !is_clear).then(|| {
-        format!(
-            "{setting} is {text:?}, in which \"m\" means minutes, not months. Write \"months\" if you meant months, or \
-             \"min\" to confirm minutes"
-        )
+    let has_clock_unit = units().any(|unit| unit.starts_with(['h', 's']));
+    if let Some(unit) = units().find(|unit| *unit == "M" || (*unit == "m" && !has_clock_unit)) {
+        return Err(format!(
+            "the unit {unit:?} can mean minutes or months. Write \"min\" or \"months\" instead"
+        ));
+    }
+    humantime::parse_duration(text).map_err(|error| {
+        // The library would suggest seconds or milliseconds, which are rarely meant.
+        let is_bare = text.trim().parse::<u64>().is_ok();
+        let cause = if is_bare { "it has no unit".to_owned() } else { error.to_string() };
+        format!("{cause}. Write a duration such as 90d, 12h or 30min")
     })
 }
 
@@ -19,15 +30,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_bare_m_is_ambiguous() {
-        for text in ["6m", "6 m", "1y6m", "1m 15d"] {
-            assert!(
-                ambiguity_warning("retain_time", text).unwrap().contains("minutes, not months"),
-                "{text}"
-            );
+    fn a_unit_that_can_mean_minutes_or_months_is_refused() {
+        for text in ["6m", "6 m", "1.5m", "1y6m", "1m 15d", "6M", "1h30M"] {
+            assert!(parse(text).unwrap_err().contains("minutes or months"), "{text}");
         }
-        for text in ["6min", "6months", "6M", "500ms", "1h30m", "5m 30s", "90d"] {
-            assert_eq!(ambiguity_warning("retain_time", text), None, "{text}");
+        for (text, seconds) in
+            [("6min", 360), ("1month", 2_630_016), ("2000ms", 2), ("1h30m", 5_400), ("5m 30s", 330)]
+        {
+            assert_eq!(parse(text), Ok(Duration::from_secs(seconds)), "{text}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
-use quorate_input::duration::ambiguity_warning;
+use quorate_input::duration;
 use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX, UpkeepOptions};
 use std::time::Duration;
 
@@ -93,19 +93,9 @@ impl ConfigFile {
     pub fn keeping(&self) -> Result<Retention, ConfigError> {
         let usage = |text: &str| Err(ConfigError::Invalid(text.to_owned()));
         let time = |text: &str| {
-            let wrong = |error: humantime::DurationError| {
-                // The library suggests seconds or milliseconds, which would prune almost every block.
-                let is_bare = text.trim().parse::<u64>().is_ok();
-                let error = if is_bare { "it has no unit".to_owned() } else { error.to_string() };
-                ConfigError::Invalid(format!(
-                    "retain_time = {text:?} is not a valid duration: {error}. Write it as in \"90d\" or \
-                     \"12h\""
-                ))
-            };
-            if let Some(warning) = ambiguity_warning("retain_time", text) {
-                tracing::warn!("{warning}. Older blocks are pruned and cannot be restored");
-            }
-            humantime::parse_duration(text).map_err(wrong)
+            duration::parse(text).map_err(|error| {
+                ConfigError::Invalid(format!("retain_time = {text:?} is not a valid duration: {error}"))
+            })
         };
         let mut upkeep = UpkeepOptions::default();
         upkeep.sort_bytes = self.memory()?.snapshot_sort_bytes as usize;

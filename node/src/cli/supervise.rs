@@ -8,7 +8,7 @@ use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
 use quorate_genesis::{KeyFile, KeyKind};
-use quorate_input::duration::ambiguity_warning;
+use quorate_input::duration;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::output::{Output, table};
@@ -48,7 +48,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct SuperviseArgs {
     /// The interval between two recoveries of this validator, such as `28d`. The minimum is `10min`.
     #[arg(long, value_name = "TIME", value_parser = period, requires = "node")]
-    every: Option<Period>,
+    every: Option<Duration>,
     /// The identity key file. It either names a key in a PKCS#11 token or behind a command, or is on a removable
     /// disk that you attach when a recovery waits for it. A secret key that is always present gives no protection
     /// against an attacker.
@@ -140,20 +140,11 @@ pub(crate) fn launch(args: &LaunchArgs) -> Result<(), CliError> {
     Err(run_launcher(&args.command, args.user).into())
 }
 
-/// The value of `--every`, which is the period between two proactive recoveries.
-#[derive(Clone, Debug)]
-struct Period {
-    every: Duration,
-    /// A warning about the way the period was written on the command line, which is logged once the log has
-    /// started.
-    warning: Option<String>,
-}
-
-fn period(text: &str) -> Result<Period, String> {
-    let every = humantime::parse_duration(text)
-        .map_err(|error| format!("{error}. Write a duration such as 28d or 12h"))?;
+/// Parses the value of `--every`, which is the period between two proactive recoveries.
+fn period(text: &str) -> Result<Duration, String> {
+    let every = duration::parse(text)?;
     let fits = (Duration::from_millis(KEYS_KEPT_MS)..=Duration::from_hours(10 * 366 * 24)).contains(&every);
-    fits.then(|| Period { every, warning: ambiguity_warning("--every", text) }).ok_or_else(|| {
+    fits.then_some(every).ok_or_else(|| {
         "the interval must be between 10 minutes and 10 years. To start a recovery immediately, use --now"
             .to_owned()
     })
@@ -203,7 +194,7 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
 fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let identity =
         args.sign_with.clone().map(Identity::Command).or(args.identity.clone().map(Identity::File));
-    let (Some(Period { every, warning }), Some(identity), Some(key), [program, arguments @ ..]) =
+    let (Some(every), Some(identity), Some(key), [program, arguments @ ..]) =
         (args.every, identity, &args.key, &args.node[..])
     else {
         let why = "--every, --key, either --identity or --sign-with, and the node's command after -- are all required";
@@ -218,9 +209,6 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let (_lock, taken, settings) =
         folder.prepare(&cell, program.as_ref(), flags(node)?, args.signer_command.as_deref())?;
     let _log = start_log(&settings)?;
-    if let Some(warning) = warning {
-        tracing::warn!("{warning}");
-    }
     for (file, blake3) in taken {
         tracing::info!(file, blake3, dir = %folder.path().display(), "stored a clean copy");
     }

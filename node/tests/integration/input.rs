@@ -113,9 +113,16 @@ fn a_certificate_that_cannot_be_used_is_reported() {
 }
 
 #[test]
-fn minutes_of_retention_are_pointed_out_before_the_node_starts() {
+fn a_duration_that_can_mean_minutes_or_months_is_refused() {
     let workspace = Workspace::new();
-    // The second setting is invalid, so the node stops before it opens a port.
+    // The second setting is invalid, so the node could never open a port.
     workspace.write("v/config.toml", "retain_time = \"6m\"\ntransfer_bytes_per_second = 1");
-    workspace.assert_rejected("node --home v", "means minutes, not months");
+    for command in [
+        "node --home v",
+        "supervise --every 60m",
+        "tx create-hold --expires-in 6m",
+        "files fsck --patience 6m",
+    ] {
+        workspace.assert_rejected(command, "can mean minutes or months");
+    }
 }

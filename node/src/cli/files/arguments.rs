@@ -38,8 +38,7 @@ pub(crate) struct Network {
 }
 
 fn parse_patience(text: &str) -> Result<Duration, String> {
-    let time = humantime::parse_duration(text)
-        .map_err(|error| format!("{error}. Write a duration such as 60s or 10m"))?;
+    let time = quorate_input::duration::parse(text)?;
     let is_sound = (1..=86_400).contains(&time.as_secs());
     if is_sound { Ok(time) } else { Err("the duration must be between one second and one day".to_owned()) }
 }

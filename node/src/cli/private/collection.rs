@@ -7,7 +7,7 @@ use crate::cli::query::{Paging, Source};
 use crate::cli::terminal::Terminal;
 use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
-use quorate_input::duration::ambiguity_warning;
+use quorate_input::duration;
 use quorate_platform::files::{replace, write_out};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_procedures::private::collection::{self, Changes, check_against_chain, lineage, read_collection};
@@ -162,7 +162,7 @@ fn propose(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
         since: &args.since,
         copies: args.copies,
         erasers: args.erasers,
-        lifetime_ms: args.lifetime.as_deref().map(|text| lifetime_ms(text, output)).transpose()?,
+        lifetime_ms: args.lifetime.as_deref().map(lifetime_ms).transpose()?,
         until_ms: args.until.map(Time::last),
     };
     let session = args.chain.session()?;
@@ -234,20 +234,14 @@ fn submit(paths: &[PathBuf], sender: &SenderArgs, chain: &Source, output: Output
     Ok(output.answer(&text, &result)?)
 }
 
-fn lifetime_ms(text: &str, output: Output) -> Result<u64, CliError> {
+fn lifetime_ms(text: &str) -> Result<u64, CliError> {
     if text == "never" {
         return Ok(0);
     }
-    if let Some(warning) = ambiguity_warning("--lifetime", text) {
-        output.progress(&format!("warning: {warning}"));
-    }
-    let milliseconds =
-        humantime::parse_duration(text).ok().and_then(|time| u64::try_from(time.as_millis()).ok());
-    milliseconds.filter(|ms| *ms > 0).ok_or_else(|| {
-        CliError::Usage(format!(
-            "invalid --lifetime {text:?}. Give a duration such as 90days or 12h, or `never`"
-        ))
-    })
+    let invalid = |why: &str| CliError::Usage(format!("invalid --lifetime {text:?}: {why}"));
+    let lifetime = duration::parse(text).map_err(|why| invalid(&why))?;
+    let milliseconds = u64::try_from(lifetime.as_millis()).ok().filter(|ms| *ms > 0);
+    milliseconds.ok_or_else(|| invalid("it is out of range. For records that do not expire, write `never`"))
 }
 
 fn since(text: &str) -> Result<(OrganisationId, TimestampMs), String> {

@@ -99,7 +99,7 @@ pub(crate) struct Terms {
     deadline: Option<Time>,
     /// The time from now until the deadline, such as 48h or 30days.
     #[arg(long, value_name = "DURATION", group = "end", conflicts_with = "idempotency_key")]
-    #[arg(value_parser = humantime::parse_duration)]
+    #[arg(value_parser = quorate_input::duration::parse)]
     expires_in: Option<Duration>,
     /// The address of an account that may release or refund the hold.
     #[arg(long, value_name = "ADDRESS", group = "condition", value_parser = account_id)]
