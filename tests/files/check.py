@@ -21,12 +21,13 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from network import Network, detach, must, until
+from network import LOGIN, PASSWORD, Network, detach, must, until
 
 direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-def ask(url, method="GET", data=None, **headers):
+def ask(url, method="GET", data=None, login=LOGIN, **headers):
+    headers |= {"Authorization": login} if login else {}
     try:
         with direct.open(urllib.request.Request(url, data, headers, method=method), timeout=90) as answer:
             return answer.status, answer.headers, answer.read()
@@ -55,14 +56,15 @@ def shell(command, place):
 
 def webdav(network):
     url = network.serve("webdav", 0)
-    said = subprocess.run(["litmus", "-k", url], cwd=network.dir, capture_output=True, text=True, errors="replace").stdout
+    said = subprocess.run(["litmus", "-k", url, "any", PASSWORD], cwd=network.dir,
+                          capture_output=True, text=True, errors="replace").stdout
     counts = [line.split() for line in said.splitlines() if line.startswith("<- summary")]
     run, passed = (sum(int(words[place]) for words in counts) for place in (5, 8))
     must(f"litmus: {passed} of {run} pass" + ("" if passed == 104 else "\n" + said), passed == run == 104)
 
     host, port = url[len("http://"):-1].split(":")
     with socket.create_connection((host, port)) as broken:
-        broken.sendall(b"PUT /half HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\nten bytes.")
+        broken.sendall(f"PUT /half HTTP/1.1\r\nHost: localhost\r\nAuthorization: {LOGIN}\r\nContent-Length: 100\r\n\r\nten bytes.".encode())
         broken.shutdown(socket.SHUT_WR)
         broken.recv(100)
     must("an upload that breaks off leaves nothing", ask(url + "half")[0] == 404)
@@ -70,12 +72,8 @@ def webdav(network):
     must("more than 64 MiB are refused before they are sent", status == 413 and b"64 MiB" in said)
     ask(url + "page.html", "PUT", b"<script>1</script>")
     must("a page in the folder cannot run", "sandbox" in ask(url + "page.html")[1]["Content-Security-Policy"])
-    must("a name that merely leads here is refused", ask(url, Host="folder.example")[0] == 403)
-    (network.dir / "password").write_text("open sesame\r\n")
-    guarded = network.serve("guarded", None, "--password-file", network.dir / "password")
-    good, bad = "Basic YW55Om9wZW4gc2VzYW1l", "Basic YW55Om9wZW4="
-    must("a password is asked for", [ask(guarded, Authorization=one)[0] for one in ("", bad, good)] == [401, 401, 200])
-    must("a relay without a key only reads", ask(guarded + "new", "PUT", b"x", Authorization=good)[0] == 403)
+    must("a password is asked for", [ask(url + "new", "PUT", b"x", one)[0] for one in (None, "Basic YW55Om9wZW4=")] == [401, 401])
+    must("a relay without a key only reads", ask(network.serve("keyless", None) + "new", "PUT", b"x")[0] == 403)
 
 
 def mount(network):
@@ -193,7 +191,7 @@ def liar(network, a):
     class Changing(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
             request = self.rfile.read(int(self.headers["Content-Length"]))
-            body = ask(network.urls[0], "POST", request, **{"Content-Type": "application/json"})[2]
+            body = ask(network.urls[0], "POST", request, login=None, **{"Content-Type": "application/json"})[2]
             self.send_response(200)
             self.send_header("Content-Length", len(body))
             self.send_header("Connection", "close")
@@ -215,7 +213,7 @@ def liar(network, a):
 
 def rclone(network):
     url, place, source = network.serve("for-rclone", 1), network.dir / "rclone", network.dir / "source"
-    remote = ["--config", "", "--webdav-url", url]
+    remote = ["--config", "", "--webdav-url", url, "--webdav-headers", f"Authorization,{LOGIN}"]
     (source / "ü ber").mkdir(parents=True), place.mkdir()
     for number in range(12):
         (source / "ü ber" / f"{number} #%+&.bin").write_bytes(random.Random(number).randbytes(number * 9_000))

@@ -10,6 +10,7 @@ from typing import Protocol
 from xml.etree import ElementTree
 
 import nfs
+from network import LOGIN
 
 #: Receives the bytes that an editor has read, and returns those that it saves.
 Edit = Callable[[bytes], bytes]
@@ -97,7 +98,7 @@ class WebDav:
 
     def ask(self, method: str, path: str, body: bytes = b"", **headers: str) -> tuple[bytes, str]:
         """Sends a request, and returns the response's body and entity tag."""
-        headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        headers = {name.replace("_", "-"): value for name, value in headers.items()} | {"Authorization": LOGIN}
         try:
             self.connection.request(method, "/" + urllib.parse.quote(path), body, headers)
             response = self.connection.getresponse()
@@ -141,8 +142,8 @@ class WebDav:
 class Nfs:
     """An NFS client. It cannot be shared between threads."""
 
-    def __init__(self, port: int) -> None:
-        self.server = nfs.Connection(port)
+    def __init__(self, port: int, path: str) -> None:
+        self.server = nfs.Connection(port, path)
 
     def _write(self, handle: bytes, offset: int, data: bytes) -> None:
         self.server.write(handle, offset, data)

@@ -52,10 +52,10 @@ class Member:
         name, urls, port = f"member-{self.number}-{self.starts}", [cable.url for cable in self.cables], next(NFS_PORTS)
         patience = ["--patience", f"{PATIENCE_SECONDS}s"]
         mount, self.place = self.network.mount(name, self.number, *patience, urls=urls)
-        listen = ["--listen", "127.0.0.1:0", "--nfs", f"127.0.0.1:{port}"]
+        listen = ["--listen", "127.0.0.1:0", "--nfs", f"127.0.0.1:{port}", "--password-file", self.network.password_file]
         server, ready = self.network.relay(name, "serve", *listen, *self.network.options(self.number, urls), *patience)
         self.processes, self.url = [mount, server], ready["url"]
-        self.clients: dict[str, Client] = {"fuse": Mount(self.place), "webdav": WebDav(self.url), "nfs": Nfs(port)}
+        self.clients: dict[str, Client] = {"fuse": Mount(self.place), "webdav": WebDav(self.url), "nfs": Nfs(port, ready["nfs_path"])}
 
     def stop(self) -> None:
         """Kills the relays. The dead mount stays, so that its users get errors and not the directory below it."""
@@ -78,7 +78,7 @@ class Campaign:
         third = network.quorate("keys", "account", "--out", network.key(2))["address"]
         writers = ["--writer", network.manifest()["accounts"][1]["address"], "--writer", third]
         trust = ["--genesis", network.genesis, "--rpc", ",".join(network.urls)]
-        network.folder = network.quorate("files", "init", "--key", network.key(0), *writers, *trust)["folder"]
+        network.folder = network.quorate("files", "init", "--public", "--key", network.key(0), *writers, *trust)["folder"]
         self.observer = WebDav(network.serve("observer", 0, "--strict"))
         self.members = [Member(network, number) for number in range(MEMBERS)]
         self.counts: Counter[tuple[str, str]] = Counter()

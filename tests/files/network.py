@@ -1,5 +1,6 @@
 """A devnet with one shared folder, and relays of its two accounts. All of it ends with the script."""
 import atexit
+import base64
 import json
 import os
 import shutil
@@ -9,6 +10,9 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+
+PASSWORD = "open sesame"
+LOGIN = "Basic " + base64.b64encode(f"any:{PASSWORD}".encode()).decode()
 
 
 def until(what, holds, seconds=60):
@@ -36,12 +40,15 @@ class Network:
         self.dir = Path(tempfile.mkdtemp(prefix="quorate-files-"))
         self.net, self.is_sound = self.dir / "net", False
         atexit.register(self.end)
+        self.password_file = self.dir / "password"
+        self.password_file.touch(0o600)
+        self.password_file.write_text(f"{PASSWORD}\r\n")
         devnet = self.spawn("devnet", self.program, "devnet", "--dir", self.net, "--base-port", port)
         next(line for line in devnet.stdout if line.startswith("ready"))
         self.urls = [seat["rpc"] for seat in self.manifest()["validators"]]
         self.genesis = self.net / "genesis.json"
         other = self.manifest()["accounts"][1]["address"]
-        self.folder = self.quorate("files", "init", "--key", self.key(0), "--writer", other, "--genesis", self.genesis,
+        self.folder = self.quorate("files", "init", "--public", "--key", self.key(0), "--writer", other, "--genesis", self.genesis,
                                    "--rpc", self.urls[0])["folder"]
         until("all nodes have the folder", lambda: all(self.quorate("query", "status", "--rpc", url)["height"] >= 2 for url in self.urls))
 
@@ -99,7 +106,8 @@ class Network:
         return self.relay(name, "mount", self.dir / name, *self.options(member, urls), *more)[0], self.dir / name
 
     def serve(self, name, member, *more):
-        return self.relay(name, "serve", "--listen", "127.0.0.1:0", *self.options(member), *more)[1]["url"]
+        listen = ["--listen", "127.0.0.1:0", "--password-file", self.password_file]
+        return self.relay(name, "serve", *listen, *self.options(member), *more)[1]["url"]
 
     def kill(self, validator):
         os.kill(self.manifest()["validators"][validator]["pid"], signal.SIGKILL)

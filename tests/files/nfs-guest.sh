@@ -23,13 +23,15 @@ start() {
 }
 start devnet.log devnet --dir net --validators 1
 export QUORATE_GENESIS=net/genesis.json
-QUORATE_FOLDER=$("$QUORATE" files init --key net/accounts/demo-1.json | awk '$1 == "folder" { print $2 }')
+QUORATE_FOLDER=$("$QUORATE" files init --public --key net/accounts/demo-1.json | awk '$1 == "folder" { print $2 }')
 export QUORATE_FOLDER
-start writer.log files serve --key net/accounts/demo-1.json --nfs 127.0.0.1:26949
-start reader.log files serve --listen 127.0.0.1:26901 --nfs 127.0.0.1:26950 --strict
+(umask 077; echo 'open sesame' >password)
+start writer.log files serve --password-file password --key net/accounts/demo-1.json --nfs 127.0.0.1:26949
+start reader.log files serve --password-file password --listen 127.0.0.1:26901 --nfs 127.0.0.1:26950 --strict
 mkdir -p writer reader tree/deep/er
 for one in writer:26949 reader:26950; do
-    mount -i -t nfs -o "vers=3,proto=tcp,port=${one#*:},mountport=${one#*:},mountproto=tcp,nolock,addr=127.0.0.1" 127.0.0.1:/ "${one%:*}"
+    secret=$(grep -om1 '127.0.0.1:/[0-9a-f]*' "${one%:*}.log")
+    mount -i -t nfs -o "vers=3,proto=tcp,port=${one#*:},mountport=${one#*:},mountproto=tcp,nolock,addr=127.0.0.1" "$secret" "${one%:*}"
 done
 
 for number in $(seq 20); do echo "$number" >"tree/deep/$number"; done

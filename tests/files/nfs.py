@@ -49,11 +49,11 @@ class Reply:
 class Connection:
     """A connection to a server. Every method raises `OSError` for an error status."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, path: str) -> None:
         self.socket = socket.create_connection(("127.0.0.1", port), timeout=120)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input, self.calls = self.socket.makefile("rb"), 0
-        self.root = self.call(1, opaque(b"/"), MOUNT).opaque()
+        self.root = self.call(1, opaque(path.encode()), MOUNT).opaque()
 
     def call(self, procedure: int, arguments: bytes, program: int = NFS) -> Reply:
         """Calls a procedure, and returns what follows the status of its reply."""

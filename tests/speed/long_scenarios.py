@@ -1,6 +1,7 @@
 """The scenarios of targets.py that show how a validator behaves over millions of transactions."""
 
 import argparse
+import base64
 import json
 import os
 from collections.abc import Mapping, Sequence
@@ -11,7 +12,7 @@ from cpu_scenarios import start
 from growth import Sampler, final_sizes
 from load_scenarios import offer, offered_rate
 from method import Figures
-from processes import MIB, Failed, Http, Sandbox, output_of
+from processes import MIB, PASSWORD, Failed, Http, Sandbox, output_of
 from quorate_devnet import Bench, MeasuredDevnet
 
 #: The p99 latency below which a rate counts as sustained.
@@ -92,11 +93,14 @@ def files(program: Path, options: argparse.Namespace) -> Figures:
         devnet = start(sandbox, program, options)
         common = ["--json", "--key", devnet.key, "--genesis", devnet.directory / "genesis.json", "--rpc", devnet.urls[0]]
         # The folder's format belongs to the release, so each program runs its own relay.
-        folder = json.loads(output_of(program, "files", "init", *common))["folder"]
+        public = ["--public"] if "--public" in output_of(program, "files", "init", "--help") else []
+        folder = json.loads(output_of(program, "files", "init", *public, *common))["folder"]
         port = options.port + 2 * options.validators
-        relay = sandbox.spawn("relay", [program, "files", "serve", "--folder", folder, "--listen", f"127.0.0.1:{port}", *common])
+        listen = ["--listen", f"127.0.0.1:{port}", "--password-file", sandbox.password_file()]
+        relay = sandbox.spawn("relay", [program, "files", "serve", "--folder", folder, *listen, *common])
         sandbox.wait_for_text(relay, "relay.out", "\n")
-        server, written = Http(port), 0
+        login = "Basic " + base64.b64encode(f"any:{PASSWORD}".encode()).decode()
+        server, written = Http(port, {"Authorization": login}), 0
         sampler = Sampler(devnet, lambda: written)
         while written < options.gib * 2**30:
             status, body = server.send("PUT", f"/file-{written // FILE_BYTES % FILES}", os.urandom(FILE_BYTES))

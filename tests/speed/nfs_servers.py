@@ -32,11 +32,14 @@ class Server(Protocol):
     """A running NFS server."""
 
     name: str
-    export: Export
     #: The processes that store the data.
     pids: list[int]
     #: How many of those processes must sync before the server may acknowledge a change.
     syncers_min: int
+
+    @property
+    def export(self) -> Export:
+        """The export for the next mount."""
 
     def counters(self) -> dict[str, int]:
         """Returns the running totals that only this kind of server has."""
@@ -59,16 +62,25 @@ class Relay:
         self.pids = self.devnet.pids
         self.genesis = ["--genesis", self.devnet.directory / "genesis.json"]
         options = ["--key", self.devnet.key, "--rpc", ",".join(self.devnet.urls)]
-        self.folder = json.loads(output_of(program, "files", "init", "--json", *self.genesis, *options))["folder"]
+        self.folder = json.loads(output_of(program, "files", "init", "--public", "--json", *self.genesis, *options))["folder"]
         self.wait_for_all_validators()
-        self.export = self.serve("relay", self.port, *options, *flags)
+        self.serve("relay", self.port, *options, *flags)
 
-    def serve(self, name: str, port: int, *options: object) -> Export:
+    @property
+    def export(self) -> Export:
+        """The export for the next mount."""
+        return self.next_export("relay", self.port)
+
+    def next_export(self, name: str, port: int) -> Export:
+        """Returns an export with the path that a relay has printed last, because each path works once."""
+        return Export(json.loads(self.sandbox.read(f"{name}.out").splitlines()[-1])["nfs_path"], port, port)
+
+    def serve(self, name: str, port: int, *options: object) -> None:
         """Starts a relay that serves NFS on a port, and WebDAV on the next one."""
         addresses = ["--nfs", f"127.0.0.1:{port}", "--listen", f"127.0.0.1:{port + 1}"]
-        process = self.sandbox.spawn(name, [self.program, "files", "serve", "--folder", self.folder, *self.genesis, *addresses, *options])
-        self.sandbox.wait_for_text(process, f"{name}.out", "ready")
-        return Export("/", port, port)
+        command = [self.program, "files", "serve", "--json", "--password-file", self.sandbox.password_file(), "--folder", self.folder]
+        process = self.sandbox.spawn(name, [*command, *self.genesis, *addresses, *options])
+        self.sandbox.wait_for_text(process, f"{name}.out", "\n")
 
     def wait_for_all_validators(self) -> None:
         """Waits until every validator has committed the blocks that the first one has."""
@@ -83,7 +95,8 @@ class Relay:
     def independent_export(self) -> Export:
         """Starts a second relay, whose cache is empty and which reads from the last validator only."""
         self.wait_for_all_validators()
-        return self.serve("reader", self.port + 2, "--rpc", self.devnet.urls[-1])
+        self.serve("reader", self.port + 2, "--rpc", self.devnet.urls[-1])
+        return self.next_export("reader", self.port + 2)
 
 
 class Ganesha:

@@ -18,6 +18,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any, Self
 
+PASSWORD = "open sesame"
 MIB = 2**20
 #: A program that ignores SIGTERM for this long is killed.
 STOP_SECONDS = 120
@@ -52,6 +53,13 @@ class Sandbox:
             process = subprocess.Popen(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=output, stderr=log, env=environment)
         self.started.append(process)
         return process
+
+    def password_file(self) -> Path:
+        """Returns a file with `PASSWORD`, for the relay of a shared folder."""
+        path = self.directory / "password"
+        path.touch(0o600)
+        path.write_text(PASSWORD)
+        return path
 
     def read(self, name: str) -> str:
         """Returns the content of a file in the directory."""
@@ -122,13 +130,14 @@ def until[T](what: str, attempt: Callable[[], T | None], seconds: float = 60) ->
 class Http:
     """A persistent HTTP connection to a loopback port."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, headers: dict[str, str] | None = None) -> None:
+        self.headers = headers or {}
         self.connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
 
     def send(self, method: str, path: str, body: bytes | None = None) -> tuple[int, bytes]:
         """Returns the status and the body of the response."""
         try:
-            self.connection.request(method, path, body)
+            self.connection.request(method, path, body, self.headers)
             response = self.connection.getresponse()
             return response.status, response.read()
         except (OSError, http.client.HTTPException):

@@ -5,7 +5,7 @@ mod relay;
 
 use super::account_keys::Unlocking;
 use super::progress::bytes;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use arguments::{FolderArgs, Network};
 use clap::{Args, Subcommand};
 use quorate_devnet::program;
@@ -25,6 +25,8 @@ const TELL_EVERY: Duration = Duration::from_secs(2);
 #[derive(Debug, Subcommand)]
 pub(crate) enum FilesCommand {
     /// Create a shared folder and print the command that mounts it.
+    ///
+    /// Either encrypt the folder with --age-to, or publish its files with --public.
     Init(InitArgs),
     /// Mount a shared folder with FUSE, until Ctrl-C (Linux only).
     Mount(relay::MountArgs),
@@ -56,6 +58,9 @@ pub(crate) struct InitArgs {
     /// Encrypt all files for this `age` recipient. Repeat the option for each member who may read them.
     #[arg(long, value_name = "age1…")]
     age_to: Vec<String>,
+    /// Store all files as plain text. Every reader of the chain can read them permanently, even after they are deleted.
+    #[arg(long, conflicts_with = "age_to")]
+    public: bool,
     #[command(flatten)]
     network: Network,
 }
@@ -116,7 +121,13 @@ fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Resu
 }
 
 fn init(args: &InitArgs, output: Output) -> Result<(), CliError> {
-    let InitArgs { key: key_file, writers, threshold, age_to, network } = args;
+    let InitArgs { key: key_file, writers, threshold, age_to, public, network } = args;
+    if age_to.is_empty() && !public {
+        return reject(
+            "no folder was created, because its files would stay readable on the chain even after they are deleted. \
+             Encrypt them with --age-to RECIPIENT, or publish them with --public",
+        );
+    }
     let key = Unlocking::default().secret(key_file)?;
     let (folder, writers) = network.nodes()?.create(&key, writers, *threshold, age_to)?;
     let (rpc, genesis) =

@@ -126,3 +126,16 @@ fn a_duration_that_can_mean_minutes_or_months_is_refused() {
         workspace.assert_rejected(command, "can mean minutes or months");
     }
 }
+
+#[test]
+fn a_shared_folder_is_neither_published_nor_served_openly_by_omission() {
+    let workspace = Workspace::new();
+    workspace
+        .assert_rejected("files init --key key.json --genesis v/genesis.json", "publish them with --public");
+    let serve = format!("files serve --folder {:064} --key key.json --genesis v/genesis.json", 1);
+    workspace.assert_rejected(&serve, "--password-file");
+    workspace.write("password", "open sesame");
+    fs::set_permissions(workspace.0.path().join("password"), PermissionsExt::from_mode(0o644)).unwrap();
+    workspace
+        .assert_rejected(&format!("{serve} --password-file password"), "every user can read this password");
+}

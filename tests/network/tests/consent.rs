@@ -151,12 +151,14 @@ fn a_shared_folder_is_not_changed_without_the_writers_consent() {
     let registry = Registry::start();
     let writer = registry.register("a", "");
     let files = |line: &str| registry.run("refuse", &format!("files {line} --genesis @net/genesis.json"));
-    let created = files(&format!("init --key {} --writer {writer} --json", registry.admin));
+    let created = files(&format!("init --public --key {} --writer {writer} --json", registry.admin));
     assert!(created.status.success(), "{}", text(&created));
     let created: Value = serde_json::from_slice(&created.stdout).unwrap();
     let folder = format!("--folder {}", created["folder"].as_str().unwrap());
-    for line in ["init", &format!("fsck --repair {folder}"), &format!("serve --listen 127.0.0.1:0 {folder}")]
-    {
+    let password = tempfile::NamedTempFile::new().unwrap();
+    fs::write(&password, "a-long-password").unwrap();
+    let serve = format!("serve --listen 127.0.0.1:0 {folder} --password-file {}", password.path().display());
+    for line in ["init --public", &format!("fsck --repair {folder}"), &serve] {
         assert_says(&text(&files(&format!("{line} --key @a"))), &[WARNING]);
     }
     assert!(files(&format!("fsck {folder} --key @a")).status.success(), "reading signs nothing");

@@ -34,7 +34,18 @@ impl<'a> Shared<'a> {
         let genesis = devnet.dir().join("genesis.json").display().to_string();
         let (key, other) =
             (manifest.accounts[0].key_file.to_str().unwrap(), manifest.accounts[1].address.to_string());
-        let init = ["files", "init", "--json", "--key", key, "--writer", &other, "--threshold", threshold];
+        let init = [
+            "files",
+            "init",
+            "--public",
+            "--json",
+            "--key",
+            key,
+            "--writer",
+            &other,
+            "--threshold",
+            threshold,
+        ];
         let made: Value = serde_json::from_str(&succeed(
             &[&init[..], &["--genesis", &genesis, "--rpc", &urls[0]]].concat(),
         ))

@@ -16,6 +16,7 @@ use quorate_platform::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
 use quorate_procedures::folders;
 use serde_json::json;
 use std::net::{SocketAddr, SocketAddrV4};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::runtime::Runtime;
@@ -62,16 +63,15 @@ pub(crate) struct MountArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ServeArgs {
-    /// The address on which to serve WebDAV and the web pages. Every client that is served can write with
-    /// your key.
+    /// The address on which to serve WebDAV and the web pages.
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:26900")]
     listen: SocketAddr,
-    /// Require the password in the first line of this file, with any user name. This is mandatory if other
-    /// machines can reach the address.
+    /// A file that other users cannot read, with a password in its first line. A client that gives this password, with
+    /// any user name, reads and writes with your keys.
     #[arg(long, value_name = "FILE")]
-    password_file: Option<PathBuf>,
-    /// Also serve NFS version 3 on this address, such as 127.0.0.1:26949. Every user of this machine can
-    /// access it.
+    password_file: PathBuf,
+    /// Also serve NFS version 3 on this loopback address, such as 127.0.0.1:26949. Each mount needs a new secret path,
+    /// which the command prints.
     #[arg(long, value_name = "ADDRESS:PORT")]
     nfs: Option<SocketAddrV4>,
     /// Acknowledge new files and directories over NFS before they are committed. They are committed with the next
@@ -151,7 +151,7 @@ pub(super) fn mount(
 }
 
 pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
-    let password = args.password_file.as_deref().map(read_password).transpose()?;
+    let password = read_password(&args.password_file)?;
     let refused =
         |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen on {address}: {error}"));
     args.relay.run(output, |runtime, relay, rights| {
@@ -159,15 +159,18 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
             let signals = stop_signals()?;
             let (stopped, stop) = tokio::sync::oneshot::channel();
             let (mut nfs_server, stop) = (tokio::task::JoinSet::new(), async { drop(stop.await) });
-            let (address, webdav) = dav::bind(relay.clone(), args.listen, password.as_deref(), stop).await.map_err(refused(args.listen))?;
+            let (address, webdav) = dav::bind(relay.clone(), args.listen, &password, stop).await.map_err(refused(args.listen))?;
             let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
+            let mut nfs_path = None;
             if let Some(at) = args.nfs {
-                let nfs = nfs::bind(relay.clone().with_write_behind(args.write_behind), at).await.map_err(refused(at.into()))?;
+                let on_mount = move |next: &str| print_next_mount(at, next, output);
+                let (path, nfs) = nfs::bind(relay.clone().with_write_behind(args.write_behind), at, on_mount).await.map_err(refused(at.into()))?;
                 nfs_server.spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "the NFS server has stopped")) });
-                rows.push(("NFS", nfs::mount_command(at)));
+                rows.push(("NFS", nfs::mount_command(at, &path)));
+                nfs_path = Some(path);
             }
             let text = format!("{}ready: the folder is served, {rights}; Ctrl-C stops that", table(&rows));
-            output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs }))?;
+            output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs, "nfs_path": nfs_path }))?;
             let flush = async {
                 signals.received().await;
                 let _ = (stopped.send(()), nfs_server.shutdown().await);
@@ -180,8 +183,20 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     })
 }
 
+fn print_next_mount(address: SocketAddrV4, path: &str, output: Output) {
+    let text =
+        format!("A client has mounted the folder. The next one needs: {}", nfs::mount_command(address, path));
+    if let Err(error) = output.answer(&text, &json!({ "nfs_path": path })) {
+        tracing::warn!(%error, "cannot print the next NFS mount command. Restart the relay to get one");
+    }
+}
+
 fn read_password(path: &Path) -> Result<String, CliError> {
     let text = read_as(path, FileKind::SECRET)?;
+    if path.metadata().map_err(CliError::file("read", path))?.mode() & 0o004 != 0 {
+        let why = "every user can read this password. Choose a new one, and protect its file with chmod 600";
+        return Err(CliError::in_file(path, why));
+    }
     let password = text.lines().next().filter(|line| !line.is_empty());
     password
         .map(str::to_owned)

@@ -3,8 +3,9 @@
 //! Every request is committed before its reply, except unstable writes, which are buffered until `COMMIT`. If the relay uses
 //! write-behind, `MKDIR` and a `CREATE` that is not exclusive do not wait either.
 //!
-//! There is no authentication, so the server listens only on a loopback address.
+//! `access.rs` keeps other users out. Its secrets are not encrypted, so the server listens only on a loopback address.
 
+mod access;
 mod convert;
 mod files;
 mod gate;
@@ -14,13 +15,12 @@ mod tests;
 use crate::error::{FileError, Result, name};
 use crate::folder::{Attributes, Marks, Place};
 use crate::relay::{Amendment, Relay};
+use access::{Access, SecretHandle};
 use convert::{amendment, cookie, fattr, status};
 use files::Files;
 use nfs3_server::nfs3_types::nfs3::{createverf3, fattr3, filename3, nfspath3, nfsstat3, sattr3, stable_how};
 use nfs3_server::tcp::{NFSTcp, NFSTcpListener};
-use nfs3_server::vfs::{
-    DirEntryPlus, FileHandleU64, NextResult, NfsFileSystem, NfsReadFileSystem, ReadDirPlusIterator,
-};
+use nfs3_server::vfs::{DirEntryPlus, NextResult, NfsFileSystem, NfsReadFileSystem, ReadDirPlusIterator};
 use quorate_rpc_types::folder::{Child, InodeNumber, Kind};
 use std::io;
 use std::net::SocketAddrV4;
@@ -35,19 +35,26 @@ const LOOK_EVERY: Duration = Duration::from_secs(5);
 
 type Answer<T> = Result<T, nfsstat3>;
 
-/// Binds the NFS server, and returns the future that serves requests indefinitely. After dropping that
-/// future, call [`Relay::flush`] to commit the unstable writes.
+/// Binds the NFS server. Returns the secret path for the first mount, and the future that serves requests indefinitely. After
+/// dropping that future, call [`Relay::flush`] to commit the unstable writes.
+///
+/// Each path works once, and `on_mount` then receives the next one.
 ///
 /// # Errors
 /// Fails if the address cannot be bound or is not a loopback address.
-pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future<Output = io::Result<()>>> {
+pub async fn bind(
+    relay: Relay,
+    address: SocketAddrV4,
+    on_mount: impl Fn(&str) + Send + Sync + 'static,
+) -> io::Result<(String, impl Future<Output = io::Result<()>>)> {
     if !address.ip().is_loopback() {
         return Err(io::Error::other(
-            "NFS has no password protection, so --nfs must be a loopback address such as 127.0.0.1",
+            "NFS is not encrypted, so --nfs must be a loopback address such as 127.0.0.1",
         ));
     }
     let outside = tokio::net::TcpListener::bind(address).await?;
-    let server = Server::new(relay);
+    let server = Server::new(relay, Access::new(on_mount));
+    let path = server.access.mount_path();
     let library = NFSTcpListener::bind("127.0.0.1:0", server.clone()).await?;
     let inside = (library.get_listen_ip(), library.get_listen_port()).into();
     let commit_idle = async move {
@@ -57,39 +64,40 @@ pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future
             let _ = spawn_blocking(move || files.commit_idle()).await;
         }
     };
-    Ok(async move {
+    Ok((path, async move {
         tokio::select! {
             ended = library.handle_forever() => ended,
             ended = gate::serve(outside, inside) => ended,
             never = commit_idle => never,
         }
-    })
+    }))
 }
 
 /// Returns the command that mounts the export on this operating system.
 #[must_use]
-pub fn mount_command(address: SocketAddrV4) -> String {
+pub fn mount_command(address: SocketAddrV4, path: &str) -> String {
     let port = address.port();
     let options = if cfg!(target_os = "macos") {
         format!("vers=3,tcp,port={port},mountport={port},nolocks")
     } else {
         format!("vers=3,proto=tcp,port={port},mountport={port},mountproto=tcp,nolock")
     };
-    format!("mount -t nfs -o {options} {}:/ DIR", address.ip())
+    format!("mount -t nfs -o {options} {}:{path} DIR", address.ip())
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 struct Server {
     relay: Relay,
     /// The same relay for new files and directories. Only they use write-behind, because an NFS client cannot sync a directory.
     creator: Relay,
     files: Arc<Files>,
+    access: Arc<Access>,
 }
 
 impl Server {
-    fn new(creator: Relay) -> Self {
+    fn new(creator: Relay, access: Access) -> Self {
         let relay = creator.clone().with_write_behind(false);
-        Self { files: Arc::new(Files::new(relay.clone())), relay, creator }
+        Self { files: Arc::new(Files::new(relay.clone())), relay, creator, access: Arc::new(access) }
     }
 
     /// Runs `work`, which may block. Most requests take a few calls that the cache answers, and waiting for another thread would
@@ -110,10 +118,10 @@ impl Server {
     /// Runs `work` for a file handle. A missing file is reported as a stale handle.
     async fn on<T: Send + 'static>(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         work: impl FnOnce(&Self, u64) -> Result<T> + Send + 'static,
     ) -> Answer<T> {
-        let id = id.as_u64();
+        let id = self.access.id(id)?;
         let done = self.run(move |server| work(server, id)).await;
         done.map_err(
             |status| if status == nfsstat3::NFS3ERR_NOENT { nfsstat3::NFS3ERR_STALE } else { status },
@@ -123,17 +131,17 @@ impl Server {
     /// Runs `work` for a name in a directory.
     async fn at<T: Send + 'static>(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         text: &filename3<'_>,
         work: impl FnOnce(&Self, &Place) -> Result<T> + Send + 'static,
     ) -> Answer<T> {
-        let place = place(id, text);
+        let place = place(self.access.id(id)?, text);
         self.run(move |server| work(server, &place?)).await
     }
 
-    fn found(&self, number: InodeNumber, kind: Kind) -> Result<(FileHandleU64, fattr3)> {
+    fn found(&self, number: InodeNumber, kind: Kind) -> Result<(SecretHandle, fattr3)> {
         let id = self.files.id(number, kind)?;
-        Ok((id.into(), fattr(self.files.attributes(id)?)))
+        Ok((self.access.handle(id), fattr(self.files.attributes(id)?)))
     }
 
     fn lookup(&self, place: &Place) -> Result<u64> {
@@ -141,28 +149,28 @@ impl Server {
         self.files.id(number, kind)
     }
 
-    fn create(&self, place: &Place, set: Amendment) -> Result<(FileHandleU64, fattr3)> {
+    fn create(&self, place: &Place, set: Amendment) -> Result<(SecretHandle, fattr3)> {
         let marks = Marks { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
         let id = self.files.id(self.creator.make_file(place, marks)?, Kind::File)?;
         let attributes = match set.size {
             None | Some(0) => self.files.attributes(id)?,
             size => self.files.amend(id, Amendment { size, ..Amendment::default() })?,
         };
-        Ok((id.into(), fattr(attributes)))
+        Ok((self.access.handle(id), fattr(attributes)))
     }
 }
 
-fn place(directory: &FileHandleU64, text: &filename3<'_>) -> Result<Place> {
-    if files::is_file(directory.as_u64()) {
+fn place(directory: u64, text: &filename3<'_>) -> Result<Place> {
+    if files::is_file(directory) {
         return Err(FileError::NotADirectory);
     }
-    Ok(Place { directory: InodeNumber(directory.as_u64()), name: name(text.as_ref())? })
+    Ok(Place { directory: InodeNumber(directory), name: name(text.as_ref())? })
 }
 
 struct Listing(Server, InodeNumber, std::vec::IntoIter<Child>);
 
-impl ReadDirPlusIterator<FileHandleU64> for Listing {
-    async fn next(&mut self) -> NextResult<DirEntryPlus<FileHandleU64>> {
+impl ReadDirPlusIterator<SecretHandle> for Listing {
+    async fn next(&mut self) -> NextResult<DirEntryPlus<SecretHandle>> {
         let Some(child) = self.2.next() else { return NextResult::Eof };
         let (Child { inode, kind, .. }, place) = (child.clone(), Place::new(self.1, &child.name));
         let find = move |server: &Server| {
@@ -183,15 +191,19 @@ impl ReadDirPlusIterator<FileHandleU64> for Listing {
 }
 
 impl NfsReadFileSystem for Server {
-    type Handle = FileHandleU64;
+    type Handle = SecretHandle;
 
-    fn root_dir(&self) -> FileHandleU64 {
-        InodeNumber::ROOT.0.into()
+    fn root_dir(&self) -> SecretHandle {
+        self.access.handle(InodeNumber::ROOT.0)
     }
 
-    async fn lookup(&self, directory: &FileHandleU64, text: &filename3<'_>) -> Answer<FileHandleU64> {
+    async fn lookup_by_path(&self, path: &str) -> Answer<SecretHandle> {
+        self.access.mount(path).map(|()| self.root_dir())
+    }
+
+    async fn lookup(&self, directory: &SecretHandle, text: &filename3<'_>) -> Answer<SecretHandle> {
         let id = match text.as_ref() {
-            b"." => directory.as_u64(),
+            b"." => self.access.id(directory)?,
             b".." => {
                 self.on(directory, |server, id| Ok(server.relay.folder().inode(InodeNumber(id))?.parent.0))
                     .await?
@@ -203,25 +215,25 @@ impl NfsReadFileSystem for Server {
                 .await?
             }
         };
-        Ok(id.into())
+        Ok(self.access.handle(id))
     }
 
-    async fn getattr(&self, id: &FileHandleU64) -> Answer<fattr3> {
+    async fn getattr(&self, id: &SecretHandle) -> Answer<fattr3> {
         self.on(id, |server, id| server.relay.folder().catch_up().and_then(|()| server.files.attributes(id)))
             .await
             .map(fattr)
     }
 
-    async fn read(&self, id: &FileHandleU64, offset: u64, count: u32) -> Answer<(Vec<u8>, bool)> {
+    async fn read(&self, id: &SecretHandle, offset: u64, count: u32) -> Answer<(Vec<u8>, bool)> {
         // No more than FSINFO has offered.
         self.on(id, move |server, id| server.files.read(id, offset, count.min(1 << 20) as usize)).await
     }
 
     async fn readdirplus(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         after: u64,
-    ) -> Answer<impl ReadDirPlusIterator<FileHandleU64>> {
+    ) -> Answer<impl ReadDirPlusIterator<SecretHandle>> {
         let list = move |server: &Self, id| {
             let mut children = server.relay.list(InodeNumber(id))?;
             children.retain(|child| cookie(child) > after);
@@ -229,22 +241,22 @@ impl NfsReadFileSystem for Server {
             server.relay.folder().foresee(&children[..children.len().min(256)]);
             Ok(children)
         };
-        Ok(Listing(self.clone(), InodeNumber(id.as_u64()), self.on(id, list).await?.into_iter()))
+        Ok(Listing(self.clone(), InodeNumber(self.access.id(id)?), self.on(id, list).await?.into_iter()))
     }
 
-    async fn readlink(&self, id: &FileHandleU64) -> Answer<nfspath3<'_>> {
+    async fn readlink(&self, id: &SecretHandle) -> Answer<nfspath3<'_>> {
         Ok(self.on(id, |server, id| server.relay.read_link(InodeNumber(id))).await?.into())
     }
 }
 
 impl NfsFileSystem for Server {
-    async fn setattr(&self, id: &FileHandleU64, set: sattr3) -> Answer<fattr3> {
+    async fn setattr(&self, id: &SecretHandle, set: sattr3) -> Answer<fattr3> {
         self.on(id, move |server, id| server.files.amend(id, amendment(&set))).await.map(fattr)
     }
 
     async fn write(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         offset: u64,
         data: &[u8],
         how: stable_how,
@@ -256,14 +268,14 @@ impl NfsFileSystem for Server {
 
     async fn create(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         text: &filename3<'_>,
         set: sattr3,
-    ) -> Answer<(FileHandleU64, fattr3)> {
+    ) -> Answer<(SecretHandle, fattr3)> {
         let create = move |server: &Self, place: &Place| match server.lookup(place) {
             Ok(id) if files::is_file(id) => {
                 let size = Amendment { size: amendment(&set).size, ..Amendment::default() };
-                Ok((id.into(), fattr(server.files.amend(id, size)?)))
+                Ok((server.access.handle(id), fattr(server.files.amend(id, size)?)))
             }
             Ok(_) | Err(FileError::NotFound) => server.create(place, amendment(&set)),
             Err(error) => Err(error),
@@ -273,17 +285,17 @@ impl NfsFileSystem for Server {
 
     async fn create_exclusive(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         text: &filename3<'_>,
         _: createverf3,
-    ) -> Answer<FileHandleU64> {
+    ) -> Answer<SecretHandle> {
         let create = |server: &Self, place: &Place| {
             server.files.id(server.relay.create_committed(place, Marks::default())?, Kind::File)
         };
-        Ok(self.at(id, text, create).await?.into())
+        Ok(self.access.handle(self.at(id, text, create).await?))
     }
 
-    async fn mkdir(&self, id: &FileHandleU64, text: &filename3<'_>) -> Answer<(FileHandleU64, fattr3)> {
+    async fn mkdir(&self, id: &SecretHandle, text: &filename3<'_>) -> Answer<(SecretHandle, fattr3)> {
         let make = |server: &Self, place: &Place| {
             server.found(
                 server.creator.make_directory(place.directory, &place.name, 0o755)?.number,
@@ -293,7 +305,7 @@ impl NfsFileSystem for Server {
         self.at(id, text, make).await
     }
 
-    async fn remove(&self, id: &FileHandleU64, text: &filename3<'_>) -> Answer<()> {
+    async fn remove(&self, id: &SecretHandle, text: &filename3<'_>) -> Answer<()> {
         let remove = |server: &Self, Place { directory, name }: &Place| {
             let is_directory = server.relay.lookup(*directory, name)?.kind == Kind::Directory;
             server.relay.remove(*directory, name, is_directory).inspect(|()| server.files.drop_removed())
@@ -303,12 +315,12 @@ impl NfsFileSystem for Server {
 
     async fn rename<'a>(
         &self,
-        from: &FileHandleU64,
+        from: &SecretHandle,
         old: &filename3<'a>,
-        to: &FileHandleU64,
+        to: &SecretHandle,
         new: &filename3<'a>,
     ) -> Answer<()> {
-        let to = place(to, new);
+        let to = place(self.access.id(to)?, new);
         let rename = move |server: &Self, from: &Place| {
             to.and_then(|to| {
                 server.relay.rename((from.directory, &from.name), (to.directory, &to.name), true)
@@ -321,11 +333,11 @@ impl NfsFileSystem for Server {
 
     async fn symlink<'a>(
         &self,
-        id: &FileHandleU64,
+        id: &SecretHandle,
         text: &filename3<'a>,
         target: &nfspath3<'a>,
         _: &sattr3,
-    ) -> Answer<(FileHandleU64, fattr3)> {
+    ) -> Answer<(SecretHandle, fattr3)> {
         let target = target.as_ref().to_vec();
         let make = move |server: &Self, place: &Place| {
             server.found(server.relay.make_link(place.directory, &place.name, &target)?.number, Kind::Link)
@@ -333,7 +345,7 @@ impl NfsFileSystem for Server {
         self.at(id, text, make).await
     }
 
-    async fn commit(&self, id: &FileHandleU64, _: u64, _: u32) -> Answer<()> {
+    async fn commit(&self, id: &SecretHandle, _: u64, _: u32) -> Answer<()> {
         self.on(id, |server, id| server.files.commit(id)).await
     }
 }

@@ -72,7 +72,7 @@ impl Activity for SharedFolder {
     }
 
     fn run(&self, world: &World) -> Result<Session> {
-        let init = format!("init --key {} --writer {}", key_file(WRITERS[0]), address(WRITERS[1]));
+        let init = format!("init --public --key {} --writer {}", key_file(WRITERS[0]), address(WRITERS[1]));
         let mut created = persist(world, "creating a folder", || run_files(world, &init));
         let folder: String = serde_json::from_value(created["folder"].take())?;
         let mut relays = Vec::new();

@@ -6,12 +6,14 @@ use crate::Result;
 use crate::world::World;
 use crate::world::programs::{self, CURRENT, LOGS};
 use crate::world::timeline::{count, fail, note, now, sleep_ms, wait_until};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use quorate_kernel::Random;
 use quorate_kernel::control::on_host;
 use rustix::process::{Pid, Signal, kill_process};
-use std::fs::{self, File};
+use std::fs::{self, File, Permissions};
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Child;
 use std::time::Duration;
@@ -21,6 +23,7 @@ use std::{fmt, thread};
 const REQUEST_LIMIT: Duration = Duration::from_secs(6);
 /// The time in which a relay must obey SIGTERM, even if it waits for nodes that do not respond.
 const STOP_LIMIT: Duration = Duration::from_secs(90);
+const PASSWORD: &str = "open sesame";
 
 /// A request about the files with these numbers.
 #[derive(Clone, Copy, Debug)]
@@ -63,8 +66,11 @@ impl Relay {
         if !self.has_ended() {
             return Ok(());
         }
+        let password_file = format!("/tmp/relay-{}.password", self.host);
+        fs::write(&password_file, PASSWORD)?;
+        fs::set_permissions(&password_file, Permissions::from_mode(0o600))?;
         let line = format!(
-            "files serve --listen {} {} {}",
+            "files serve --password-file {password_file} --listen {} {} {}",
             self.address,
             self.options,
             network_options(world, random)
@@ -137,7 +143,10 @@ impl Relay {
 
     fn call(&self, request: Request) -> std::result::Result<(u16, String), ureq::Error> {
         let url = |file| format!("http://{}/file-{file}", self.address);
-        let to = |method, file| ureq::http::Request::builder().method(method).uri(url(file));
+        let login = format!("Basic {}", BASE64_STANDARD.encode(format!("any:{PASSWORD}")));
+        let to = |method, file| {
+            ureq::http::Request::builder().method(method).uri(url(file)).header("Authorization", &login)
+        };
         let http = match request {
             Request::Get(file) => to("GET", file).body(String::new()),
             Request::Put(file, version) => to("PUT", file).body(contents(version)),
