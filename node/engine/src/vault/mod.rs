@@ -80,7 +80,7 @@ async fn open(
     );
     if view.reader.parameters().is_ok_and(|parameters| parameters.max_idle_ms == 0) {
         tracing::warn!(
-            "the chain parameter max_idle_ms is 0, so private records do not expire and pending ones are not deleted \
+            "the chain parameter max_idle_ms is 0, so expired and abandoned private records stay on the disk \
              while the chain is idle. Set it with a governance proposal"
         );
     }

@@ -49,7 +49,7 @@ impl Keeper {
         let is_served = match self.state_of(record) {
             RecordState::Available | RecordState::Pending => true,
             RecordState::Erased => {
-                retained && record.erasure == Erasure::Retained && !record.is_expired(self.tip.time_ms)
+                retained && record.erasure == Erasure::Retained && !record.is_expired(self.serving_time())
             }
             _ => false,
         };
@@ -102,7 +102,7 @@ impl Keeper {
         let may_read = terms.is_some_and(|terms| terms.may_read(self.directory.own, entry.time_ms));
         view.state = match view.state {
             _ if entry.erased => RecordState::Erased,
-            RecordState::Unknown | RecordState::Pending if entry.is_expired(self.tip.time_ms) => {
+            RecordState::Unknown | RecordState::Pending if entry.is_expired(self.serving_time()) => {
                 RecordState::Expired
             }
             RecordState::Unknown if may_read => RecordState::NotFetched,
@@ -110,7 +110,7 @@ impl Keeper {
             RecordState::Pending => RecordState::Available,
             state => state,
         };
-        view.current = entry.is_current(self.tip.time_ms) && view.state != RecordState::Erased;
+        view.current = entry.is_current(self.serving_time()) && view.state != RecordState::Erased;
         (view.writer, view.number, view.time_ms) =
             (Some(entry.writer), Some(entry.number), Some(entry.time_ms));
         view.expiry_ms = (entry.expiry_ms != TimestampMs::ZERO).then_some(entry.expiry_ms);
@@ -189,7 +189,7 @@ impl Keeper {
     /// Returns whether the vault should have a record whose contents it could not serve. That includes a damaged
     /// record that it cannot fetch again, because the organisation has left the collection.
     fn is_lacking(&self, record: &Record) -> bool {
-        let is_kept = record.erasure != Erasure::Erased && !record.is_expired(self.tip.time_ms);
+        let is_kept = record.erasure != Erasure::Erased && !record.is_expired(self.serving_time());
         self.state_of(record) == RecordState::NotFetched || (is_kept && record.slot.is_some())
     }
 

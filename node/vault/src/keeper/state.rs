@@ -132,11 +132,11 @@ impl Keeper {
         self.known(id).and_then(|_| self.directory.shared(id))
     }
 
-    /// Returns the state of a record as of the last applied block.
+    /// Returns the state of a record as of the last applied block and the node's clock.
     pub(super) fn state_of(&self, record: &Record) -> RecordState {
         match record {
             _ if record.erasure != Erasure::None => RecordState::Erased,
-            _ if record.is_expired(self.tip.time_ms) => RecordState::Expired,
+            _ if record.is_expired(self.serving_time()) => RecordState::Expired,
             Record { number: Some(_), .. } if record.has_contents() => RecordState::Available,
             _ if record.has_contents() => RecordState::Pending,
             Record { number: None, .. } => RecordState::Unknown,
@@ -174,6 +174,12 @@ impl Keeper {
             && record.erasure == Erasure::None
             && !record.is_expired(self.settled_time())
             && record.time_ms.is_some_and(|time| collection.terms.may_read(self.directory.own, time))
+    }
+
+    /// Returns the time that either the chain or the node's clock has reached, so that neither an idle chain nor
+    /// a slow clock keeps an expired record readable (P22).
+    pub(super) fn serving_time(&self) -> TimestampMs {
+        self.tip.time_ms.max(self.host.now())
     }
 
     /// Returns the time that both the chain and the node's clock have reached, so that a wrong block time

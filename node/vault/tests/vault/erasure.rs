@@ -299,5 +299,19 @@ async fn p22_a_wrong_clock_destroys_nothing() {
     let (world, id, record) = with_record(|terms| terms.lifetime_ms = 60_000).await;
     world.node(1).condition().clock_error_ms = 3_600_000;
     settle().await;
+    assert_eq!((world.state(1, id, record).await, stored(&world, 1)), (RecordState::Expired, 1));
+    world.node(1).condition().clock_error_ms = 0;
     assert_eq!(world.state(1, id, record).await, RecordState::Available);
+}
+
+#[tokio::test(start_paused = true)]
+async fn p22_an_expired_record_is_not_served_while_the_chain_is_idle() {
+    let (world, id, record) = with_record(|terms| terms.lifetime_ms = 60_000).await;
+    let height = world.chain.height();
+    assert!(world.serves(0, world.key(1), id, record).await);
+    pass_seconds(60).await;
+    let view = world.get(0, id, record).await;
+    assert_eq!((view.state, view.current, view.fields), (RecordState::Expired, false, None));
+    assert!(!world.serves(0, world.key(1), id, record).await);
+    assert_eq!(world.chain.height(), height);
 }

@@ -2,7 +2,7 @@
 //! states, without any code of the vault.
 //!
 //! - A vault sends contents only to a key that may read them, in the state that its node had at that time.
-//! - A client gets the right fields or none, and none once its node has applied an erasure or an expiry.
+//! - A client gets the right fields or none, and none once its node has applied an erasure or reached the expiry time.
 //! - After healing, a record that an honest member signed for and kept is with all members who may read it.
 //! - In the end, a vault stores nothing except the records that it serves or retains.
 
@@ -11,7 +11,7 @@ use crate::world::{organisation, pass_seconds, settle};
 use quorate_rpc_types::private::{PrivateGet, PrivateRecord, RecordState};
 use quorate_types::state::{AccountStatus, PrivateReader, StateReader};
 use quorate_types::{CollectionId, Commitment, Height, PublicKey};
-use quorate_vault::VaultError;
+use quorate_vault::{Host, VaultError};
 use std::time::Duration;
 
 impl Run {
@@ -84,10 +84,11 @@ impl Run {
         };
         let (chain, height) = (&self.world.chain, self.world.node(site).height());
         let entry = chain.at(height).record_entry(write.collection, *commitment).unwrap();
+        let time = chain.time_of(height).max(self.world.node(site).now());
         let expected: &[_] = match entry {
             None => &[RecordState::Unknown, RecordState::Pending],
             Some(entry) if entry.erased => &[RecordState::Erased],
-            Some(entry) if entry.is_expired(chain.time_of(height)) => &[RecordState::Expired],
+            Some(entry) if entry.is_expired(time) => &[RecordState::Expired],
             Some(_) => &[RecordState::Available, RecordState::NotFetched, RecordState::NotReadable],
         };
         assert!(expected.contains(&view.state), "site {site}: {view:?}, but the state has {entry:?}");
@@ -110,7 +111,8 @@ impl Run {
         self.add("copy required and found", lacking.len() as u64);
         for _ in 0..60 {
             for (site, index) in std::mem::take(&mut lacking) {
-                if self.read(site, index).await.is_none_or(|view| view.state != RecordState::Available) {
+                let state = self.read(site, index).await.map(|view| view.state);
+                if !matches!(state, Some(RecordState::Available | RecordState::Expired)) {
                     lacking.push((site, index));
                 }
             }
@@ -133,7 +135,7 @@ impl Run {
     /// Returns each pair of a vault's index and the index of a record that this vault must end up with.
     async fn required_copies(&mut self) -> Vec<(usize, usize)> {
         tokio::time::sleep(Duration::from_millis(100)).await;
-        let (mut required, now) = (Vec::new(), self.world.chain.time_of(self.world.chain.height()));
+        let (mut required, now) = (Vec::new(), self.world.chain.now());
         for (index, record) in self.records.clone().iter().enumerate() {
             let Some(entry) = self.entry(record).filter(|entry| !entry.erased && !entry.is_expired(now))
             else {

@@ -13,6 +13,7 @@ use crate::activity::Activity;
 use crate::checks::chain::Chain;
 use crate::plan::{Choose, LENGTH_MS, Plan};
 use crate::world::genesis::Genesis;
+use crate::world::suffering::Fault;
 use crate::world::vaults::organisation;
 use crate::world::{World, block_on};
 use client::{History, Session};
@@ -23,6 +24,7 @@ use quorate_types::TimestampMs;
 use quorate_types::codec::{List, Text};
 use quorate_types::private::{Member, Terms};
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
 
 /// The account that sends all transactions, and for which the vaults sign their receipts.
 pub const ACCOUNT: &str = "private-records";
@@ -95,7 +97,8 @@ impl Activity for PrivateRecords {
     }
 
     fn check(&self, history: History, world: &World, chain: &Chain) -> Result {
-        let model = Model::new(history.written, chain);
+        let clock_error = Duration::from_hours(world.has_ever_suffered(&[Fault::Clock]).into());
+        let model = Model::new(history.written, chain, clock_error);
         history.reads.iter().for_each(|read| model.check(read));
         final_state::check(world, &model)
     }

@@ -8,7 +8,7 @@ use quorate_sdk::private::{Fields, PrivateRecord, RecordState};
 use quorate_types::private::{Terms, commitment};
 use quorate_types::{Commitment, Height, Instruction, OrganisationId, TimestampMs};
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 /// A record that the vaults have acknowledged.
 pub(super) struct Written {
@@ -44,11 +44,13 @@ pub(super) struct Model<'a> {
     /// All versions of the terms, oldest first.
     terms: Vec<&'a Terms>,
     committed: BTreeMap<Commitment, Committed>,
+    /// The time by which a vault's clock may have been ahead.
+    clock_error: Duration,
 }
 
 impl<'a> Model<'a> {
-    pub(super) fn new(written: Vec<Written>, chain: &'a Chain) -> Self {
-        let mut model = Self { written, chain, terms: Vec::new(), committed: BTreeMap::new() };
+    pub(super) fn new(written: Vec<Written>, chain: &'a Chain, clock_error: Duration) -> Self {
+        let mut model = Self { written, chain, terms: Vec::new(), committed: BTreeMap::new(), clock_error };
         for (transaction, at) in chain.transactions().filter(|(_, at)| at.receipt.status == Outcome::Success)
         {
             transaction.instructions.iter().for_each(|step| model.apply(&step.instruction, at.height));
@@ -110,9 +112,11 @@ impl<'a> Model<'a> {
         })
     }
 
-    /// Checks whether a record has expired in a block with the given time.
+    /// Checks whether a record has expired in a block with the given time, or may have by a vault's clock.
     pub(super) fn is_expired(&self, commitment: Commitment, time_ms: TimestampMs) -> bool {
-        self.committed.get(&commitment).and_then(|record| record.expiry_ms).is_some_and(|at| at <= time_ms)
+        let clock = UNIX_EPOCH.elapsed().unwrap_or_default() + self.clock_error;
+        let expiry = self.committed.get(&commitment).and_then(|record| record.expiry_ms);
+        expiry.is_some_and(|at| at <= time_ms || Duration::from_millis(at.0) <= clock)
     }
 
     /// Fails unless the manual allows a read that has ended before the chain's last block.
