@@ -94,10 +94,10 @@ pub(crate) fn contract_warnings(
     if old.is_enabled() && !new.is_enabled() {
         warnings.push("all contracts keep their state and balances, but nobody can call them until contracts are enabled again".to_owned());
     }
-    if !old.is_enabled() && new.is_enabled() && waiting.is_some_and(|parameters| parameters.max_idle_ms == 0)
-    {
+    let has_rare_blocks = waiting.is_some_and(|parameters| !(1..60_000).contains(&parameters.max_idle_ms));
+    if !old.is_enabled() && new.is_enabled() && has_rare_blocks {
         warnings.push(
-            "max_idle_ms is 0, so an idle chain produces no blocks, and Ethereum tools that wait for several confirmations will \
+            "the idle chain produces at most one block a minute, so Ethereum tools that wait for several confirmations will \
              hang. Set the parameter max_idle_ms to 1000"
                 .to_owned(),
         );

@@ -6,16 +6,16 @@ use crate::links;
 use crate::session::User;
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, Inheritance, Predecessor, member};
 use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPolicy, last_block};
-use quorate_input::FileKind;
 use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, folder_of, read_json, write_genesis};
+use quorate_platform::files::{check_out, folder_of, write_genesis};
 use quorate_platform::interruption::{Temporary, all_or_nothing, create_file, passively};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_rpc_client::types::proposals::differences;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::crypto::KeyKind;
+use quorate_types::parameters::Parameters;
 use quorate_types::state::{Roles, StateValue};
 use quorate_types::validator::Card;
 use quorate_types::{Amount, PublicKey, TimestampMs};
@@ -27,6 +27,15 @@ use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
 pub use crate::imported_settings::ImportedSettings;
+
+/// Returns the default parameters of a new chain. An empty block every five minutes lets vaults delete expired records, and
+/// closes the period of a statement.
+///
+/// [`Parameters::default`] has no such blocks and cannot change, because it also fills the gaps of existing genesis documents.
+#[must_use]
+pub fn default_parameters() -> Parameters {
+    Parameters { max_idle_ms: 300_000, ..Parameters::default() }
+}
 
 /// The choices about a new chain's protocol. Each `None` stands for the default.
 #[derive(Clone, Copy, Debug, Default)]
@@ -83,8 +92,8 @@ pub fn merge(
     out: &Path,
 ) -> Result<Genesis, Error> {
     let cards = load_descriptors(cards)?;
-    let parameters =
-        parameters.map(|path| read_json(path, FileKind::PARAMETERS)).transpose()?.unwrap_or_default();
+    let changed = parameters.map(|path| changed_parameters(&default_parameters(), path)).transpose()?;
+    let parameters = changed.unwrap_or_else(default_parameters);
     let genesis = protocol.apply(Genesis::merge(cards, accounts, parameters, name, time)?)?;
     check_new_chain(&genesis, genesis.parameters(), "Correct it in the file given by --parameters")?;
     let document = genesis.to_json()?;

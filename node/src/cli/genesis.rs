@@ -20,7 +20,7 @@ use quorate_rpc_client::types::proposals::differences;
 use quorate_rpc_client::types::schemas::parameter_descriptions;
 use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{RIGHTS, Right};
-use quorate_types::parameters::{LIMITS, ParameterLimits, Parameters};
+use quorate_types::parameters::{LIMITS, ParameterLimits};
 use quorate_types::state::Roles;
 use quorate_types::{Amount, Height, TimestampMs};
 use serde_json::{Value, json};
@@ -233,7 +233,7 @@ fn import(args: ImportArgs, user: &Terminal) -> Result<(), CliError> {
 
 /// Prints all chain parameters with their defaults and limits, which come from the parameters' definitions.
 fn parameters(output: Output) -> Result<(), CliError> {
-    let defaults = json!(Parameters::default());
+    let defaults = json!(genesis::default_parameters());
     let descriptions: BTreeMap<_, _> = parameter_descriptions().collect();
     let what = |name: &str| &descriptions[name];
     let mut rows = vec![("open", format!("{}\n{}", defaults["open"], what("open")))];
@@ -339,7 +339,8 @@ fn summary(genesis: &Genesis, rules: u16, accounts: usize, supply: u128, path: &
             (settings.evm_chain_id != 0).then(|| ("EVM chain id", settings.evm_chain_id.to_string())),
         );
     }
-    for (name, [_, value]) in differences(&json!(Parameters::default()), &json!(genesis.parameters())) {
+    for (name, [_, value]) in differences(&json!(genesis::default_parameters()), &json!(genesis.parameters()))
+    {
         rows.extend((name != "open").then(|| ("parameter", format!("{name} is {value}"))));
     }
     rows.push(("document", path.display().to_string()));

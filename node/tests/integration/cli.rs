@@ -231,6 +231,20 @@ fn blocks_that_are_slow_for_the_time_out_are_warned_of() {
     }
 }
 
+#[test]
+fn a_new_chain_has_idle_blocks_unless_its_parameters_turn_them_off() {
+    let dir = tempfile::tempdir().unwrap();
+    member(dir.path(), "bank");
+    let (card, chosen) = (dir.path().join("card.json"), dir.path().join("parameters.json"));
+    for (parameters, idle_ms) in [(r#"{"window": 4}"#, 300_000), (r#"{"max_idle_ms": 0}"#, 0)] {
+        std::fs::write(&chosen, parameters).unwrap();
+        let out = dir.path().join(format!("{idle_ms}.json"));
+        done(&["genesis", "merge", text(&card), "--parameters", text(&chosen), "--out", text(&out)]);
+        let document: Value = serde_json::from_slice(&std::fs::read(&out).unwrap()).unwrap();
+        assert_eq!(document["parameters"]["max_idle_ms"], idle_ms);
+    }
+}
+
 /// `docs/reference/parameters.md` has the parameters as the program prints them.
 #[test]
 fn the_documented_parameters_are_those_of_the_program() {

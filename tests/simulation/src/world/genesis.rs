@@ -52,7 +52,9 @@ pub struct Genesis {
 
 impl Genesis {
     pub(crate) fn new(world: &World) -> Self {
-        let parameters = world.plan.parameters.clone();
+        let mut parameters = world.plan.parameters.clone();
+        // Releases differ in this default, and a stored plan must always describe the same chain.
+        parameters.entry("max_idle_ms".to_owned()).or_insert(json!(0));
         let accounts = world.plan.validators().iter().map(|name| (operator(name), "member")).collect();
         let version = world.plan.protocol_version.map(|version| ("--protocol-version", version.to_string()));
         let mut genesis =
