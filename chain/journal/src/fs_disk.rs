@@ -60,7 +60,8 @@ impl FsDisk {
 
 impl Disk for FsDisk {
     fn create_dir_all(&self, dir: &Path) -> io::Result<()> {
-        self.create_dir_all_with_mode(dir, 0o777)
+        // These directories hold a node's data, which other users must not read.
+        self.create_dir_all_with_mode(dir, 0o700)
     }
 
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {

@@ -16,6 +16,7 @@ use quorate_ledger::tools::{
     ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup_with_executor,
 };
 use quorate_platform::ErrorContext;
+use quorate_platform::data_permissions::restrict_data;
 use quorate_platform::files::folder_of;
 use quorate_platform::interruption::{Temporary, create_file, passively, uninterrupted};
 use quorate_platform::leftovers::remove_abandoned;
@@ -93,6 +94,7 @@ pub fn restore(from: &Path, trust: Option<Pin>, home: &Path, user: &dyn User) ->
         FsDisk.create_dir_all(&data.join("journal")).map_err(Error::file("create", &data))?;
     }
     let _owner = OwnerGuard::new(data.clone());
+    restrict_data(home);
     let (_registered, scratch, backup) = unpack(from, trust, &genesis, &data, user)?;
     let install = |part| {
         let to = data.join(part);
