@@ -137,7 +137,6 @@ pub struct ConfigFile {
     /// Default: no pruning.
     pub retain_blocks: Option<u64>,
     /// The minimum period for which blocks are kept, such as `"90d"` or `"12h"`. Setting it enables pruning.
-    /// The unit `m` means minutes.
     ///
     /// Default: no pruning.
     pub retain_time: Option<String>,

@@ -1,7 +1,7 @@
 //! `quorate pay`, which pays the rows of a spreadsheet.
 
 use super::account_keys::Unlocking;
-use super::inbox::{BoardArgs, lifetime, print_request};
+use super::inbox::{BoardArgs, print_request};
 use super::node_address::NodeAddress;
 use super::terminal::Terminal;
 use super::tx::{account_id, open_keys, sender};
@@ -53,7 +53,7 @@ pub(crate) struct PayArgs {
     #[command(flatten)]
     board: BoardArgs,
     /// The time after which a new request on the board can no longer be paid, such as 12h or 30d.
-    #[arg(long, value_name = "DURATION", default_value = "7d", value_parser = lifetime)]
+    #[arg(long, value_name = "DURATION", default_value = "7d", value_parser = quorate_input::duration::parse)]
     expires: Duration,
     #[command(flatten)]
     unlocking: Unlocking,

@@ -133,8 +133,8 @@ pub(crate) struct NodeArgs {
     /// Prune old blocks, but keep at least this many [default: no pruning].
     #[arg(long, env = "QUORATE_RETAIN_BLOCKS", value_name = "BLOCKS")]
     retain_blocks: Option<u64>,
-    /// Prune old blocks, but keep them for at least this long, such as `90d` or `6months`. The unit `m` means
-    /// minutes [default: no pruning].
+    /// Prune old blocks, but keep them for at least this long, such as `90d` or `6months`
+    /// [default: no pruning].
     #[arg(long, env = "QUORATE_RETAIN_TIME", value_name = "TIME")]
     retain_time: Option<String>,
     /// Use state sync when the node is far behind: download a state snapshot from peers instead of the blocks

@@ -60,12 +60,13 @@ impl RightsArgs {
 }
 
 fn expiry(text: &str) -> Result<SystemTime, &'static str> {
-    let after =
-        humantime::parse_duration(text).ok().and_then(|duration| SystemTime::now().checked_add(duration));
+    let after = quorate_input::duration::parse(text)
+        .ok()
+        .and_then(|duration| SystemTime::now().checked_add(duration));
     after
         .or_else(|| humantime::parse_rfc3339(text).ok())
         .or_else(|| humantime::parse_rfc3339(&format!("{text}T00:00:00Z")).ok())
-        .ok_or("write a duration such as 90d, a day such as 2030-01-31, or a time in UTC such as 2030-01-31T12:00:00Z")
+        .ok_or("write a duration such as 90d, 6months or 30min, a day such as 2030-01-31, or a time in UTC such as 2030-01-31T12:00:00Z")
 }
 
 #[derive(Debug, Subcommand)]
@@ -173,7 +174,8 @@ mod tests {
         assert!(expiry("90d").unwrap() >= before + Duration::from_secs(90 * 86_400));
         assert_eq!(shown(expiry("2030-01-31").unwrap()), "2030-01-31T00:00:00Z");
         assert_eq!(shown(expiry("2030-01-31T12:00:00Z").unwrap()), "2030-01-31T12:00:00Z");
-        for bad in ["", "90", "soon", "2030-02-30", "2030-01-31T12:00:00+01:00", "500000000000y"] {
+        for bad in ["", "90", "6m", "6M", "soon", "2030-02-30", "2030-01-31T12:00:00+01:00", "500000000000y"]
+        {
             assert!(expiry(bad).is_err(), "{bad}");
         }
     }

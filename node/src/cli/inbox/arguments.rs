@@ -13,7 +13,6 @@ use quorate_rpc_client::types::private::is_confidential_url;
 use quorate_types::AccountId;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
 /// The options that select a board.
 #[derive(Debug, Args)]
@@ -132,9 +131,4 @@ impl Membership {
     pub(super) const fn is_given(&self) -> bool {
         self.home.is_some() || self.identity.is_some()
     }
-}
-
-/// Parses the value of `--expires`. `m` is minutes, and `M` is months.
-pub(crate) fn lifetime(text: &str) -> Result<Duration, String> {
-    humantime::parse_duration(text).map_err(|error| format!("{error}. Write a duration such as 12h or 7d"))
 }

@@ -1,6 +1,6 @@
 //! `quorate inbox request`, `cancel` and `setup`.
 
-use super::arguments::{KeyFiles, Lookup, Places, lifetime};
+use super::arguments::{KeyFiles, Lookup, Places};
 use super::find_and_submit::{NO_BOARD, conclude, not_found};
 use super::text::print_request;
 use crate::cli::account_keys::Unlocking;
@@ -47,7 +47,7 @@ pub(crate) struct RequestArgs {
     #[arg(long, value_name = "TEXT")]
     memo: Option<String>,
     /// The time after which the request can no longer be paid, such as 12h or 30d.
-    #[arg(long, value_name = "DURATION", default_value = "7d", value_parser = lifetime)]
+    #[arg(long, value_name = "DURATION", default_value = "7d", value_parser = quorate_input::duration::parse)]
     expires: Duration,
     #[command(flatten)]
     payees: UncheckedPayees,

@@ -8,7 +8,7 @@ mod reading;
 mod serve;
 mod text;
 
-pub(crate) use arguments::{BoardArgs, lifetime};
+pub(crate) use arguments::BoardArgs;
 pub(crate) use text::print_request;
 
 use crate::error::CliError;
