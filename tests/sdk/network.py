@@ -82,7 +82,9 @@ def link_package(project, name, version):
         # An add-on is compiled against the headers of the installed Node.js, so that nothing else is downloaded.
         variables = {**os.environ, "npm_config_nodedir": str(node.parents[1])}
         run("npm", "install", "--no-audit", "--no-fund", f"{name}@{version}", cwd=home, env=variables)
-    (project / "node_modules" / name).symlink_to(package)
+    link = project / "node_modules" / name
+    if not link.exists():
+        link.symlink_to(package)
 
 
 class SdkDevnet(Devnet):

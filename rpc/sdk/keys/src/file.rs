@@ -40,7 +40,7 @@ pub enum KeySource {
 pub struct Pkcs11Key {
     /// The path of the token's PKCS#11 library.
     pub module: String,
-    /// The label of the token.
+    /// The label of the token, or `serial=NUMBER` with its serial number.
     pub token: String,
     /// The label of the private key. It may be empty if there is an `id`.
     pub label: String,

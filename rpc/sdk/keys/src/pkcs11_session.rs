@@ -11,7 +11,7 @@ use cryptoki::context::{CInitializeArgs, CInitializeFlags, Pkcs11};
 use cryptoki::error::{Error, RvError};
 use cryptoki::object::ObjectHandle;
 use cryptoki::session::{Session, UserType};
-use cryptoki::slot::Slot;
+use cryptoki::slot::{Slot, TokenInfo};
 use cryptoki::types::AuthPin;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -160,6 +160,23 @@ fn failed(location: &Pkcs11Key, Cause(cause): Cause) -> KeyError {
     KeyError(format!("cannot use the key {key} in the PKCS#11 token {token:?} of {module}: {cause}"))
 }
 
+/// Finds the only token with a label, or with the serial number in `serial=NUMBER`. Labels need not be unique, and a PIN that
+/// goes to the wrong token counts towards locking it.
+fn find_token(functions: &Pkcs11, name: &str) -> Result<(Slot, TokenInfo), Cause> {
+    let serial = |info: &TokenInfo| format!("serial={}", info.serial_number());
+    let slots = functions.get_slots_with_token()?.into_iter();
+    let tokens = slots.filter_map(|slot| Some((slot, functions.get_token_info(slot).ok()?)));
+    let mut found: Vec<_> = tokens.filter(|(_, info)| info.label() == name || serial(info) == name).collect();
+    if found.len() > 1 {
+        let serials: Vec<_> = found.iter().map(|(_, info)| serial(info)).collect();
+        return Err(Cause(format!(
+            "several tokens have this label, so the PIN was not tried. In place of the label, use {}",
+            serials.join(" or ")
+        )));
+    }
+    found.pop().ok_or_else(|| "there is no token with this label or serial number".into())
+}
+
 impl Connection {
     /// Loads the token's library. The PIN is requested only after the token has been found.
     pub(crate) fn new(location: &Pkcs11Key, pin: &SecretSource) -> Result<Self, KeyError> {
@@ -201,12 +218,7 @@ impl Connection {
     fn log_in(&self, library: &mut Library) -> Result<Login, Cause> {
         library.initialise()?;
         let functions = library.functions.clone();
-        let with_label = |slot: Slot| {
-            let info = functions.get_token_info(slot).ok()?;
-            (info.label() == self.location.token).then_some((slot, info))
-        };
-        let found = functions.get_slots_with_token()?.into_iter().find_map(with_label);
-        let (slot, info) = found.ok_or("there is no token with this label")?;
+        let (slot, info) = find_token(&functions, &self.location.token)?;
         let session = functions.open_ro_session(slot)?;
         let pin = self.next_pin(library, info.user_pin_final_try())?;
         match session.login(UserType::User, Some(&AuthPin::from(pin.as_str()))) {

@@ -108,6 +108,23 @@ fn several_keys_outlive_an_absent_token_and_only_the_named_one_is_destroyed() {
 }
 
 #[test]
+#[ignore = "needs softhsm2"]
+fn tokens_with_one_label_get_no_pin_until_a_serial_number_selects_one() {
+    with_token("tokens_with_one_label_get_no_pin_until_a_serial_number_selects_one", |_| {
+        run("softhsm2-util", "--init-token --free --label bank --pin 1234 --so-pin 5678");
+        // Asking for the PIN would fail with another message.
+        let error = location("votes").public_key(&SecretSource::Unattended).unwrap_err().0;
+        let (_, serials) = error.split_once("In place of the label, use ").expect(&error);
+        let generate = |serial: &str| {
+            let location = Pkcs11Key::new(MODULE.to_owned(), serial.to_owned(), "votes".to_owned());
+            location.generate(&SecretSource::from("1234")).unwrap().public()
+        };
+        let (first, second) = serials.split_once(" or ").unwrap();
+        assert_ne!(generate(first), generate(second));
+    });
+}
+
+#[test]
 #[ignore = "needs softhsm2 and opensc"]
 fn a_rejected_pin_is_never_tried_again_but_a_corrected_file_is() {
     with_token("a_rejected_pin_is_never_tried_again_but_a_corrected_file_is", |directory| {

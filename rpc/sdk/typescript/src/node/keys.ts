@@ -64,7 +64,7 @@ interface Library {
   load(path: string): void;
   C_Initialize(): void;
   C_GetSlotList(withToken: boolean): Buffer[];
-  C_GetTokenInfo(slot: Buffer): { label: string };
+  C_GetTokenInfo(slot: Buffer): { label: string; serialNumber: string };
   C_OpenSession(slot: Buffer, flags: number): Buffer;
   C_Login(session: Buffer, user: number, pin: string): void;
   C_FindObjectsInit(session: Buffer, template: { type: number; value: number | string | Buffer }[]): void;
@@ -87,6 +87,21 @@ function once(call: () => void): void {
   }
 }
 
+/** Finds a token by its label or by `serial=NUMBER`. A PIN that goes to the wrong token counts towards locking it. */
+function onlySlot(library: Library, name: string): Buffer {
+  const tokens = library.C_GetSlotList(true).map((slot) => {
+    const { label, serialNumber } = library.C_GetTokenInfo(slot);
+    return { slot, label: label.trimEnd(), serial: `serial=${serialNumber.trimEnd()}` };
+  });
+  const found = tokens.filter(({ label, serial }) => name === label || name === serial);
+  if (found.length === 0) throw new Error("there is no token with this label or serial number");
+  if (found.length > 1) {
+    const serials = found.map(({ serial }) => serial).join(" or ");
+    throw new Error(`several tokens have this label, so the PIN was not tried. In place of the label, use ${serials}`);
+  }
+  return found[0].slot;
+}
+
 async function pkcs11({ module, token, label, id, pin_file: pinFile }: Pkcs11Key, isEcdsa: boolean, pin?: string): Promise<Sign> {
   let library: Library;
   try {
@@ -102,9 +117,7 @@ async function pkcs11({ module, token, label, id, pin_file: pinFile }: Pkcs11Key
   try {
     library.load(module);
     once(() => library.C_Initialize());
-    const slot = library.C_GetSlotList(true).find((one) => library.C_GetTokenInfo(one).label.trimEnd() === token);
-    if (!slot) throw new Error("there is no token with this label");
-    const session = library.C_OpenSession(slot, CKF_SERIAL_SESSION);
+    const session = library.C_OpenSession(onlySlot(library, token), CKF_SERIAL_SESSION);
     const given = (pinFile === undefined ? pin : firstLine(pinFile)) ?? (await secret(`PIN of the token ${JSON.stringify(token)}`, "QUORATE_PIN"));
     once(() => library.C_Login(session, CKU_USER, given));
     library.C_FindObjectsInit(session, [
