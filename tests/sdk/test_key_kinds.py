@@ -42,12 +42,12 @@ def test_every_openssl_format_gives_the_same_key_which_signs_everywhere(devnet, 
 @pytest.mark.parametrize(("kind", "encoder"), [("secp256k1", "base64"), ("p256", "cat")])
 def test_a_command_that_prints_der_signs_everywhere(devnet, node_project, tmp_path, kind, encoder):
     pem, public = openssl_key(tmp_path, kind)
-    for name, signing in {"key.json": "pkeyutl -sign -inkey", "twice.json": "dgst -sha256 -sign"}.items():
-        script = f'openssl {signing} "$0" | {encoder}'
-        devnet.cli("keys", "external", "--public-file", public, "--out", tmp_path / name, "--", "sh", "-c", script, pem)
-    pay_from_everywhere(devnet, node_project, tmp_path / "key.json")
-    wrong = devnet.cli("tx", "transfer", "--key", tmp_path / "twice.json", "--to", devnet.admin.address, "--amount", 1, check=False)
+    external = ["keys", "external", "--public-file", public, "--out", path := tmp_path / "key.json", "--", "sh", "-c"]
+    wrong = devnet.cli(*external, f'openssl dgst -sha256 -sign "$0" | {encoder}', pem, check=False)
     assert "without hashing it again" in wrong.stderr
+    assert not path.exists()
+    devnet.cli(*external, f'openssl pkeyutl -sign -inkey "$0" | {encoder}', pem)
+    pay_from_everywhere(devnet, node_project, path)
 
 
 def test_a_multisig_account_collects_one_signature_of_each_kind(devnet, client, tmp_path):

@@ -2,9 +2,11 @@
 
 import errno
 import json
+import re
+import sys
 
 import pytest
-from quorate import Signer, errors
+from quorate import CallbackSigner, Signer, errors
 
 from key_files import CURVES, pay_from_everywhere
 from network import link_package, needs, run
@@ -56,11 +58,16 @@ def test_an_external_command_signs_everywhere(devnet, node_project, tmp_path):
     needs("openssl")
     run("openssl", "genpkey", "-algorithm", "ed25519", "-out", pem := tmp_path / "key.pem")
     script = '[ -z "$QUORATE_PASSPHRASE" ] && cat > "$0.$$" && openssl pkeyutl -sign -rawin -inkey "$0" -in "$0.$$"'
-    for name, public in {"key.json": Signer.from_pkcs8(pem.read_bytes()).public_key, "wrong.json": devnet.other.public_key}.items():
-        devnet.cli("keys", "external", "--public", public, "--out", tmp_path / name, "--", "sh", "-c", script, pem)
-    pay_from_everywhere(devnet, node_project, tmp_path / "key.json", QUORATE_PASSPHRASE="of another key")
-    wrong = devnet.cli("tx", "transfer", "--key", tmp_path / "wrong.json", "--to", devnet.admin.address, "--amount", 1, check=False)
+    external = ["--out", path := tmp_path / "key.json", "--", "sh", "-c", script, pem]
+    wrong = devnet.cli("keys", "external", "--public", devnet.other.public_key, *external, check=False)
     assert "did not return an Ed25519 signature" in wrong.stderr
+    devnet.cli("keys", "external", "--public", Signer.from_pkcs8(pem.read_bytes()).public_key, *external)
+    pay_from_everywhere(devnet, node_project, path, QUORATE_PASSPHRASE="of another key")
+
+
+def test_a_callback_that_signs_with_another_key_gets_no_address():
+    with pytest.raises(errors.SignerFailed, match="test signature"):
+        CallbackSigner(Signer.generate().public_key, Signer.generate().sign)
 
 
 def test_a_key_that_cannot_leave_softhsm_signs_everywhere(devnet, node_project, tmp_path, monkeypatch):
@@ -88,3 +95,27 @@ def test_a_key_that_cannot_leave_softhsm_signs_everywhere(devnet, node_project, 
     link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-id", "a1b2", "--out", path := tmp_path / "by-id.json"]
     devnet.cli(*link, "--pin-file", pin, "--record-pin-file")
     pay_from_everywhere(devnet, node_project, path)
+
+
+def test_a_serial_number_selects_one_of_two_tokens_with_one_label(devnet, node_project, tmp_path):
+    needs("softhsm2-util", "make", "g++")
+    (configuration := tmp_path / "softhsm.conf").write_text(f"directories.tokendir = {tmp_path}\n")
+    # SoftHSM reads its settings once in each process, so the SDKs run in processes of their own.
+    variables = {"SOFTHSM2_CONF": str(configuration), "QUORATE_PIN": "1234"}
+    env = devnet.environment(**variables)
+    create = ["softhsm2-util", "--init-token", "--free", "--label", "bank", "--pin", "1234", "--so-pin", "5678"]
+    run(*create, env=env)
+    link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-label", "a", "--generate"]
+    devnet.cli(*link, "--out", path := tmp_path / "key.json", **variables)
+    run(*create, env=env)
+    link_package(node_project, "pkcs11js", "2.1.7")
+    (script := node_project / "open-key.js").write_text('import { Signer } from "quorate"; await Signer.fromFile(process.argv[2]);')
+    programs = [["node", script, path], [sys.executable, "-c", "import quorate, sys; quorate.Signer.from_file(sys.argv[1])", path]]
+    for program in programs:
+        refusal = run(*program, env=env, check=False).stderr
+        assert "several tokens have this label" in refusal
+    key, opened = json.loads(path.read_text()), []
+    for serial in set(re.findall("serial=[0-9a-f]{16}", refusal)):
+        path.write_text(json.dumps(key | {"pkcs11": key["pkcs11"] | {"token": serial}}))
+        opened.append([run(*program, env=env, check=False).returncode == 0 for program in programs])
+    assert sorted(opened) == [[False, False], [True, True]]

@@ -53,11 +53,13 @@ def test_a_client_works_in_a_child_although_another_thread_was_in_the_core(devne
 
 def test_a_child_does_not_wait_for_a_nonce_that_a_thread_of_its_parent_holds(devnet: SdkDevnet, client: Client, me: Account) -> None:
     def stall(message: bytes) -> bytes:
-        has_nonce.set()
-        finished.wait()
+        if stalled is not None:
+            has_nonce.set()
+            finished.wait()
         return me._signers[0].sign(message)
 
     has_nonce, finished = threading.Event(), threading.Event()
+    stalled = None  # The test signature must not stall.
     stalled = client.account(CallbackSigner(me._signers[0].public_key, stall))
     thread = threading.Thread(target=stalled.transfer, args=(devnet.other, client.native(1)))
     thread.start()

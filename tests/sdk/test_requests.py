@@ -398,7 +398,8 @@ def test_bad_input_is_refused_before_anything_is_sent(client, office):
     ]:
         assert cause in str(refusal(office.clerk.request_payments, payer, payments, lifetime))
     assert "at most 1024" in str(refusal(office.clerk.carrier_registrations, 1025))
-    broken = client.account(CallbackSigner(office.clerk_key.public_key, lambda _: bytes(64)))
+    only_the_test = iter([office.clerk_key.sign])
+    broken = client.account(CallbackSigner(office.clerk_key.public_key, lambda message: next(only_the_test, lambda _: bytes(64))(message)))
     assert isinstance(refusal(broken.request_payments, office.payer, [payment], HOUR), errors.SignerFailed)
     assert client.api.account(office.clerk)["nonce"] == 0
 

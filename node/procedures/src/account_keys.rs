@@ -89,7 +89,7 @@ pub fn in_token(
     Ok(AccountKeyFile::new(public, KeySource::Pkcs11(location)))
 }
 
-/// Returns the content of a key file that signs through a program with its arguments.
+/// Returns the content of a key file that signs through a program with its arguments, after verifying a test signature.
 pub fn external(public: PublicKey, mut command: Vec<String>) -> Result<AccountKeyFile, Error> {
     if KeyKind::of(public) == KeyKind::Passkey {
         return reject("a passkey has no key file. Add its signatures with `quorate tx attach`");
@@ -99,7 +99,9 @@ pub fn external(public: PublicKey, mut command: Vec<String>) -> Result<AccountKe
         let absolute = std::path::absolute(&*program).map_err(Error::file("find", Path::new(program)))?;
         *program = absolute.display().to_string();
     }
-    Ok(AccountKeyFile::new(public, KeySource::Command(command)))
+    let file = || AccountKeyFile::new(public, KeySource::Command(command.clone()));
+    OpenKey::from_file(file(), &SecretSource::Unattended, &SecretSource::Unattended)?.test()?;
+    Ok(file())
 }
 
 fn check_absent(path: &Path) -> Result<(), Error> {

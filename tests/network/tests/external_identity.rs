@@ -128,7 +128,10 @@ fn an_identity_key_behind_a_command_signs_everything() {
     fs::write(bank.path("sign.sh"), script).unwrap();
     bank.tool("openssl", "genpkey -algorithm ed25519 -out identity.pem");
     bank.tool("openssl", "pkey -in identity.pem -pubout -out public.pem");
-    bank.ok("keys external --public-file public.pem --out broken.json -- false");
+    bank.fails("keys external --public-file public.pem --out broken.json -- false", &["signing command"]);
+    fs::write(bank.path("broken.sh"), script).unwrap();
+    bank.ok("keys external --public-file public.pem --out broken.json -- sh broken.sh identity.pem");
+    fs::write(bank.path("broken.sh"), "false").unwrap();
     bank.ok("keys external --public-file public.pem --out reference.json -- sh sign.sh identity.pem");
 
     bank.fails(&bank.keys_new("--identity-key broken.json"), &["signing command"]);

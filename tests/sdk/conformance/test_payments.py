@@ -87,7 +87,8 @@ def test_an_ecdsa_key_file_signs(sdk, devnet, tmp_path, kind):
 
 
 def test_a_signer_that_fails_sends_nothing(sdk, devnet, payer, tmp_path):
-    devnet.cli("keys", "external", "--public", payer.public_key, "--out", key := tmp_path / "key.json", "--", "false")
+    (key := tmp_path / "key.json").touch(0o600)
+    key.write_text(json.dumps({"kind": "account", "public": payer.public_key, "command": ["false"]}))
     with fails("signer", retry_safe=True):
         sdk.transfer(key=key, to=devnet.other, amount="1")
     assert sdk.account(address=payer)["nonce"] == 0

@@ -31,9 +31,9 @@ func TestASignerThatBlocksFailsOrPanicsLeavesTheNonceFree(t *testing.T) {
 	key := Must(GenerateKey(Ed25519))
 	client := silentClient(t, key, func() { t.Error("a transaction was submitted") })
 	send := func(ctx context.Context, sign func() error) error {
-		signer := Must(NewCallbackSigner([]byte(key.Address().Hex()), "", func(context.Context, []byte) (api.KeySignature, error) {
+		signer := &Signer{address: key.Address(), sign: func(context.Context, []byte) (api.KeySignature, error) {
 			return api.KeySignature{}, sign()
-		}))
+		}}
 		_, err := client.Account(signer).Send(ctx, anySteps)
 		return err
 	}
@@ -48,6 +48,13 @@ func TestASignerThatBlocksFailsOrPanicsLeavesTheNonceFree(t *testing.T) {
 	expectError(t, send(t.Context(), func() error { return locked }), ErrSigner, locked)
 	expectError(t, send(t.Context(), func() error { panic("broken") }), ErrSigner)
 	expectEqual(t, Must(client.Account(key).Prepare(t.Context(), anySteps)).Content.Nonce, 0)
+}
+
+func TestAKeyThatFailsItsTestSignatureGetsNoAddress(t *testing.T) {
+	key, other := Must(GenerateKey(Ed25519)), Must(GenerateKey(Ed25519))
+	_, err := NewCallbackSigner([]byte(key.Address().Hex()), "", other.Sign)
+	expectError(t, err, ErrSigner)
+	expectEqual(t, Must(NewCallbackSigner([]byte(key.Address().Hex()), "", key.Sign)).Address(), key.Address())
 }
 
 func TestZeroValuesAndInvalidTextAreRejected(t *testing.T) {
@@ -139,10 +146,10 @@ func TestAnInterruptedErasureHasAnUnknownOutcome(t *testing.T) {
 func TestAServiceCallHasTheGivenGasLimitOrTheDefault(t *testing.T) {
 	key := Must(GenerateKey(Ed25519))
 	var signed []string
-	signer := Must(NewCallbackSigner([]byte(key.Address().Hex()), "", func(_ context.Context, input []byte) (api.KeySignature, error) {
+	signer := &Signer{address: key.Address(), sign: func(_ context.Context, input []byte) (api.KeySignature, error) {
 		signed = append(signed, string(input))
 		return api.KeySignature{}, errors.New("locked")
-	}))
+	}}
 	me := silentClient(t, key, nil).Account(signer)
 	for gas, field := range map[uint64]string{0: "", 300_000: `,"gas":300000`} {
 		_, err := me.CallService(t.Context(), []byte("a"), gas, IdempotencyKey("a"))

@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -15,6 +16,9 @@ import (
 )
 
 const nilSigner = "a signer is nil. Check the error of the call that loaded its key"
+
+// noChain is the id of no chain, so that a test signature authorises nothing.
+const noChain = "0000000000000000000000000000000000000000000000000000000000000000"
 
 // KeyKind is the kind of a key.
 type KeyKind string
@@ -44,6 +48,7 @@ type secretKey struct {
 }
 
 // NewSigner uses an Ed25519 or P-256 key of the standard library, an HSM or a key service. It must be safe for concurrent use.
+// The key makes a test signature first.
 func NewSigner(key crypto.Signer) (*Signer, error) {
 	if key == nil {
 		return nil, newError(ErrInvalidInput, nilSigner)
@@ -64,19 +69,44 @@ func NewSigner(key crypto.Signer) (*Signer, error) {
 }
 
 // NewCallbackSigner uses a key of any kind behind a function. The public key and the kind are those of [KeyName].
+// Any key except a passkey makes a test signature first, with a context that is never cancelled.
 func NewCallbackSigner(public []byte, kind KeyKind, sign SignFunc) (*Signer, error) {
 	address, err := KeyName(public, kind)
 	if err != nil {
 		return nil, err
 	}
 	key, err := offline[struct{ Kind KeyKind }]("address", object{"address": address})
-	return &Signer{address: address, sign: func(ctx context.Context, message []byte) (api.KeySignature, error) {
+	if err != nil {
+		return nil, err
+	}
+	signer := &Signer{address: address, sign: func(ctx context.Context, message []byte) (api.KeySignature, error) {
 		input, err := SigningInput(key.Kind, message)
 		if err != nil {
 			return api.KeySignature{}, err
 		}
 		return sign(ctx, input)
-	}}, err
+	}}
+	if key.Kind != Passkey {
+		if err := signer.test(); err != nil {
+			return nil, newError(ErrSigner, "the key failed its test signature: %w", err)
+		}
+	}
+	return signer, nil
+}
+
+// test verifies a test signature, so that nobody gets the address of a key that could never spend its money.
+func (s *Signer) test() error {
+	step := json.RawMessage(`{"type":"require_height_below","height":0}`)
+	encoded, err := Encode(noChain, s.address, 0, []Step{step})
+	if err != nil {
+		return err
+	}
+	signatures, err := s.signAll(context.Background(), []string{encoded.SigningBytes})
+	if err != nil {
+		return err
+	}
+	_, err = Assemble(noChain, encoded.Body, signatures...)
+	return err
 }
 
 // GenerateKey creates a new key in memory.
@@ -97,7 +127,11 @@ func KeyFromSeed(kind KeyKind, seed []byte) (signer *Signer, err error) {
 	key := secretKey{kind, slices.Clone(seed)}
 	if kind == Ed25519 && len(seed) == ed25519.SeedSize {
 		// Go signs faster than the core does, and in parallel.
-		signer, err = NewSigner(ed25519.NewKeyFromSeed(seed))
+		private := ed25519.NewKeyFromSeed(seed)
+		signer = &Signer{sign: func(_ context.Context, message []byte) (api.KeySignature, error) {
+			return api.KeySignature{Signature: ed25519.Sign(private, message)}, nil
+		}}
+		signer.address, err = KeyName([]byte(hex.EncodeToString(private.Public().(ed25519.PublicKey))), "")
 	} else {
 		signer = &Signer{sign: key.sign}
 		signer.address, err = offline[Address]("public_key", object{"kind": kind, "seed": key.Seed})

@@ -1,6 +1,7 @@
 /** Signers: keys in memory, in WebCrypto, in an HSM or behind an external command. */
 import { fromHex, randomBytes, toBytes, toHex } from "./bytes.js";
 import { Core, shared } from "./core.js";
+import { assemble, encode } from "./encoding.js";
 import { SignerFailed } from "./errors.js";
 import { checkNames } from "./options.js";
 import { type Pkcs11Key, type Sign, files, keys } from "./platform.js";
@@ -8,6 +9,8 @@ import { type KeyKind, keyName, signingInput } from "./signatures.js";
 import { Address } from "./values.js";
 
 const KEY_FILE_BYTES = 4096;
+/** The id of no chain, so that a test signature authorises nothing. */
+const NO_CHAIN = "00".repeat(32);
 
 interface KeyFile {
   public: string;
@@ -26,6 +29,18 @@ function readKeyFile(content: Uint8Array, passphrase?: string, identity?: boolea
 function imported(content: string | Uint8Array, expected?: KeyKind): LocalSigner {
   const { seed, kind } = new Core().run("import_secret", { file: toHex(toBytes(content)), kind: expected }) as Required<KeyFile>;
   return new LocalSigner(fromHex(seed), kind);
+}
+
+/** Returns a signer after verifying a test signature, so that nobody gets the address of a key that could never spend its money. */
+export async function tested<Tested extends Signer>(signer: Tested): Promise<Tested> {
+  const step = { type: "require_height_below", height: 0 } as const;
+  const { body, signing_bytes: message } = encode({ chainId: NO_CHAIN, account: signer.address, nonce: 0, steps: [step] });
+  try {
+    assemble(body, { [signer.publicKey]: await signer.sign(fromHex(message)) }, NO_CHAIN);
+  } catch (error) {
+    throw new SignerFailed(`the key failed its test signature: ${error instanceof Error ? error.message : String(error)}`);
+  }
+  return signer;
 }
 
 /** A key that signs transactions. */
@@ -73,22 +88,23 @@ export class Signer {
   /**
    * Uses a key behind a function, such as a call to a key service. `publicKey` has any form that `encoding.keyName` takes.
    *
-   * For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`.
+   * For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`. Any key
+   * except a passkey makes a test signature first.
    */
-  static fromCallback(publicKey: string | Uint8Array, sign: Sign, kind?: KeyKind): Signer {
+  static async fromCallback(publicKey: string | Uint8Array, sign: Sign, kind?: KeyKind): Promise<Signer> {
     const signer: Signer = new Signer(keyName(publicKey, kind), (message) => sign(signingInput(signer.kind, message)));
-    return signer;
+    return signer.kind === "passkey" ? signer : tested(signer);
   }
 
   /**
-   * Uses an Ed25519 or P-256 key pair of WebCrypto, whose private key need not be extractable.
+   * Uses an Ed25519 or P-256 key pair of WebCrypto, whose private key need not be extractable. It makes a test signature first.
    *
    * @param keyPair
    */
   static async fromCryptoKeyPair({ publicKey, privateKey }: CryptoKeyPair): Promise<Signer> {
     const algorithm = privateKey.algorithm.name === "ECDSA" ? { name: "ECDSA", hash: "SHA-256" } : "Ed25519";
     const sign: Sign = async (message) => new Uint8Array(await crypto.subtle.sign(algorithm, privateKey, message as BufferSource));
-    return new Signer(keyName(new Uint8Array(await crypto.subtle.exportKey("spki", publicKey))), sign);
+    return tested(new Signer(keyName(new Uint8Array(await crypto.subtle.exportKey("spki", publicKey))), sign));
   }
 
   /** Reads the content of a plain or encrypted key file. It never runs a command or loads a library. */

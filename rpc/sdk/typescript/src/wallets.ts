@@ -4,7 +4,7 @@ import { shared } from "./core.js";
 import { SignerFailed } from "./errors.js";
 import { checkNames } from "./options.js";
 import { Assertion, keyName, signingInput } from "./signatures.js";
-import { Signer } from "./signers.js";
+import { Signer, tested } from "./signers.js";
 
 /** The COSE number of ECDSA on P-256 with SHA-256. */
 const ES256 = -7;
@@ -45,7 +45,7 @@ export class PasskeySigner extends Signer {
     super(keyName(passkey.publicKey, "passkey"), (message) => assert(passkey, message));
   }
 
-  /** Creates a passkey. `name` is its label in the user's password manager. Store the result's `passkey`. */
+  /** Creates a passkey, and asks it for a test signature. `name` is its label in the user's password manager. Store the result's `passkey`. */
   static async create(options: { name: string; rpId?: string }): Promise<PasskeySigner> {
     checkNames(options, ["name", "rpId"]);
     const { name, rpId } = options;
@@ -63,7 +63,8 @@ export class PasskeySigner extends Signer {
     })) as PublicKeyCredential | null;
     const key = (credential?.response as AuthenticatorAttestationResponse | undefined)?.getPublicKey();
     if (!credential || !key) throw new SignerFailed("the browser did not return the passkey's public key");
-    return new PasskeySigner({ publicKey: keyName(new Uint8Array(key), "passkey"), credentialId: toHex(new Uint8Array(credential.rawId)), rpId });
+    const credentialId = toHex(new Uint8Array(credential.rawId));
+    return tested(new PasskeySigner({ publicKey: keyName(new Uint8Array(key), "passkey"), credentialId, rpId }));
   }
 }
 

@@ -13,12 +13,14 @@ lazy import asyncio
 from . import _files
 from ._core import Core, shared
 from ._forks import ForkSafeLock
-from ._signatures import KeyKind, key_name, signing_input
+from ._signatures import KeyKind, key_name, key_signature, signing_input
 from ._values import Address
 from .errors import InvalidInput, SignerFailed
 
 KEY_FILE_BYTES = 4096
 COMMAND_SECONDS = 120
+#: The id of no chain, so that a test signature authorises nothing.
+NO_CHAIN = "00" * 32
 
 
 class Signer(ABC):
@@ -90,6 +92,17 @@ class Signer(ABC):
         return LocalSigner(bytes.fromhex(key["seed"]), key["kind"])
 
 
+def _test(signer: Signer) -> None:
+    """Verifies a test signature, so that nobody gets the address of a key that could never spend its money."""
+    step = {"type": "require_height_below", "height": 0}
+    encoded = shared().run("encode", chain_id=NO_CHAIN, account=signer.address, nonce=0, steps=[step])
+    try:
+        signature = key_signature(signer.public_key, signer.sign(bytes.fromhex(encoded["signing_bytes"])))
+        shared().run("assemble", chain_id=NO_CHAIN, body=encoded["body"], signatures=[signature])
+    except Exception as error:
+        raise SignerFailed(f"the key failed its test signature: {error}") from error
+
+
 def _imported(content: str | bytes, kind: KeyKind | None) -> LocalSigner:
     key = Core().run("import_secret", file=(content.encode() if isinstance(content, str) else content).hex(), kind=kind)
     return LocalSigner(bytes.fromhex(key["seed"]), key["kind"])
@@ -148,10 +161,12 @@ class CallbackSigner(Signer):
         """Creates a signer for a public key in any form that `encoding.key_name` takes.
 
         For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`. For
-        a passkey, it gets the challenge and must return an `Assertion`.
+        a passkey, it gets the challenge and must return an `Assertion`. Any other key makes a test signature at once.
         """
         super().__init__(key_name(public_key, kind))
         self._sign = sign
+        if self.kind != "passkey":
+            _test(self)
 
     def sign(self, message: bytes) -> bytes:
         """Calls the function once."""
@@ -162,9 +177,10 @@ class CommandSigner(Signer):
     """A program that reads a message or an ECDSA digest from standard input, and prints its signature in binary, hex or base64."""
 
     def __init__(self, public_key: str, command: Sequence[str]) -> None:
-        """Uses `command`, which is the program with its arguments, for the key with the name `public_key`."""
+        """Uses `command`, which is the program with its arguments, for the key named `public_key`. It makes a test signature."""
         super().__init__(public_key)
         self._command = list(command)
+        _test(self)
 
     def sign(self, message: bytes) -> bytes:
         """Runs the program once."""
@@ -176,6 +192,18 @@ class CommandSigner(Signer):
         return bytes.fromhex(shared().run("decode_signature", printed=printed[:1024].hex()))
 
 
+def _only_token(library: Any, name: str) -> Any:
+    """Finds a token by its label or by `serial=NUMBER`. A PIN that goes to the wrong token counts towards locking it."""
+    tokens = [(f"serial={token.serial.decode().rstrip()}", token) for token in library.get_tokens()]
+    found = [(serial, token) for serial, token in tokens if name in {serial, token.label}]
+    if not found:
+        raise ValueError("there is no token with this label or serial number")
+    if len(found) > 1:
+        serials = " or ".join(serial for serial, _ in found)
+        raise ValueError(f"several tokens have this label, so the PIN was not tried. In place of the label, use {serials}")
+    return found[0][1]
+
+
 class Pkcs11Signer(Signer):
     """A key that stays in a PKCS#11 token. It needs the extra `quorate[pkcs11]`."""
 
@@ -183,7 +211,7 @@ class Pkcs11Signer(Signer):
         """Opens the key `label` in the token with the label `token`, through the PKCS#11 library at the path `module`.
 
         A missing PIN comes from `QUORATE_PIN_FILE`, `QUORATE_PIN` or the terminal. `key_id` is the key's `CKA_ID` in hex. With
-        it, `label` may be empty.
+        it, `label` may be empty. If tokens share a label, `token` must be `serial=NUMBER`. The key makes a test signature.
         """
         super().__init__(public_key)
         try:
@@ -194,7 +222,7 @@ class Pkcs11Signer(Signer):
         self._mechanism = pkcs11.Mechanism.EDDSA if self.kind == "ed25519" else pkcs11.Mechanism.ECDSA
         key_type = pkcs11.KeyType.EC_EDWARDS if self.kind == "ed25519" else pkcs11.KeyType.EC
         try:
-            found = pkcs11.lib(module).get_token(token_label=token)
+            found = _only_token(pkcs11.lib(module), token)
             try:
                 self._session = found.open(user_pin=pin or _secret(f"PIN of the token {token!r}", "QUORATE_PIN"))
             except pkcs11.UserAlreadyLoggedIn:
@@ -207,6 +235,7 @@ class Pkcs11Signer(Signer):
         except (pkcs11.PKCS11Error, RuntimeError, ValueError) as error:
             cause = f"{type(error).__name__} {error}".strip()
             raise SignerFailed(f"cannot use the key {label!r} in the PKCS#11 token {token!r} of {module}: {cause}") from error
+        _test(self)
 
     def sign(self, message: bytes) -> bytes:
         """Signs within the token."""

@@ -7,6 +7,9 @@ import java.util.function.UnaryOperator;
 
 /** A key that signs transactions. Several threads may use it at once. Extend it for a passkey, or to sign many messages at once. */
 public abstract class Signer {
+    /** The id of no chain, so that a test signature authorises nothing. */
+    private static final String NO_CHAIN = "00".repeat(32);
+
     private final Address address;
 
     /** Creates a signer for the key with this {@link Encoding#keyName}. */
@@ -27,7 +30,10 @@ public abstract class Signer {
         return KeyFiles.open(path, passphrase, identity);
     }
 
-    /** Uses an Ed25519, P-256 or secp256k1 key of any installed JCA provider, such as SunPKCS11. The private key is never exported. */
+    /**
+     * Uses an Ed25519, P-256 or secp256k1 key of any installed JCA provider, such as SunPKCS11, after a test signature. The private
+     * key is never exported.
+     */
     public static Signer of(KeyPair keys) {
         Address name = Core.offline(Address.class, "key_name", Json.of("public", keys.getPublic().getEncoded()));
         return callback(name, input -> {
@@ -44,16 +50,27 @@ public abstract class Signer {
 
     /**
      * Uses a function, such as a call to a key service, for the key with this {@link Encoding#keyName}. For Ed25519, it gets the
-     * message. For ECDSA, it gets a 32-byte digest, and can return DER.
+     * message. For ECDSA, it gets a 32-byte digest, and can return DER. The key makes a test signature first.
      */
     public static Signer callback(Address key, UnaryOperator<byte[]> sign) {
-        return new Signer(key) {
+        return tested(new Signer(key) {
             @Override
             public List<Api.KeySignature> sign(List<byte[]> messages) {
                 return messages.stream().map(message -> sign.apply(Encoding.signingInput(key.kind(), message)))
                         .map(signature -> new Api.KeySignature(key, HexFormat.of().formatHex(signature))).toList();
             }
-        };
+        });
+    }
+
+    /** Verifies a test signature, so that nobody gets the address of a key that could never spend its money. */
+    private static Signer tested(Signer signer) {
+        Api.EncodedTxView encoded = Encoding.encode(NO_CHAIN, signer.address, 0, Payment.of(Steps.requireHeightBelow(0)));
+        try {
+            Encoding.assemble(NO_CHAIN, encoded.body(), signer.sign(List.of(encoded.get("signing_bytes", byte[].class))));
+        } catch (RuntimeException e) {
+            throw new QuorateException(QuorateException.Kind.SIGNER, "the key failed its test signature: " + e.getMessage());
+        }
+        return signer;
     }
 
     /** Uses a program that reads the input of a {@link #callback}, and prints the signature within two minutes. */

@@ -128,6 +128,13 @@ class ValuesTest {
     }
 
     @Test
+    void aJcaPairThatCannotSignGetsNoAddress() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
+        KeyPair mixed = new KeyPair(generator.generateKeyPair().getPublic(), generator.generateKeyPair().getPrivate());
+        assertEquals(QuorateException.Kind.SIGNER, assertThrows(QuorateException.class, () -> Signer.of(mixed)).kind());
+    }
+
+    @Test
     void aKeyFileIsPrivateAndNeverOverwritten(@TempDir Path directory) throws IOException {
         Path path = directory.resolve("key.json");
         signer.save(path, null);
