@@ -26,6 +26,7 @@ pub(crate) enum Kind {
     LaterBlocks,
     PrivateState,
     ChainId,
+    GasLimit,
     Replaced,
     AllKeys,
     ExcludedKeys,
@@ -70,6 +71,9 @@ impl Kind {
             }
             Self::ChainId => {
                 "The EVM chain id is not the source's, so wallets need new settings and earlier EIP-712 signatures may be invalid"
+            }
+            Self::GasLimit => {
+                "The source allows more gas than the 16,777,216 that a transaction can have here. Applications with a higher fixed gas limit must estimate gas instead"
             }
             Self::Replaced => "--replace changes or drops these accounts",
             Self::AllKeys => {

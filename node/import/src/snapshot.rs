@@ -19,6 +19,8 @@ pub struct Snapshot {
     pub(crate) source_chain_id: Option<u64>,
     /// The block's time in the source's unit.
     pub(crate) timestamp: u64,
+    /// The block's gas limit, or 0 if the source does not state it.
+    pub(crate) gas_limit: u64,
     pub(crate) has_later_blocks: bool,
     pub(crate) has_private_state: bool,
     pub(crate) work: Work,

@@ -5,7 +5,7 @@ use crate::error::{Result, invalid};
 use crate::kinds::{Kind, is_taken, kinds_of_account, kinds_of_code};
 use crate::snapshot::Snapshot;
 use alloy_primitives::U256;
-use quorate_types::contracts::PREINSTALLED;
+use quorate_types::contracts::{PREINSTALLED, TRANSACTION_GAS_MAX};
 use quorate_types::{Address, Amount};
 use serde::Serialize;
 use std::collections::hash_map::Entry;
@@ -129,6 +129,7 @@ impl Snapshot {
             (Kind::LaterBlocks, self.has_later_blocks),
             (Kind::PrivateState, self.has_private_state),
             (Kind::ChainId, self.source_chain_id.is_some_and(|id| id != self.evm_chain_id)),
+            (Kind::GasLimit, self.gas_limit > TRANSACTION_GAS_MAX),
             (Kind::AllKeys, choices.allowlist.is_none()),
         ];
         checks.into_iter().filter(|(_, applies)| *applies).for_each(|(kind, _)| findings.add(kind, None));

@@ -4,6 +4,7 @@ use alloy_primitives::U256;
 use quorate_types::{Address, Word};
 use serde::Deserialize;
 use serde_json::Value;
+use serde_json::value::RawValue;
 
 fn digits(text: &str) -> &str {
     text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")).unwrap_or(text)
@@ -24,6 +25,48 @@ pub(crate) fn word(text: &str) -> Option<Word> {
     decode(&format!("{:0>64}", digits(text)))?.try_into().ok().map(Word)
 }
 
+/// The text of a string or of any other JSON value. Besu reads a genesis file's numbers alike with and without quotes.
+#[derive(Deserialize)]
+#[serde(from = "Box<RawValue>")]
+pub(crate) struct Literal(pub(crate) String);
+
+impl From<Box<RawValue>> for Literal {
+    fn from(json: Box<RawValue>) -> Self {
+        Self(serde_json::from_str(json.get()).unwrap_or_else(|_| json.get().to_owned()))
+    }
+}
+
+impl Literal {
+    /// Reads a number in decimal, or in hex with `0x`.
+    pub(crate) fn quantity(&self) -> Option<U256> {
+        quantity(&self.0)
+    }
+
+    /// Reads a [`Self::quantity`] of at most 64 bits.
+    pub(crate) fn count(&self) -> Option<u64> {
+        self.quantity()?.try_into().ok()
+    }
+
+    /// Reads a number of at most 64 bits in hex, with or without `0x`.
+    pub(crate) fn hex_count(&self) -> Option<u64> {
+        u64::from_str_radix(digits(&self.0), 16).ok()
+    }
+
+    /// Reads bytes in hex. Besu completes an odd number of digits with a leading zero.
+    pub(crate) fn bytes(&self) -> Option<Vec<u8>> {
+        let digits = digits(&self.0);
+        decode(&format!("{}{digits}", "0".repeat(digits.len() % 2)))
+    }
+}
+
+fn quantity(text: &str) -> Option<U256> {
+    if digits(text) != text {
+        return word(text).map(|word| U256::from_be_bytes(word.0));
+    }
+    let is_decimal = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    U256::from_str_radix(text, 10).ok().filter(|_| is_decimal)
+}
+
 /// A number, written as a JSON number, or as a string in decimal or with `0x`.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(try_from = "Value")]
@@ -35,10 +78,7 @@ impl TryFrom<Value> for Quantity {
     fn try_from(value: Value) -> Result<Self, Self::Error> {
         let number = match &value {
             Value::Number(number) => number.as_u64().map(U256::from),
-            Value::String(text) if digits(text) != text => word(text).map(|word| U256::from_be_bytes(word.0)),
-            Value::String(text) if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) => {
-                U256::from_str_radix(text, 10).ok()
-            }
+            Value::String(text) => quantity(text),
             _ => None,
         };
         number.map(Self).ok_or("expected a whole number of at most 256 bits, in quotes if it exceeds 64 bits")

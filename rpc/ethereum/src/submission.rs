@@ -89,7 +89,8 @@ fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Resu
     }
     if inner.gas > TRANSACTION_GAS_MAX {
         return Err(Error::rejected(format!(
-            "exceeds block gas limit: transaction gas limit too high (cap: {TRANSACTION_GAS_MAX}, tx: {})",
+            "exceeds block gas limit: transaction gas limit too high (cap: {TRANSACTION_GAS_MAX}, tx: {}). \
+             Use eth_estimateGas instead of a fixed gas limit",
             inner.gas
         )));
     }

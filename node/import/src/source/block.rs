@@ -20,6 +20,8 @@ pub(crate) struct Block {
     pub(super) state_root: HexWord,
     pub(super) timestamp: Count,
     #[serde(default)]
+    pub(super) gas_limit: Count,
+    #[serde(default)]
     pub(super) miner: Value,
     #[serde(default)]
     pub(super) withdrawals: Value,

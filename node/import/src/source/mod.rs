@@ -1,7 +1,9 @@
 //! The ways to read another chain's state.
 
 mod account_range;
+mod besu_nonces;
 mod block;
+mod bounded;
 mod formats;
 mod node;
 mod traced_keys;
@@ -86,6 +88,7 @@ impl Source {
             state_root: verified?,
             evm_chain_id,
             source_chain_id,
+            gas_limit: block.as_ref().map_or(document.gas_limit, |block| block.gas_limit.0),
             timestamp: block.map_or(document.timestamp, |block| block.timestamp.0),
             has_later_blocks: latest > node.map(|(_, number)| number),
             has_private_state: is_quorum || document.setting("isQuorum") == Some(&json!(true)),

@@ -1,5 +1,6 @@
 //! A JSON-RPC client for the source chain's node.
 
+use super::bounded::Piece;
 use crate::error::{ImportError, Result};
 use quorate_types::text::shown;
 use serde::Deserialize;
@@ -8,8 +9,8 @@ use serde_json::{Value, json};
 use std::io::{BufReader, Read};
 use std::time::Duration;
 
-/// Maximum size of the response to a batch, in bytes. A single call has no limit, because any member of the source chain could
-/// exceed it with one block or contract. Only the needed fields of its result are kept.
+/// Maximum size of the response to a batch, in bytes. A single call has a higher limit, and only the needed fields of its result
+/// are kept.
 pub(crate) const RESPONSE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The time that one request may take. A node needs minutes to dump a large contract.
@@ -90,7 +91,9 @@ impl Node {
     }
 
     fn reply<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<Reply<T>> {
-        match serde_json::from_reader::<_, Response<T>>(BufReader::new(self.stream(method, params)?)) {
+        let piece = Piece::default();
+        let response = BufReader::new(piece.limit(self.stream(method, params)?));
+        match serde_json::from_reader::<_, Response<T>>(response) {
             Ok(Response { result: Some(result), .. }) => Ok(Ok(result)),
             Ok(Response { error: Some(error), .. }) => Ok(Err(message_of(&error))),
             Ok(_) => Ok(typed(Value::Null)),

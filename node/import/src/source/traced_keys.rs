@@ -25,6 +25,9 @@ const BLOCKS_PER_BATCH: u64 = 500;
 const TRACES_PER_BATCH: usize = 20;
 const ADVICE: &str = "Use an archive node, and enable Besu's `TRACE` API or geth's `debug` API";
 
+/// The bytes before the signers in the extra data of Clique's genesis block (EIP-225).
+const CLIQUE_VANITY_BYTES: usize = 32;
+
 /// The contracts of EIP-4788, EIP-2935, EIP-7002 and EIP-7251, with the number of slots that the client writes outside transactions.
 const SYSTEM_SLOTS: [(&str, u128); 4] = [
     ("000f3df6d732807ef1319fb7b8bb8522d0beac02", 16_382),
@@ -147,6 +150,12 @@ fn add_genesis(path: &Path, work: &Work, progress: &Progress<'_>) -> Result<Docu
     state.slots(|slot| add(work, slot.address, &slot.key.0))?;
     // The configuration can name a receiver of block rewards.
     add_all(work, &document.config)?;
+    // Clique pays fees to a block's signer, whom Besu's traces omit. The first signers are listed here, and each later one is the
+    // `miner` of the blocks that vote for it.
+    let (signers, _) = document.extra_data.get(CLIQUE_VANITY_BYTES..).unwrap_or_default().as_chunks();
+    if document.setting("clique").is_some() {
+        signers.iter().try_for_each(|signer| add(work, Address(*signer), &[]))?;
+    }
     Ok(document)
 }
 

@@ -13,9 +13,10 @@ fn every_format_gives_the_state_root_of_geth() {
     let collected = json!({ "root": &ROOT[2..], "accounts": by_address(dumped()) });
     let response = json!({ "jsonrpc": "2.0", "id": 1, "result": collected });
     let utf16 = format!("\u{feff}{DUMP}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let goquorum = format!("false {collected:#}\n").into_bytes();
     let texts = [GENESIS, DUMP, &collected.to_string(), &response.to_string(), &format!("\u{feff}{DUMP}")]
         .map(Vec::from);
-    for state in texts.into_iter().chain([utf16]) {
+    for state in texts.into_iter().chain([utf16, goquorum]) {
         let snapshot = read(state, true).unwrap();
         assert_eq!((snapshot.state_root.to_string(), snapshot.block), (ROOT.to_owned(), 9));
     }
@@ -27,6 +28,36 @@ fn only_a_genesis_file_needs_no_block() {
     assert_eq!((snapshot.block, snapshot.block_hash, snapshot.evm_chain_id), (0, None, 4242));
     assert_eq!(snapshot.genesis_time().0, (0x58ee_40ba + 1) * 1_000);
     assert!(failure(read(DUMP, false)).contains("--header"));
+}
+
+#[test]
+fn a_genesis_file_is_read_as_its_own_client_reads_it() {
+    let root = |account: &str, config: &str| {
+        let genesis =
+            format!(r#"{{"alloc": {{"{BANK}": {account}}}, "config": {{"chainId": "7", {config}}}}}"#);
+        read(genesis, false).unwrap().state_root
+    };
+    let geth = r#""clique": {"period": 5}"#;
+    let [ten, sixteen] = [r#"{"nonce": "0xa"}"#, r#"{"nonce": "0x10"}"#].map(|account| root(account, geth));
+    for account in [r#"{"nonce": "10"}"#, r#"{"nonce": 10}"#] {
+        for besu in [r#""qbft": {}"#, r#""ibft2": {}"#, r#""clique": {"blockperiodseconds": 5}"#] {
+            assert_eq!(root(account, besu), sixteen, "{besu}");
+        }
+        assert_eq!([geth, r#""qbft": {}, "isQuorum": true"#].map(|config| root(account, config)), [ten; 2]);
+    }
+    let loose = r#"{"nonce": "ff", "balance": 100000000000000000000, "code": "0x100", "storage": {"1": 10}}"#;
+    let strict = r#"{"nonce": "0xff", "balance": "0x56bc75e2d63100000", "code": "0x0100", "storage": {"0x01": "0x10"}}"#;
+    assert_eq!(root(loose, r#""qbft": {}"#), root(strict, geth));
+}
+
+#[test]
+fn a_gas_limit_that_no_transaction_can_have_is_noticed() {
+    let is_noticed = |limit: &str| {
+        let snapshot = read(GENESIS.replace("0x1fffffffffffff", limit), false).unwrap();
+        let survey = snapshot.survey(&mut crate::Choices::default()).unwrap();
+        survey.notices.iter().any(|notice| notice.text.contains("estimate gas"))
+    };
+    assert_eq!(["0x1000000", "0x1ffffffffffffe"].map(is_noticed), [false, true]);
 }
 
 #[test]
@@ -85,7 +116,9 @@ fn a_wrong_file_gets_a_clear_error() {
         (DUMP.repeat(2), "occurs twice"),
         (DUMP.replace("\"address\"", "\"other\""), "--cache.preimages"),
         (json!({ "error": { "message": "missing trie node" } }).to_string(), "missing trie node"),
-        (account(json!({ "balance": 1e30 })), "in quotes"),
+        (account(json!({ "balance": 1e30 })), "a whole number"),
+        (account(json!(false)), "expected an object"),
+        (json!({ "config": "a".repeat(1024 * 1024) }).to_string(), "more than 1048576 bytes"),
         (account(json!({ "storage": { "0x1": "0x1", "0x01": "0x2" } })), "occurs twice"),
     ];
     for (state, expected) in cases {

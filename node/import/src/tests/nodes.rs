@@ -134,6 +134,22 @@ fn besus_keys_are_found_in_traces_and_a_later_block_traces_only_what_is_new() {
 }
 
 #[test]
+fn a_clique_signer_that_has_only_received_fees_is_found() {
+    let besu = Scripted::new(besu, true);
+    let path = besu.source.trace_from.as_ref().unwrap();
+    let mut genesis: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+    genesis["alloc"].as_object_mut().unwrap().remove(&hex::encode(BANK.0)).unwrap();
+    genesis["config"] = json!({ "clique": { "blockperiodseconds": 5 } });
+    std::fs::write(path, genesis.to_string()).unwrap();
+    assert!(failure(besu.read(LAST)).contains("but the source block has"));
+
+    let extra_data = [&[0; 32][..], &[0xee; 20], &BANK.0, &[0; 65]].concat();
+    genesis["extraData"] = json!(format!("0x{}", hex::encode(extra_data)));
+    std::fs::write(path, genesis.to_string()).unwrap();
+    assert_eq!(besu.read(LAST).unwrap().state_root.to_string(), ROOT);
+}
+
+#[test]
 fn an_import_that_is_cut_off_at_any_request_continues() {
     for (script, is_traced, method) in
         [(besu as Script, true, "eth_getBlockByNumber"), (goquorum, false, "debug_accountRange")]
@@ -196,7 +212,7 @@ fn another_file_is_never_used_as_the_work_file() {
     assert_eq!(std::fs::read_to_string(&node.source.work).unwrap(), GENESIS);
 }
 
-/// The batch is cut off, and its call is repeated alone, where the size of a block's trace cannot prevent the import.
+/// The batch is cut off, and its call is repeated alone, which allows a larger response.
 #[test]
 fn an_endless_response_is_cut_off() {
     let node = Node(Box::new(|request| {
