@@ -8,14 +8,16 @@ use quorate_genesis::{Genesis, GenesisAccount, GenesisError};
 use quorate_import::{Choices, Notice, Snapshot};
 use quorate_platform::files::{check_out, folder_of};
 use quorate_platform::interruption::{Temporary, passively};
+use quorate_types::codec::Text;
 use quorate_types::contracts::{CODE_BYTES_MAX, ContractMode, ContractSettings};
+use quorate_types::crypto::SecretKey;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
 use quorate_types::state::Roles;
-use quorate_types::validator::Card;
-use quorate_types::{TimestampMs, Word};
+use quorate_types::validator::{Card, Validator};
+use quorate_types::{OrganisationId, TimestampMs, Word};
 use serde::Serialize;
-use std::io::BufWriter;
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 pub use quorate_import::{Source, Survey};
@@ -138,44 +140,30 @@ impl Plan {
         Ok((snapshot, choices, Report { block, block_hash, state_root, evm_chain_id, code_bytes, survey }))
     }
 
-    /// Reads and verifies the source, and reports on it without creating a chain. The report may have misfits.
-    pub fn dry_run(&self, source: &Source, user: &dyn User) -> Result<Report, Error> {
-        self.parameters()?;
-        Ok(self.examine(source, user)?.2)
-    }
-
-    /// Writes the genesis document `out`, and the state file beside it. After a failure, neither exists.
-    pub fn import(&self, source: &Source, out: &Path, user: &dyn User) -> Result<(Genesis, Report), Error> {
-        let state_path = out.with_extension("state");
-        if state_path == out || [out, &state_path].contains(&&*source.work) {
-            return reject(
-                "--out, the state file beside it and --work must be three files. Use --out genesis.json",
-            );
-        }
-        [out, &state_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
-        let cards = load_descriptors(&self.cards)?;
+    /// Reads the source and writes the new chain's state to `sink`. There is no genesis document if the report has misfits.
+    fn convert(
+        &self,
+        source: &Source,
+        cards: Vec<Card>,
+        sink: impl Write,
+        user: &dyn User,
+    ) -> Result<(Option<Genesis>, Report), Error> {
         // A mistake should show before the source is read, which can take hours.
         let parameters = self.parameters()?;
         self.plain(&cards, parameters.clone(), 1, TimestampMs::ZERO)?;
-        let (_temporary, file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
 
         let (snapshot, choices, report) = self.examine(source, user)?;
-        refuse_misfits(&report.survey)?;
+        if !report.survey.misfits.is_empty() {
+            return Ok((None, report));
+        }
         let time = snapshot.genesis_time();
         let plain = self.plain(&cards, parameters, report.evm_chain_id, time)?;
         let settings =
             [Setting::CodeBytesMax(report.code_bytes), Setting::BlockIntervalMs(self.block_interval_ms)];
         let show = |line: &str| user.progress(line);
-        let written =
-            snapshot.write((&choices, &report.survey), &plain, &settings, BufWriter::new(&file), &show);
-        let genesis = Genesis::succeed(
-            cards,
-            written.map_err(Error::other)?,
-            plain.parameters().clone(),
-            &self.name,
-            time,
-        )?;
-        publish(vec![(file, state_path)], &genesis, out)?;
+        let written = snapshot.write((&choices, &report.survey), &plain, &settings, sink, &show);
+        let written = written.map_err(Error::other)?;
+        let genesis = Genesis::succeed(cards, written, plain.parameters().clone(), &self.name, time)?;
 
         let contracts = plain.contracts().unwrap_or_default();
         contract_warnings(ContractSettings::default(), contracts, Some(plain.parameters()))
@@ -184,17 +172,66 @@ impl Plan {
         if !self.roles.iter().any(|account| account.roles.has(Roles::ADMIN)) {
             user.warn(&missing_admin("add --role ADDRESS=admin"));
         }
+        Ok((Some(genesis), report))
+    }
+
+    /// Runs the import and discards its result, so that it fails wherever [`Self::import`] would. Misfits are only reported.
+    pub fn dry_run(&self, source: &Source, out: Option<&Path>, user: &dyn User) -> Result<Report, Error> {
+        if let Some(out) = out {
+            state_path(source, out)?;
+            drop(passively(|| Temporary::file(folder_of(out), 0o600))?);
+        }
+        let cards = if self.cards.is_empty() { vec![stand_in()?] } else { load_descriptors(&self.cards)? };
+        Ok(self.convert(source, cards, io::sink(), user)?.1)
+    }
+
+    /// Writes the genesis document `out`, and the state file beside it. After a failure, neither exists.
+    pub fn import(&self, source: &Source, out: &Path, user: &dyn User) -> Result<(Genesis, Report), Error> {
+        let state_path = state_path(source, out)?;
+        let cards = load_descriptors(&self.cards)?;
+        let (_temporary, file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
+        let (genesis, report) = self.convert(source, cards, BufWriter::new(&file), user)?;
+        let genesis = genesis.ok_or_else(|| misfit_error(&report.survey))?;
+        publish(vec![(file, state_path)], &genesis, out)?;
         Ok((genesis, report))
     }
 }
 
+/// Returns the path of the state file beside the genesis document `out`, after checking that both can be created.
+fn state_path(source: &Source, out: &Path) -> Result<PathBuf, Error> {
+    let state_path = out.with_extension("state");
+    if state_path == out || [out, &state_path].contains(&&*source.work) {
+        return reject(
+            "--out, the state file beside it and --work must be three files. Use --out genesis.json",
+        );
+    }
+    [out, &state_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
+    Ok(state_path)
+}
+
+/// Returns the descriptor of an imaginary validator on another machine, for a rehearsal without descriptors.
+fn stand_in() -> Result<Card, Error> {
+    let [identity, consensus, network] = [(); 3].map(|()| SecretKey::generate());
+    let validator = Validator {
+        name: Text::new("rehearsal").map_err(Error::other)?,
+        organisation: OrganisationId(identity.public().0),
+        identity: identity.public(),
+        consensus: consensus.public(),
+        network: network.public(),
+        recovering: false,
+    };
+    let address = Text::new("rehearsal.invalid:26601").map_err(Error::other)?;
+    Ok(Card::sign(validator, address, &identity, &consensus, &network))
+}
+
 /// Fails with a list of everything that does not fit.
 pub fn refuse_misfits(survey: &Survey) -> Result<(), Error> {
-    if survey.misfits.is_empty() {
-        return Ok(());
-    }
+    if survey.misfits.is_empty() { Ok(()) } else { Err(misfit_error(survey)) }
+}
+
+fn misfit_error(survey: &Survey) -> Error {
     let misfits: Vec<_> = survey.misfits.iter().map(describe).collect();
-    reject(format!(
+    Error::Usage(format!(
         "parts of the state do not fit, so no genesis files were created.\n{}\nAgree on the changes with the other members, and \
          pass them with --replace FILE. For example, {{\"0x…\": {{\"balance\": \"1000\"}}}} changes an account, and \
          {{\"0x…\": null}} drops it",
@@ -242,6 +279,31 @@ mod tests {
         plan.roles.reverse();
         let (second, _) = plan.import(&source, &home.path().join("second.json"), &()).unwrap();
         assert_eq!(first.chain_id(), second.chain_id());
+    }
+
+    #[test]
+    fn a_rehearsal_fails_like_the_import_with_or_without_descriptors() {
+        let (home, source, good) = prepare();
+        let contract = format!(r#"{{"{}": {{"code": "0x00"}}}}"#, Address([1; 20]));
+        let state = format!(r#"{{"config": {{"chainId": 4242}}, "alloc": {contract}}}"#);
+        std::fs::write(source.state.as_ref().unwrap(), state).unwrap();
+        let out = home.path().join("genesis.json");
+        let mistakes: [fn(&mut Plan); 3] = [
+            |plan| plan.roles.push(account(1, Roles::ADMIN)),
+            |plan| plan.mode = ContractMode::Off,
+            |plan| plan.name = "a".repeat(1_000),
+        ];
+        for mistake in mistakes {
+            let mut plan = good.clone();
+            mistake(&mut plan);
+            let expected = plan.import(&source, &out, &()).unwrap_err().to_string();
+            assert_eq!(plan.dry_run(&source, None, &()).unwrap_err().to_string(), expected);
+            plan.cards.clear();
+            assert_eq!(plan.dry_run(&source, None, &()).unwrap_err().to_string(), expected);
+        }
+        Plan { cards: Vec::new(), ..good.clone() }.dry_run(&source, Some(&out), &()).unwrap();
+        good.import(&source, &out, &()).unwrap();
+        assert!(good.dry_run(&source, Some(&out), &()).is_err());
     }
 
     #[test]

@@ -215,10 +215,11 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
 }
 
 fn import(args: ImportArgs, user: &Terminal) -> Result<(), CliError> {
+    let is_dry_run = args.dry_run;
     let (source, plan, out) = args.into_parts();
     interruption::listen()?;
-    let Some(out) = out else {
-        let report = plan.dry_run(&source, user)?;
+    let Some(out) = out.clone().filter(|_| !is_dry_run) else {
+        let report = plan.dry_run(&source, out.as_deref(), user)?;
         user.output.answer(&table(&genesis_import::rows(&report, &plan)), &json!({ "import": report }))?;
         return refuse_misfits(&report.survey);
     };

@@ -73,7 +73,7 @@ pub(crate) struct ImportArgs {
     name: String,
     /// Verify the state and report on it, but create no genesis files.
     #[arg(long)]
-    dry_run: bool,
+    pub(super) dry_run: bool,
     /// The file that keeps the data from --source, so that a later run continues from it [default: import.work beside --out].
     #[arg(long, value_name = "FILE")]
     work: Option<PathBuf>,
@@ -101,7 +101,7 @@ fn parse_roles(text: &str) -> Result<GenesisAccount, String> {
 }
 
 impl ImportArgs {
-    /// Returns the source, the new chain, and the genesis document to write unless this is a dry run.
+    /// Returns the source, the new chain, and the genesis document to write, which a dry run may lack.
     pub(super) fn into_parts(self) -> (Source, Plan, Option<PathBuf>) {
         let directory = self.out.as_deref().map_or(Path::new("."), folder_of);
         let source = Source {
@@ -123,7 +123,7 @@ impl ImportArgs {
             code_bytes: self.code_bytes,
             block_interval_ms: self.block_interval_ms,
         };
-        (source, plan, self.out.filter(|_| !self.dry_run))
+        (source, plan, self.out)
     }
 }
 
