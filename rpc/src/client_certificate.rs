@@ -2,6 +2,7 @@
 //! authority may be removed.
 
 use crate::api_monitor::{Credential, PortMonitor};
+use crate::certificate_name::name_of;
 use crate::tls::CurrentTls;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
@@ -11,15 +12,11 @@ use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
-use x509_cert::Certificate;
-use x509_cert::der::Decode;
 
 /// The time between two verifications of a certificate that will still be valid at the second one.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
 /// The time between two verifications shortly before a certificate or a revocation list expires.
 const LOOK_OFTEN: Duration = Duration::from_secs(5);
-/// The number of characters of a certificate's subject that the audit log shows.
-const SUBJECT_CHARACTERS: usize = 180;
 
 /// The certificate with which the client of a connection has authenticated.
 #[derive(Clone, Debug)]
@@ -50,14 +47,6 @@ impl ClientCertificate {
         };
         Some(Self { name, refused: refused.boxed().shared() })
     }
-}
-
-fn name_of(certificate: &[u8]) -> String {
-    let Ok(Certificate { tbs_certificate: fields, .. }) = Certificate::from_der(certificate) else {
-        return "a certificate with an unreadable subject".to_owned();
-    };
-    let subject: String = fields.subject.to_string().chars().take(SUBJECT_CHARACTERS).collect();
-    format!("{subject}, serial {}", hex::encode(fields.serial_number.as_bytes()))
 }
 
 /// Waits until the current TLS files no longer accept a chain, and returns the cause. `now` returns the Unix time in

@@ -35,7 +35,7 @@
 //! | `service.rs` | the interface for other JSON-RPC methods on their own port, such as Ethereum's |
 //! | `admin_server.rs` | the admin API for the operator |
 //! | `server.rs` `listener.rs` `middleware.rs` | sockets, limits and the checks of every request |
-//! | `tls.rs` `client_certificate.rs` | TLS, and the revocation of client certificates |
+//! | `tls.rs` `client_certificate.rs` `certificate_name.rs` | TLS, and the revocation of client certificates |
 //! | `authentication.rs` `tokens.rs` `sso/` | finds the caller by an API token or by single sign-on |
 //! | `rights.rs` `permission.rs` `live_tokens.rs` | the rights of a credential, and their withdrawal |
 //!
@@ -54,6 +54,7 @@ pub mod audit;
 mod authentication;
 mod body;
 mod call_rate;
+mod certificate_name;
 mod client_certificate;
 mod config;
 mod connections;

@@ -1,35 +1,33 @@
 //! Provides TLS with rustls. Certificates and revocation lists are reloaded when their files change.
 
+mod client_verifier;
+mod revocation;
+
 use crate::api_monitor::PortMonitor;
 use crate::audit::Event;
+use crate::certificate_name::name_of;
+use client_verifier::ClientVerifier;
 use quorate_input::{FileKind, pem};
+use revocation::RevocationLists;
 use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, CertificateRevocationListDer, PrivateKeyDer};
-use rustls::server::WebPkiClientVerifier;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::danger::ClientCertVerifier;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{RootCertStore, ServerConfig};
-use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
-use x509_cert::Certificate;
-use x509_cert::crl::CertificateList;
-use x509_cert::der::Decode;
 
 /// The ALPN protocol name of HTTP/2.
 pub(crate) const HTTP2: &[u8] = b"h2";
 
 /// How often the certificate files are checked for changes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-
-/// A revocation list counts as overdue in the last of so many parts of its validity. Authorities publish the next one earlier.
-const VALIDITY_PARTS: u32 = 20;
 
 /// The paths of the server's TLS files, which are all in PEM format.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,56 +65,11 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     Ok(all.into_iter().map(CertificateDer::from).collect())
 }
 
-/// The certificate revocation lists (CRLs) in one file.
-#[derive(Clone, Debug, Default)]
-struct RevocationLists {
-    lists: Vec<CertificateRevocationListDer<'static>>,
-    /// The names of the lists' authorities.
-    issuers: BTreeSet<String>,
-    /// The time of issue of each authority's last list, also from earlier versions of the file.
-    issued: BTreeMap<String, SystemTime>,
-    /// The time from which the first of the lists is overdue.
-    overdue: Option<SystemTime>,
-}
-
-impl RevocationLists {
-    /// Reads the lists that are to replace `previous`. It refuses an older list, which may undo a revocation.
-    fn read(path: &Path, previous: &Self) -> Result<Self, TlsError> {
-        let mut all = Self { issued: previous.issued.clone(), ..Self::default() };
-        for der in pem::revocation_lists(&read(path)?).map_err(bad(path))? {
-            let Ok(CertificateList { tbs_cert_list: list, .. }) = CertificateList::from_der(&der) else {
-                return Err(bad(path)(
-                    "a revocation list is damaged or is not of version 2. With `openssl ca`, set `crlnumber` in its \
-                     configuration",
-                ));
-            };
-            let (issuer, start) = (list.issuer.to_string(), list.this_update.to_system_time());
-            // rustls would consult only the first, which may be the outdated one.
-            if !all.issuers.insert(issuer.clone()) {
-                return Err(bad(path)(format!(
-                    "there are two revocation lists of {issuer}. Keep the newer one"
-                )));
-            }
-            // A date that is still in the future comes from a wrong clock, and must not block the next lists.
-            let before = all.issued.insert(issuer.clone(), start);
-            if before.is_some_and(|before| start < before && before <= SystemTime::now()) {
-                return Err(bad(path)(format!(
-                    "the revocation list of {issuer} is older than one that was in use"
-                )));
-            }
-            let end = list.next_update.map(|time| time.to_system_time());
-            let overdue = end.map(|end| end - end.duration_since(start).unwrap_or_default() / VALIDITY_PARTS);
-            all.overdue = all.overdue.into_iter().chain(overdue).min();
-            all.lists.push(der.into());
-        }
-        Ok(all)
-    }
-}
-
 /// The authorities of client certificates.
 #[derive(Clone, Debug)]
 struct Authorities {
     roots: Arc<RootCertStore>,
+    /// The subject and the serial number of each root, in the same order.
     names: Vec<String>,
 }
 
@@ -139,23 +92,15 @@ type Version = Vec<Option<(u64, i64, i64)>>;
 struct Content {
     own: Arc<CertifiedKey>,
     authorities: Option<Authorities>,
-    revoked: RevocationLists,
+    revoked: Arc<RevocationLists>,
 }
 
 impl Content {
-    /// Describes a revocation list whose expiry or absence locks out the clients of an authority.
-    fn warning(&self) -> Option<String> {
-        let RevocationLists { issuers, overdue, .. } = &self.revoked;
-        let mut names = self.authorities.iter().flat_map(|authorities| &authorities.names);
-        let problem = if overdue.is_some_and(|time| time <= SystemTime::now()) {
-            "a revocation list in tls_client_crl is about to expire or has expired".to_owned()
-        } else {
-            let name = names.find(|name| !issuers.is_empty() && !issuers.contains(*name))?;
-            format!("tls_client_crl has no revocation list of {name}")
-        };
-        Some(format!(
-            "{problem}, and the API server rejects all clients of an authority without a current list. Replace the file"
-        ))
+    /// Returns the name of an authority whose key has signed none of the revocation lists, if there are any lists.
+    fn unlisted_authority(&self) -> Option<String> {
+        let Authorities { roots, names } = self.authorities.as_ref().filter(|_| !self.revoked.is_empty())?;
+        let position = roots.roots.iter().position(|root| !self.revoked.has_list_of(root))?;
+        names.get(position).cloned()
     }
 }
 
@@ -166,6 +111,21 @@ struct Loaded {
     /// The configuration for handshakes. It has its own session cache, so no session survives a reload.
     config: Arc<ServerConfig>,
     verifier: Option<Arc<dyn ClientCertVerifier>>,
+    unlisted_authority: Option<String>,
+}
+
+impl Loaded {
+    /// Describes a revocation list whose expiry or absence locks out the clients of an authority.
+    fn warning(&self) -> Option<String> {
+        let problem = if self.content.revoked.is_overdue() {
+            "a revocation list in tls_client_crl is about to expire or has expired".to_owned()
+        } else {
+            format!("tls_client_crl has no revocation list of {}", self.unlisted_authority.as_ref()?)
+        };
+        Some(format!(
+            "{problem}, and the API server rejects all clients of an authority without a current list. Replace the file"
+        ))
+    }
 }
 
 impl TlsFiles {
@@ -175,7 +135,7 @@ impl TlsFiles {
     /// # Errors
     /// Fails if a file is missing or invalid, or if the key does not belong to the certificate.
     pub fn check(&self) -> Result<Option<String>, TlsError> {
-        Ok(self.load()?.content.warning())
+        Ok(self.load()?.warning())
     }
 
     fn load(&self) -> Result<Loaded, TlsError> {
@@ -214,16 +174,16 @@ impl TlsFiles {
         let Some(path) = self.client_ca.as_deref() else { return Ok(None) };
         let (mut roots, mut names) = (RootCertStore::empty(), Vec::new());
         for certificate in certificates(path)? {
-            let parsed = Certificate::from_der(&certificate).ok();
-            names.extend(parsed.map(|parsed| parsed.tbs_certificate.subject.to_string()));
+            names.push(name_of(&certificate));
             roots.add(certificate).map_err(bad(path))?;
         }
         Ok(Some(Authorities { roots: Arc::new(roots), names }))
     }
 
-    fn revoked(&self, previous: &RevocationLists) -> Result<RevocationLists, TlsError> {
-        let lists = self.client_crl.as_deref().map(|path| RevocationLists::read(path, previous));
-        Ok(lists.transpose()?.unwrap_or_default())
+    fn revoked(&self, previous: &RevocationLists) -> Result<Arc<RevocationLists>, TlsError> {
+        let Some(path) = self.client_crl.as_deref() else { return Ok(Arc::default()) };
+        let encoded = pem::revocation_lists(&read(path)?).map_err(bad(path))?;
+        RevocationLists::parse(&encoded, previous).map(Arc::new).map_err(bad(path))
     }
 
     fn build(&self, content: Content) -> Result<Loaded, TlsError> {
@@ -238,11 +198,14 @@ impl TlsFiles {
         let mut config =
             config.with_cert_resolver(Arc::new(SingleCertAndKey::from(Arc::clone(&content.own))));
         config.alpn_protocols = vec![HTTP2.to_vec(), b"http/1.1".to_vec()];
-        Ok(Loaded { content, config: Arc::new(config), verifier })
+        Ok(Loaded {
+            unlisted_authority: content.unlisted_authority(),
+            content,
+            config: Arc::new(config),
+            verifier,
+        })
     }
 
-    /// Builds the verifier of client certificates. If there are any lists, it refuses every chain in which an authority
-    /// has no list or an expired one.
     fn verifier(&self, content: &Content) -> Result<Option<Arc<dyn ClientCertVerifier>>, TlsError> {
         let client_crl = self.client_crl.as_deref();
         let (Some(Authorities { roots, .. }), Some(client_ca)) =
@@ -251,11 +214,8 @@ impl TlsFiles {
             let why = "a revocation list needs the authorities of client certificates. Set tls_client_ca";
             return client_crl.map_or(Ok(None), |path| Err(bad(path)(why)));
         };
-        let provider = Arc::new(aws_lc_rs::default_provider());
-        let builder = WebPkiClientVerifier::builder_with_provider(Arc::clone(roots), provider);
-        let verifier =
-            builder.with_crls(content.revoked.lists.clone()).enforce_revocation_expiration().build();
-        verifier.map(Some).map_err(bad(client_crl.unwrap_or(client_ca)))
+        let verifier = ClientVerifier::build(Arc::clone(roots), Arc::clone(&content.revoked));
+        verifier.map(Some).map_err(bad(client_ca))
     }
 }
 
@@ -284,7 +244,7 @@ impl Tls {
         let (mut seen, mut logged) = (self.first_seen.clone(), Vec::new());
         loop {
             let mut problems = self.reload(&mut seen, monitor);
-            problems.extend(self.current.borrow().content.warning());
+            problems.extend(self.current.borrow().warning());
             for problem in problems.iter().filter(|problem| !logged.contains(*problem)) {
                 tracing::warn!("{problem}");
             }

@@ -5,8 +5,9 @@ use crate::http::node::Node;
 use crate::http::tls::{Authority, authority, sign, write};
 use quorate_rpc::TlsFiles;
 use rcgen::{
-    CertificateParams, CertificateRevocationListParams, KeyIdMethod, KeyPair, RevokedCertParams,
-    SerialNumber, date_time_ymd,
+    BasicConstraints, CertificateParams, CertificateRevocationListParams, CrlDistributionPoint,
+    CrlIssuingDistributionPoint, DnType, IsCa, KeyIdMethod, KeyPair, RevokedCertParams, SerialNumber,
+    date_time_ymd,
 };
 use rustls::pki_types::{PrivatePkcs8KeyDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, HandshakeKind, RootCertStore, StreamOwned};
@@ -25,6 +26,16 @@ const HTTP2_PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\
 
 /// Returns an authority's list of revoked serial numbers, which expires at the start of `year`.
 fn list(authority: &Authority, revoked: &[u8], year: i32) -> String {
+    partition(authority, None, revoked, year)
+}
+
+fn point(uri: &str) -> CrlDistributionPoint {
+    CrlDistributionPoint { uris: vec![uri.to_owned()] }
+}
+
+/// Returns a list that covers only the certificates with the distribution point `uri`, if there is one.
+fn partition(authority: &Authority, uri: Option<&str>, revoked: &[u8], year: i32) -> String {
+    let scope = |uri| CrlIssuingDistributionPoint { distribution_point: point(uri), scope: None };
     let entry = |serial: &u8| RevokedCertParams {
         serial_number: SerialNumber::from_slice(&[*serial]),
         revocation_time: date_time_ymd(2000, 1, 1),
@@ -35,7 +46,7 @@ fn list(authority: &Authority, revoked: &[u8], year: i32) -> String {
         this_update: date_time_ymd(2000, 1, 1),
         next_update: date_time_ymd(year, 1, 1),
         crl_number: SerialNumber::from_slice(&[1]),
-        issuing_distribution_point: None,
+        issuing_distribution_point: uri.map(scope),
         revoked_certs: revoked.iter().map(entry).collect(),
         key_identifier_method: KeyIdMethod::Sha256,
     };
@@ -84,10 +95,16 @@ impl Files {
 
     /// Issues a certificate, and returns a client that presents it and resumes its sessions.
     fn client(&self, authority: &Authority, serial: u8) -> Client {
+        self.client_in(authority, None, serial)
+    }
+
+    /// Returns a client whose certificate names the distribution point `uri`, if there is one.
+    fn client_in(&self, authority: &Authority, uri: Option<&str>, serial: u8) -> Client {
         let key = KeyPair::generate().unwrap();
         let mut params = CertificateParams::new(vec!["teller".to_owned()]).unwrap();
         params.serial_number = Some(SerialNumber::from_slice(&[serial]));
-        let chain = vec![params.signed_by(&key, authority).unwrap().der().clone()];
+        params.crl_distribution_points.extend(uri.map(point));
+        let chain = vec![params.signed_by(&key, authority).unwrap().der().clone(), authority.der().clone()];
         let mut roots = RootCertStore::empty();
         roots.add(self.bank.der().clone()).unwrap();
         let builder =
@@ -212,6 +229,53 @@ fn an_authority_without_a_current_list_has_no_clients() {
         assert!(files.client(&files.bank, 1).is_served(&node));
         assert!(!files.client(&files.partner, 1).is_served(&node));
     }
+}
+
+#[test]
+fn each_key_of_a_renewed_authority_has_its_own_list() {
+    let files = Files::new();
+    let (old, new) = (&files.bank, &authority("bank"));
+    files.replace("clients.pem", &[old.pem(), new.pem()]);
+    files.replace("crl.pem", &[list(new, &[], 4000)]);
+    assert!(files.tls().check().unwrap().unwrap().contains("no revocation list of CN=bank"));
+    assert!(!files.client(old, 1).is_served(&files.serve()));
+
+    files.replace("crl.pem", &[list(old, &[1], 4000), list(new, &[2], 4000)]);
+    assert_eq!(files.tls().check().unwrap(), None);
+    let node = files.serve();
+    let served = |authority| [1, 2].map(|serial| files.client(authority, serial).is_served(&node));
+    assert_eq!([served(old), served(new)], [[false, true], [true, false]]);
+}
+
+#[test]
+fn each_key_of_a_renewed_intermediate_authority_has_its_own_list_and_can_be_revoked() {
+    let files = Files::new();
+    let [old, new, revoked] = [1, 2, 3].map(|serial| {
+        let mut params = CertificateParams::new(Vec::new()).unwrap();
+        params.distinguished_name.push(DnType::CommonName, "issuing");
+        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        params.serial_number = Some(SerialNumber::from_slice(&[serial]));
+        Authority::signed_by(params, KeyPair::generate().unwrap(), &files.bank).unwrap()
+    });
+    let lists = [(&files.bank, 3), (&old, 4), (&new, 5), (&revoked, 6)];
+    files.replace("crl.pem", &lists.map(|(authority, serial)| list(authority, &[serial], 4000)));
+    let node = files.serve();
+    let served = |authority| [4, 5].map(|serial| files.client(authority, serial).is_served(&node));
+    assert_eq!([&old, &new, &revoked].map(served), [[false, true], [true, false], [false, false]]);
+}
+
+#[test]
+fn a_certificate_needs_its_own_partition_and_one_without_a_distribution_point_is_looked_up_in_all() {
+    let files = Files::new();
+    let [first, second, missing] = ["urn:crl:1", "urn:crl:2", "urn:crl:3"].map(Some);
+    let bank = &files.bank;
+    files.replace("crl.pem", &[partition(bank, first, &[1], 4000), partition(bank, second, &[2], 4000)]);
+    let node = files.serve();
+    let served = |uri| [1, 2, 3].map(|serial| files.client_in(bank, uri, serial).is_served(&node));
+    assert_eq!(served(first), [false, true, true]);
+    assert_eq!(served(second), [true, false, true]);
+    assert_eq!(served(missing), [false; 3]);
+    assert_eq!(served(None), [false, false, true]);
 }
 
 #[test]
