@@ -49,6 +49,14 @@ pub(super) struct Shared {
     pub(super) explorer: Option<Arc<ExplorerClient>>,
 }
 
+/// The purpose for which a JWT is presented.
+pub(super) enum TokenKind<'a> {
+    /// The bearer token of a request.
+    Access,
+    /// The result of a login through the client with this id.
+    Id { client_id: &'a str },
+}
+
 /// The explorer as a client of the provider, with its visitors' sessions.
 pub(super) struct ExplorerClient {
     pub(super) settings: ExplorerSettings,
@@ -129,11 +137,11 @@ impl Sso {
 
     /// Authenticates a bearer token. If its key is unknown, this may wait for one fetch of the keys.
     pub(crate) async fn verify(&self, jwt: &str) -> Result<Identity, Refusal> {
-        Identity::new(self.verified(jwt, &self.0.settings.audience).await?, &self.0.settings.rules)
+        Identity::new(self.verified(jwt, TokenKind::Access).await?, &self.0.settings.rules)
     }
 
-    /// Verifies that the provider has issued a JWT for `audience`, and that it is valid now.
-    pub(super) async fn verified(&self, jwt: &str, audience: &str) -> Result<Verified, Refusal> {
+    /// Verifies that the provider has issued a JWT for this node, and that it is valid now.
+    pub(super) async fn verified(&self, jwt: &str, kind: TokenKind<'_>) -> Result<Verified, Refusal> {
         let header = keys::header(jwt)?;
         let has_key = |published: &Published| keys::find(&published.keys, &header).is_some();
         let published = self.0.keys.current_or_fetched(has_key).await;
@@ -141,7 +149,14 @@ impl Sso {
             return Err(Refusal::NoKeys);
         }
         let key = keys::find(&published.keys, &header).ok_or(Refusal::UnknownKey)?;
-        key.verify(jwt, header.alg, &self.0.settings.issuer, audience)
+        let SsoSettings { issuer, audience, .. } = &self.0.settings;
+        match kind {
+            TokenKind::Access => {
+                let other = published.access_token_issuer.as_ref().unwrap_or(issuer);
+                key.verify(jwt, header.alg, &[issuer, other], audience)
+            }
+            TokenKind::Id { client_id } => key.verify(jwt, header.alg, &[issuer], client_id),
+        }
     }
 
     /// Authenticates a request by the explorer's cookie.

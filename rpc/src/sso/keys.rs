@@ -64,13 +64,13 @@ impl Key {
         &self,
         jwt: &str,
         algorithm: Algorithm,
-        issuer: &str,
+        issuers: &[&str],
         audience: &str,
     ) -> Result<Verified, Refusal> {
         let mut validation = Validation::new(algorithm);
         // The library compares the issuer and the audience only if the token has them.
         validation.set_required_spec_claims(&["iss", "sub", "aud", "exp"]);
-        validation.set_issuer(&[issuer]);
+        validation.set_issuer(issuers);
         validation.set_audience(&[audience]);
         validation.validate_nbf = true;
         validation.leeway = CLOCK_SKEW_SECONDS;
@@ -155,7 +155,7 @@ mod tests {
     }
 
     fn check(key: &Key, jwt: &str) -> Result<(), Refusal> {
-        key.verify(jwt, header(jwt)?.alg, "bank", "node").map(drop)
+        key.verify(jwt, header(jwt)?.alg, &["bank"], "node").map(drop)
     }
 
     #[test]

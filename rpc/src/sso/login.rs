@@ -6,7 +6,9 @@
 use crate::api_monitor::{Credential, PortMonitor};
 use crate::audit::{Actor, Event};
 use crate::errors::ApiError;
-use crate::sso::authenticator::{CALLBACK, ExplorerClient, LOGIN, LOGOUT, START, Sso, url_encoded};
+use crate::sso::authenticator::{
+    CALLBACK, ExplorerClient, LOGIN, LOGOUT, START, Sso, TokenKind, url_encoded,
+};
 use crate::sso::cookies::Cookie;
 use crate::sso::error::Refusal;
 use crate::sso::identity::Identity;
@@ -25,11 +27,14 @@ use sha2::{Digest, Sha256};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
+use url::Url;
 
 /// The time that a visitor has for logging in at the provider, in seconds.
 const LOGIN_SECONDS: u64 = 900;
 /// The length up to which the page of a visitor is remembered during the login, so that it fits into a cookie.
 const PAGE_BYTES: usize = 2048;
+/// The maximum length of an ID token in the link to the provider's logout, in bytes. Common web servers reject a URL of 8 KiB.
+const HINT_BYTES_MAX: usize = 7 * 1024;
 /// The page that a visitor sees after the login, if they have not asked for another.
 const FIRST_PAGE: &str = "/explorer";
 
@@ -55,7 +60,6 @@ pub(crate) async fn show_visitor(request: Request, next: Next) -> Response {
 #[serde(default)]
 struct Parameters {
     next: String,
-    logged_out: bool,
     state: String,
     code: String,
     error: Option<String>,
@@ -123,7 +127,8 @@ impl Attempt {
 
 /// The reason why a login failed.
 enum Failure {
-    Token(Refusal),
+    /// The reason, and the ID token that was refused.
+    Token(Refusal, String),
     /// The status of the page, the reason for the audit log, and the message for the visitor.
     Other(StatusCode, &'static str, String),
 }
@@ -138,27 +143,37 @@ impl Visit {
         format!("{}{path}", self.client.site.origin)
     }
 
-    /// Renders the login page. With `offers_logout`, it also links to the provider's logout.
-    async fn page(&self, message: &str, next: &str, offers_logout: bool) -> Response {
+    /// Returns the URL at which the visitor can end their session with the provider.
+    fn provider_logout(&self, hint: Option<String>) -> Option<Url> {
+        let mut url = self.sso.0.keys.current().logout.clone()?;
+        url.query_pairs_mut()
+            .append_pair("client_id", &self.client.settings.client_id)
+            .extend_pairs(hint.map(|hint| ("id_token_hint", hint)));
+        Some(url)
+    }
+
+    /// Renders the login page, with a link to `logout` if there is one. That link contains a token, so the page is never cached.
+    async fn page(&self, message: &str, next: &str, logout: Option<Url>) -> Response {
         let start = self.url(&format!("{START}?next={}", url_encoded(explorer_page(next))));
-        let mut logout = self.sso.0.keys.current().logout.clone().filter(|_| offers_logout);
-        if let Some(url) = &mut logout {
-            url.query_pairs_mut().append_pair("client_id", &self.client.settings.client_id);
-        }
-        quorate_explorer::login::page(message, &start, logout.as_ref().map(url::Url::as_str)).await
+        let page = quorate_explorer::login::page(message, &start, logout.as_ref().map(Url::as_str)).await;
+        ([(CACHE_CONTROL, "no-store")], page).into_response()
     }
 
     /// Records a failed login, and explains it to the visitor.
     async fn fail(&self, failure: Failure, next: &str) -> Response {
         let (status, reason, subject, message) = match &failure {
-            Failure::Token(refusal) => {
+            Failure::Token(refusal, _) => {
                 (StatusCode::FORBIDDEN, refusal.reason(), refusal.subject(), refusal.to_string())
             }
             Failure::Other(status, reason, message) => (*status, *reason, None, message.clone()),
         };
         self.monitor.refused(Credential::Sso, reason, subject, self.address);
-        // A user without rights may want to log in under another name.
-        let page = self.page(&format!("The login failed: {message}."), next, subject.is_some()).await;
+        let logout = match &failure {
+            // A user without rights may want to log in under another name.
+            Failure::Token(_, jwt) if subject.is_some() => self.provider_logout(logout_hint(jwt)),
+            _ => None,
+        };
+        let page = self.page(&format!("The login failed: {message}."), next, logout).await;
         (status, page).into_response()
     }
 
@@ -192,31 +207,29 @@ impl Visit {
             .map_err(|error| Failure::Other(StatusCode::BAD_GATEWAY, "code_refused", error.to_string()))
     }
 
-    /// Completes a login, and returns the identity for its session.
-    async fn identify(&self, attempt: &Attempt) -> Result<Identity, Failure> {
-        let jwt = self.id_token(attempt).await?;
+    /// Verifies the ID token of a login, and returns the identity for its session.
+    async fn identify(&self, attempt: &Attempt, jwt: &str) -> Result<Identity, Refusal> {
         let settings = &self.client.settings;
-        let token = self.sso.verified(&jwt, &settings.client_id).await.map_err(Failure::Token)?;
+        let token = self.sso.verified(jwt, TokenKind::Id { client_id: &settings.client_id }).await?;
         if token.claims.get("nonce").is_none_or(|nonce| *nonce != attempt.nonce()) {
-            return Err(Failure::Token(Refusal::Nonce));
+            return Err(Refusal::Nonce);
         }
         if token.claims.get("azp").is_some_and(|client| *client != settings.client_id) {
-            return Err(Failure::Token(Refusal::Audience));
+            return Err(Refusal::Audience);
         }
-        let mut identity = Identity::new(token, &self.sso.0.settings.rules).map_err(Failure::Token)?;
+        let mut identity = Identity::new(token, &self.sso.0.settings.rules)?;
         if !identity.rights.read {
-            return Err(Failure::Token(Refusal::NoRights(identity.subject)));
+            return Err(Refusal::NoRights(identity.subject));
         }
         identity.rights.expires = Some(SystemTime::now() + Duration::from_secs(settings.session_s));
         Ok(identity)
     }
 
-    fn end_session(&self) {
-        if let Some(identity) =
-            self.cookie(Cookie::Session).and_then(|secret| self.client.sessions.end(secret))
-        {
-            self.record("logged_out", &identity);
-        }
+    /// Ends the visitor's session if they have one, and returns its hint for the provider's logout.
+    fn end_session(&self) -> Option<String> {
+        let session = self.client.sessions.end(self.cookie(Cookie::Session)?)?;
+        self.record("logged_out", &session.identity);
+        session.logout_hint
     }
 
     fn record(&self, event: &'static str, identity: &Identity) {
@@ -225,9 +238,7 @@ impl Visit {
 }
 
 async fn invite(visit: Visit) -> Response {
-    let has_left = visit.parameters.logged_out;
-    let message = if has_left { "You have logged out." } else { "This node requires a login." };
-    visit.page(message, &visit.parameters.next, has_left).await
+    visit.page("This node requires a login.", &visit.parameters.next, None).await
 }
 
 async fn start(visit: Visit) -> Result<Response, ApiError> {
@@ -261,15 +272,19 @@ async fn callback(visit: Visit) -> Result<Response, ApiError> {
             .fail(Failure::Other(StatusCode::BAD_REQUEST, "wrong_state", message), FIRST_PAGE)
             .await);
     };
-    let identity = match visit.identify(&attempt).await {
-        Ok(identity) => identity,
+    let jwt = match visit.id_token(&attempt).await {
+        Ok(jwt) => jwt,
         Err(failure) => return Ok(visit.fail(failure, &attempt.page()).await),
+    };
+    let identity = match visit.identify(&attempt, &jwt).await {
+        Ok(identity) => identity,
+        Err(refusal) => return Ok(visit.fail(Failure::Token(refusal, jwt), &attempt.page()).await),
     };
     let secret = new_secret()?;
     visit.end_session();
     visit.record("logged_in", &identity);
     let client = &visit.client;
-    client.sessions.start(&secret, identity, SystemTime::now());
+    client.sessions.start(&secret, identity, logout_hint(&jwt), SystemTime::now());
     let session = client.site.set(Cookie::Session, &secret, client.settings.session_s);
     Ok(redirect(&visit.url(&attempt.page()), [session, client.site.set(Cookie::Login, "", 0)]))
 }
@@ -280,8 +295,14 @@ async fn logout(visit: Visit) -> Result<Response, ApiError> {
             "only the explorer's own pages can log a visitor out".to_owned(),
         ));
     }
-    visit.end_session();
-    Ok(redirect(&format!("{LOGIN}?logged_out=true"), [visit.client.site.set(Cookie::Session, "", 0)]))
+    let logout = visit.provider_logout(visit.end_session());
+    let page = visit.page("You have logged out.", FIRST_PAGE, logout).await;
+    Ok(([(SET_COOKIE, visit.client.site.set(Cookie::Session, "", 0))], page).into_response())
+}
+
+/// Returns an ID token for the parameter `id_token_hint`, unless it is too long for a URL.
+fn logout_hint(jwt: &str) -> Option<String> {
+    (jwt.len() <= HINT_BYTES_MAX).then(|| jwt.to_owned())
 }
 
 fn redirect<const N: usize>(url: &str, cookies: [String; N]) -> Response {
@@ -290,8 +311,7 @@ fn redirect<const N: usize>(url: &str, cookies: [String; N]) -> Response {
 }
 
 fn unavailable() -> Failure {
-    let message =
-        "the node cannot reach the identity provider, or the provider offers no login. Try again later";
+    let message = "the node cannot reach the identity provider, or the provider offers no login over HTTPS. Try again later";
     Failure::Other(StatusCode::SERVICE_UNAVAILABLE, Refusal::NoKeys.reason(), message.to_owned())
 }
 

@@ -3,15 +3,15 @@
 use crate::sso::error::SsoError;
 use crate::sso::keys::Key;
 use crate::sso::settings::{SsoSettings, is_protected};
-use quorate_input::pem;
-use rustls::RootCertStore;
+use quorate_tls::{Authorities, CertificateError, TlsConnector};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::fmt::Display;
 use std::time::Duration;
 use ureq::http::Response;
-use ureq::tls::{Certificate, RootCerts, TlsConfig};
+use ureq::unversioned::resolver::DefaultResolver;
+use ureq::unversioned::transport::{ConnectProxyConnector, Connector, TcpConnector};
 use ureq::{Agent, Body};
 use url::Url;
 
@@ -24,6 +24,8 @@ const DOCUMENT_BYTES_MAX: u64 = 256 * 1024;
 #[derive(Debug, Default)]
 pub(super) struct Published {
     pub(super) keys: Vec<Key>,
+    /// The claim `iss` of access tokens, if it is not that of ID tokens, as with AD FS.
+    pub(super) access_token_issuer: Option<String>,
     pub(super) authorization: Option<Url>,
     pub(super) token: Option<Url>,
     pub(super) logout: Option<Url>,
@@ -32,6 +34,7 @@ pub(super) struct Published {
 #[derive(Deserialize)]
 struct Discovery {
     issuer: String,
+    access_token_issuer: Option<String>,
     jwks_uri: String,
     authorization_endpoint: Option<String>,
     token_endpoint: Option<String>,
@@ -57,9 +60,11 @@ pub(super) struct Provider {
 }
 
 impl Provider {
-    /// Creates the client. `ca` is the PEM text of the authorities that replace the public ones.
+    /// Creates the client. `ca` is the PEM text of the certificates that replace the public authorities.
     pub(super) fn new(settings: &SsoSettings, ca: Option<&[u8]>) -> Result<Self, SsoError> {
-        let roots = ca.map_or(Ok(RootCerts::WebPki), authorities)?;
+        let authorities = ca.map_or_else(|| Ok(Authorities::public()), Authorities::from_pem);
+        let tls = TlsConnector::new(authorities.map_err(|error| failure("ca_file", error))?);
+        let connector = ().chain(ConnectProxyConnector::default()).chain(TcpConnector::default()).chain(tls);
         let config = Agent::config_builder()
             .timeout_global(Some(REQUEST_TIMEOUT))
             .http_status_as_error(false)
@@ -68,8 +73,9 @@ impl Provider {
             // Requests are minutes apart, and a firewall may have dropped an idle connection by then.
             .max_idle_connections(0)
             .proxy(settings.proxy()?)
-            .tls_config(TlsConfig::builder().root_certs(roots).build());
-        Ok(Self { agent: config.build().into(), issuer: settings.issuer.clone() })
+            .build();
+        let agent = Agent::with_parts(config, connector, DefaultResolver::default());
+        Ok(Self { agent, issuer: settings.issuer.clone() })
     }
 
     /// Fetches the discovery document and the key set.
@@ -85,12 +91,14 @@ impl Provider {
         }
         let url = self.endpoint(&discovery.jwks_uri)?;
         let set: KeySet = read(url.as_str(), self.agent.get(url.as_str()).call())?;
-        let endpoint = |text: Option<String>| text.map(|text| self.endpoint(&text)).transpose();
+        // A provider without logins may have a placeholder, such as Kubernetes's `urn:kubernetes:programmatic_authorization`.
+        let endpoint = |text: Option<String>| self.endpoint(&text?).ok();
         Ok(Published {
             keys: set.keys.iter().filter_map(Key::read).collect(),
-            authorization: endpoint(discovery.authorization_endpoint)?,
-            token: endpoint(discovery.token_endpoint)?,
-            logout: endpoint(discovery.end_session_endpoint)?,
+            access_token_issuer: discovery.access_token_issuer,
+            authorization: endpoint(discovery.authorization_endpoint),
+            token: endpoint(discovery.token_endpoint),
+            logout: endpoint(discovery.end_session_endpoint),
         })
     }
 
@@ -128,14 +136,13 @@ pub(super) async fn blocking<T: Send + 'static>(
     tokio::task::spawn_blocking(request).await.map_err(|error| SsoError(error.to_string()))?
 }
 
-/// Reads certificate authorities, and fails for one that ureq would drop without an error.
-fn authorities(file: &[u8]) -> Result<RootCerts, SsoError> {
-    let mut all = Vec::new();
-    for der in pem::certificates(file).map_err(|error| failure("ca_file", error))? {
-        RootCertStore::empty().add(der.as_slice().into()).map_err(|error| failure("ca_file", error))?;
-        all.push(Certificate::from_der(&der).to_owned());
+fn unanswered(url: &str, error: &ureq::Error) -> SsoError {
+    if let ureq::Error::Io(error) = error
+        && let Some(reason) = CertificateError::behind(error)
+    {
+        return failure(url, format_args!("its TLS certificate was rejected: {reason}. Check ca_file"));
     }
-    Ok(RootCerts::from(all))
+    failure(url, error)
 }
 
 /// Parses a JSON response. No error quotes the body except for OAuth's error code, because it may contain tokens.
@@ -143,7 +150,7 @@ fn read<T: DeserializeOwned>(
     url: &str,
     response: Result<Response<Body>, ureq::Error>,
 ) -> Result<T, SsoError> {
-    let (head, body) = response.map_err(|error| failure(url, error))?.into_parts();
+    let (head, body) = response.map_err(|error| unanswered(url, &error))?.into_parts();
     let body = body.into_with_config().limit(DOCUMENT_BYTES_MAX).read_to_vec();
     let json: Value = serde_json::from_slice(&body.map_err(|error| failure(url, error))?).unwrap_or_default();
     if !head.status.is_success() {
@@ -165,7 +172,12 @@ pub(super) fn shortened(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use rustls::crypto::aws_lc_rs;
+    use rustls::{ServerConfig, ServerConnection, StreamOwned};
     use serde_json::json;
+    use std::io::{Read, Write};
+    use std::net::TcpListener;
+    use std::sync::Arc;
 
     #[test]
     fn endpoints_need_tls_unless_the_provider_is_on_this_machine() {
@@ -178,6 +190,38 @@ mod tests {
         assert!(!accepts("https://login.example", "http://127.0.0.1:1/keys"));
         assert!(!accepts("http://localhost:1", "http://keys.example"));
         assert!(!accepts("https://login.example", "javascript:alert(1)"));
+    }
+
+    #[test]
+    fn a_self_signed_provider_is_trusted_only_through_ca_file() {
+        // `openssl req -x509` marks its certificates as authorities.
+        let mut params = rcgen::CertificateParams::new(["127.0.0.1".to_owned()]).unwrap();
+        params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+        let key = rcgen::KeyPair::generate().unwrap();
+        let certificate = params.self_signed(&key).unwrap();
+        let config = ServerConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()));
+        let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
+        let config = Arc::new(config.with_single_cert(vec![certificate.der().clone()], key.into()).unwrap());
+
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let issuer = format!("https://{}", listener.local_addr().unwrap());
+        let server = std::thread::spawn(move || {
+            for socket in listener.incoming().take(2) {
+                let connection = ServerConnection::new(Arc::clone(&config)).unwrap();
+                let mut stream = StreamOwned::new(connection, socket.unwrap());
+                if stream.read(&mut [0; 4096]).is_ok() {
+                    stream.write_all(b"HTTP/1.1 410 Gone\r\ncontent-length: 0\r\n\r\n").unwrap();
+                }
+            }
+        });
+        let settings = serde_json::from_value(json!({ "issuer": issuer, "audience": "node" })).unwrap();
+        let pem = certificate.pem();
+        for (ca, expected) in [(None, "certificate was rejected"), (Some(pem.as_bytes()), "it returned 410")]
+        {
+            let error = Provider::new(&settings, ca).unwrap().published().unwrap_err().0;
+            assert!(error.contains(expected), "{error}");
+        }
+        server.join().unwrap();
     }
 
     #[test]

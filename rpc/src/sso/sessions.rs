@@ -14,8 +14,10 @@ const USER_SESSIONS_MAX: usize = 8;
 /// The hash of a session's secret. Lookups compare hashes, so that their timing reveals nothing about a secret.
 type Id = [u8; 32];
 
-struct Session {
-    identity: Identity,
+pub(super) struct Session {
+    pub(super) identity: Identity,
+    /// The ID token of the login, which the provider may require for its own logout.
+    pub(super) logout_hint: Option<String>,
     /// Dropping this sender ends the session's streams.
     _alive: watch::Sender<()>,
 }
@@ -30,14 +32,20 @@ fn id(secret: &str) -> Id {
 
 impl Sessions {
     /// Starts a session, which lasts until the identity's rights expire.
-    pub(super) fn start(&self, secret: &str, mut identity: Identity, now: SystemTime) {
+    pub(super) fn start(
+        &self,
+        secret: &str,
+        mut identity: Identity,
+        logout_hint: Option<String>,
+        now: SystemTime,
+    ) {
         let mut all = self.lock();
         all.retain(|_, session| !session.identity.rights.is_expired(now));
         make_room(&mut all, USER_SESSIONS_MAX, |other| other.subject == identity.subject);
         make_room(&mut all, SESSIONS_MAX, |_| true);
         let (alive, session) = watch::channel(());
         identity.session = Some(session);
-        all.insert(id(secret), Session { identity, _alive: alive });
+        all.insert(id(secret), Session { identity, logout_hint, _alive: alive });
     }
 
     pub(super) fn get(&self, secret: &str, now: SystemTime) -> Option<Identity> {
@@ -45,9 +53,9 @@ impl Sessions {
         (!identity.rights.is_expired(now)).then_some(identity)
     }
 
-    /// Ends a session and its streams, and returns its identity.
-    pub(super) fn end(&self, secret: &str) -> Option<Identity> {
-        self.lock().remove(&id(secret)).map(|session| session.identity)
+    /// Removes a session. Its streams end when it is dropped.
+    pub(super) fn end(&self, secret: &str) -> Option<Session> {
+        self.lock().remove(&id(secret))
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Id, Session>> {
@@ -86,20 +94,24 @@ mod tests {
     fn sessions_expire_and_are_limited_for_each_user_and_in_total() {
         let sessions = Sessions::default();
         let is_open = |secret: &str| sessions.get(secret, UNIX_EPOCH).is_some();
-        sessions.start("bob", identity("bob", 1), UNIX_EPOCH);
+        sessions.start("bob", identity("bob", 1), None, UNIX_EPOCH);
         assert!(sessions.get("bob", UNIX_EPOCH + Duration::from_secs(1)).is_none());
         for number in 0..=USER_SESSIONS_MAX {
-            sessions.start(&format!("ann {number}"), identity("ann", 2 + number), UNIX_EPOCH);
+            sessions.start(&format!("ann {number}"), identity("ann", 2 + number), None, UNIX_EPOCH);
         }
         assert!(is_open("bob") && !is_open("ann 0") && is_open("ann 1"));
 
         let stream = sessions.get("bob", UNIX_EPOCH).unwrap().session.unwrap();
         for number in 1 + USER_SESSIONS_MAX..SESSIONS_MAX {
-            let session = Session { identity: identity("carol", 100), _alive: watch::Sender::new(()) };
+            let session = Session {
+                identity: identity("carol", 100),
+                logout_hint: None,
+                _alive: watch::Sender::new(()),
+            };
             sessions.lock().insert(id(&number.to_string()), session);
         }
         assert!(stream.has_changed().is_ok());
-        sessions.start("dave", identity("dave", 100), UNIX_EPOCH);
+        sessions.start("dave", identity("dave", 100), None, UNIX_EPOCH);
         assert!(is_open("dave") && !is_open("bob") && stream.has_changed().is_err());
         assert_eq!(sessions.lock().len(), SESSIONS_MAX);
     }

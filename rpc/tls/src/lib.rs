@@ -1,4 +1,4 @@
-//! Checks the TLS certificates of other people's servers: PostgreSQL for the indexer, and the receivers of webhooks.
+//! Checks the TLS certificates of other people's servers: PostgreSQL, webhook receivers and identity providers.
 //!
 //! This crate is internal to Quorate and has no stable API.
 //!
@@ -10,9 +10,11 @@
 
 mod certificate;
 mod chain;
+mod connector;
 mod error;
 mod host_name;
 mod verifier;
 
+pub use connector::{TlsConnector, TlsTransport};
 pub use error::CertificateError;
 pub use verifier::{Authorities, Check};

@@ -26,7 +26,6 @@ mod sender;
 mod service;
 mod slot;
 mod target;
-mod tls;
 mod worker;
 
 pub use error::WebhookError;

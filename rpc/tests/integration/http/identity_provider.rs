@@ -48,7 +48,8 @@ pub(crate) struct Provider {
 
 impl Provider {
     /// Starts a provider that fails every request for its keys until [`Self::publish`] is called.
-    pub(crate) fn start() -> Self {
+    /// `more` has further or other fields of its discovery document.
+    pub(crate) fn start(more: &Value) -> Self {
         let runtime = Runtime::new().unwrap();
         let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0")).unwrap();
         let issuer = format!("http://{}/", listener.local_addr().unwrap());
@@ -57,7 +58,9 @@ impl Provider {
             "jwks_uri": format!("{issuer}keys"),
             "authorization_endpoint": format!("{issuer}authorize?tenant=bank"),
             "token_endpoint": format!("{issuer}token"),
+            "end_session_endpoint": format!("{issuer}logout"),
         });
+        let discovery = with(discovery, more);
         let script = Arc::new(Script {
             keys: Mutex::default(),
             id_token: watch::Sender::default(),

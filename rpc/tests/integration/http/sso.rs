@@ -32,7 +32,11 @@ fn agent() -> Agent {
 
 impl Bank {
     fn start(is_provider_up: bool) -> Self {
-        let (provider, key) = (Provider::start(), SigningKey::new("first"));
+        Self::with_discovery(is_provider_up, &json!({}))
+    }
+
+    fn with_discovery(is_provider_up: bool, discovery: &Value) -> Self {
+        let (provider, key) = (Provider::start(discovery), SigningKey::new("first"));
         if is_provider_up {
             provider.publish(&[&key]);
         }
@@ -197,9 +201,43 @@ fn a_visitor_logs_in_sees_their_name_and_logs_out() {
     };
     assert_eq!(log_out("http://localhost:3000"), 400);
     let mut events = stream(node, "cookie", &session);
-    assert_eq!(log_out(SITE), 303);
+    assert_eq!(log_out(SITE), 200);
     events.read_to_end(&mut Vec::new()).unwrap();
     assert_eq!(get(node, "/v1/status", &[("cookie", &session)]).status, 401);
+}
+
+#[test]
+fn the_link_to_the_providers_logout_has_the_id_token_if_that_fits_into_a_url() {
+    let bank = Bank::start(true);
+    let hint = || format!("id_token_hint={}", bank.provider.script.id_token.borrow().as_ref().unwrap());
+    for (bytes, has_hint) in [(4_000, true), (6_000, false)] {
+        let session = cookie(&bank.log_in("", &json!({ "groups": "g".repeat(bytes) })));
+        let request = agent().post(bank.node.url("/explorer/logout")).header("cookie", &session);
+        let page = Answer::of(request.header("origin", SITE).send_empty().unwrap());
+        assert!(page.text.contains("logout?client_id=explorer"), "{}", page.text);
+        assert_eq!((page.text.contains(&hint()), page.header("cache-control")), (has_hint, "no-store"));
+    }
+    assert!(bank.log_in("", &json!({ "roles": [] })).text.contains(&hint()));
+}
+
+#[test]
+fn a_provider_without_a_login_page_still_issues_bearer_tokens() {
+    let discovery = json!({ "authorization_endpoint": "urn:kubernetes:programmatic_authorization" });
+    let bank = Bank::with_discovery(true, &discovery);
+    assert_eq!(with_token(&bank.node, "/v1/status", &bank.token(&json!({ "roles": "auditor" }))).status, 200);
+    assert_eq!(get(&bank.node, "/explorer/login/start", &[]).status, 503);
+}
+
+#[test]
+fn only_access_tokens_may_have_the_separate_issuer_that_the_provider_names() {
+    let trust = "http://adfs.example/adfs/services/trust";
+    let bank = Bank::with_discovery(true, &json!({ "access_token_issuer": trust }));
+    let status = |issuer: &str| {
+        with_token(&bank.node, "/v1/status", &bank.token(&json!({ "roles": "auditor", "iss": issuer })))
+            .status
+    };
+    assert_eq!([trust, &bank.provider.issuer, "http://other.example"].map(status), [200, 200, 401]);
+    assert_eq!(bank.log_in("", &json!({ "iss": trust })).status, 403);
 }
 
 #[test]

@@ -1,7 +1,6 @@
-//! TLS for the HTTP client. The connector of `ureq` cannot use another certificate verifier, such as the one of
-//! `quorate-tls`, which also accepts a receiver's self-signed certificate.
+//! TLS for the HTTP client `ureq`, whose own connector cannot use this crate's certificate verifier.
 
-use quorate_tls::{Authorities, Check};
+use crate::verifier::{Authorities, Check};
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, ClientConnection, DEFAULT_VERSIONS, StreamOwned};
 use std::fmt;
@@ -15,13 +14,15 @@ use ureq::unversioned::transport::{
 
 /// A connector that encrypts the connections to `https` URLs.
 #[derive(Debug)]
-pub(crate) struct TlsConnector {
+pub struct TlsConnector {
     /// All connections share it, so that a new one can resume the session of the last.
     config: Result<Arc<ClientConfig>, rustls::Error>,
 }
 
 impl TlsConnector {
-    pub(crate) fn new(authorities: Authorities) -> Self {
+    /// Creates a connector that requires a certificate for the host from one of these authorities.
+    #[must_use]
+    pub fn new(authorities: Authorities) -> Self {
         let builder = Check::SignerAndHost(authorities).client(DEFAULT_VERSIONS);
         Self { config: builder.map(|builder| Arc::new(builder.with_no_client_auth())) }
     }
@@ -58,8 +59,8 @@ fn remaining(timeout: NextTimeout, began: Instant, now: Instant) -> NextTimeout 
     }
 }
 
-/// An encrypted connection to a receiver.
-pub(crate) struct TlsTransport {
+/// An encrypted connection to a server.
+pub struct TlsTransport {
     stream: StreamOwned<ClientConnection, TransportAdapter>,
     buffers: LazyBuffers,
 }
