@@ -37,7 +37,8 @@ RUN useradd --uid 10001 --no-create-home --home-dir /quorate --shell /usr/sbin/n
 COPY --from=build /staged /usr/local
 # Kubernetes can check `runAsNonRoot` only for a numeric id.
 USER 10001
-# The root file system may be read-only: everything that a node writes is in its home.
+# The root file system may be read-only: everything that a node writes is in its home. On this address, the API needs a token
+# or QUORATE_RPC_OPEN=true.
 ENV HOME=/quorate QUORATE_HOME=/quorate QUORATE_RPC_LISTEN=0.0.0.0:26600 QUORATE_P2P_LISTEN=0.0.0.0:26601
 # The API, the peers, and the vault if config.toml enables one.
 EXPOSE 26600 26601 26700

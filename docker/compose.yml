@@ -41,6 +41,8 @@ x-validator: &validator
   depends_on: { genesis: { condition: service_completed_successfully } }
   environment: &settings
     QUORATE_MEMORY_BYTES: "536870912"
+    # This trial network serves clients without a token. Remove this line from a validator that you copy.
+    QUORATE_RPC_OPEN: "true"
     QUORATE_RPC_HOSTS: validator-0,validator-1,validator-2,validator-3,observer
   entrypoint: [sh, -ec]
   command:

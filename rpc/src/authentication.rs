@@ -3,6 +3,7 @@
 use crate::api_monitor::{Credential, PortMonitor};
 use crate::audit::Actor;
 use crate::client_certificate::ClientCertificate;
+use crate::config::{Closure, ServerConfig};
 use crate::errors::ApiError;
 use crate::live_tokens::{Grant, LiveTokens, TokenRefusal};
 use crate::rights::Rights;
@@ -32,12 +33,13 @@ pub(crate) struct Authenticator {
     pub(crate) tokens: LiveTokens,
     /// Single sign-on, if it is configured. The port then serves no anonymous client.
     pub(crate) sso: Option<Sso>,
+    closure: Option<Closure>,
     monitor: PortMonitor,
 }
 
 impl Authenticator {
-    pub(crate) const fn new(port: Port, tokens: LiveTokens, sso: Option<Sso>, monitor: PortMonitor) -> Self {
-        Self { port, tokens, sso, monitor }
+    pub(crate) fn new(port: Port, tokens: LiveTokens, config: &ServerConfig, monitor: PortMonitor) -> Self {
+        Self { port, tokens, sso: config.sso.clone(), closure: config.closure.clone(), monitor }
     }
 
     /// Returns single sign-on if browsers can log in on this port.
@@ -57,6 +59,9 @@ impl Authenticator {
         request: &mut Parts,
         address: Option<IpAddr>,
     ) -> Result<Grant, ApiError> {
+        if let Some(Closure::ToAll(reason)) = &self.closure {
+            return Err(ApiError::unauthenticated(reason));
+        }
         if let Some(sso) = self.login() {
             request.extensions.insert(sso.clone());
             request.extensions.insert(self.monitor.clone());
@@ -65,7 +70,8 @@ impl Authenticator {
             }
         }
         let header = self.authorization(request);
-        let grant = match self.tokens.grant(header.as_deref(), self.sso.is_some(), SystemTime::now()) {
+        let is_closed = self.sso.is_some() || self.closure.is_some();
+        let grant = match self.tokens.grant(header.as_deref(), is_closed, SystemTime::now()) {
             Ok(grant) => grant,
             Err(refusal) => match (self.sso.as_ref(), header.as_deref().and_then(tokens::jwt)) {
                 (Some(sso), Some(jwt)) => self.by_jwt(sso, &jwt, address).await?,
@@ -128,7 +134,11 @@ impl Authenticator {
             TokenRefusal::Expired(name) => (Credential::Token, "expired", Some(name.as_str())),
         };
         self.monitor.refused(credential, reason, name, address);
-        ApiError::Unauthenticated
+        match &self.closure {
+            // A token that was added since the start has removed the cause.
+            Some(closure) if !self.tokens.are_wanted() => ApiError::unauthenticated(&closure.reason()),
+            _ => ApiError::Unauthenticated,
+        }
     }
 }
 

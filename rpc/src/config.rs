@@ -64,10 +64,30 @@ pub struct ServerConfig {
     pub tokens: Tokens,
     /// Single sign-on, whose logins are accepted beside the API tokens. With it, the server serves no anonymous client.
     pub sso: Option<Sso>,
+    /// The reason to reject clients that `tokens`, `sso` and `tls` would admit. The probes are served regardless.
+    pub closure: Option<Closure>,
     /// The TLS certificate files, or `None` to serve plain HTTP.
     pub tls: Option<TlsFiles>,
     /// Accounts from which any visitor of the explorer may send transfers. Use them on test networks only.
     pub demo_accounts: Vec<DemoAccount>,
+}
+
+/// The clients that a server rejects because its settings lack credentials, with the reason that those clients receive.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Closure {
+    /// Clients without a valid token are rejected.
+    ToAnonymous(String),
+    /// All clients are rejected.
+    ToAll(String),
+}
+
+impl Closure {
+    /// Returns the cause and the remedy.
+    #[must_use]
+    pub fn reason(&self) -> &str {
+        let (Self::ToAnonymous(reason) | Self::ToAll(reason)) = self;
+        reason
+    }
 }
 
 /// An account on a test network whose key the node holds, so that the explorer can send transfers from it.
@@ -105,8 +125,15 @@ impl ServerConfig {
             origins: Vec::new(),
             tokens: Tokens::default(),
             sso: None,
+            closure: None,
             tls: None,
             demo_accounts: Vec::new(),
         }
+    }
+
+    /// Returns whether clients must present a TLS certificate.
+    #[must_use]
+    pub fn requires_certificates(&self) -> bool {
+        self.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some())
     }
 }

@@ -61,6 +61,12 @@ impl LiveTokens {
         tokens.hashes().map(|hash| (hash.clone(), uses.get(hash).copied())).collect()
     }
 
+    /// Returns whether the current tokens make calls that do not concern private data require a token.
+    #[must_use]
+    pub fn are_wanted(&self) -> bool {
+        self.current.borrow().are_wanted()
+    }
+
     fn uses(&self) -> MutexGuard<'_, BTreeMap<String, SystemTime>> {
         self.uses.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -130,7 +130,7 @@ impl Guard {
                 origins: config.origins.clone().into(),
                 allows_extensions: port == Port::Service,
             },
-            authenticator: Authenticator::new(port, tokens, config.sso.clone(), monitor.clone()),
+            authenticator: Authenticator::new(port, tokens, config, monitor.clone()),
             monitor,
             rate,
             has_tls: config.tls.is_some(),

@@ -75,7 +75,8 @@ impl Tokens {
     }
 
     /// Returns whether calls that do not concern private data require a token.
-    pub(crate) const fn are_wanted(&self) -> bool {
+    #[must_use]
+    pub const fn are_wanted(&self) -> bool {
         self.are_wanted
     }
 

@@ -84,7 +84,7 @@ class Namespaces:
         """Nothing happens if it runs."""
         if node in self.running and self.running[node].poll() is None:
             return
-        settings = {"QUORATE_RPC_LISTEN": "0.0.0.0:26600", "QUORATE_CACHE_BYTES": "134217728"}
+        settings = {"QUORATE_RPC_LISTEN": "0.0.0.0:26600", "QUORATE_RPC_OPEN": "true", "QUORATE_CACHE_BYTES": "134217728"}
         if node != "observer":
             settings["QUORATE_PEERS"] = self.observer_key
         if node == "validator-1":

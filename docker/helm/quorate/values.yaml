@@ -26,7 +26,7 @@ configMap: ""
 env: {}
 
 api:
-  # Whether the API is open to everyone while the node has no tokens.toml. Otherwise it rejects all clients.
+  # Whether the API is open to everyone while the node has never had tokens, single sign-on or client certificates.
   open: false
   # Set this if config.toml sets `tls_certificate`.
   tls: false

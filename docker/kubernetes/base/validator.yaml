@@ -41,7 +41,7 @@ spec:
             - -ec
             - |
               # shellcheck shell=sh
-              # Fills the node directory from the pod's Secrets and ConfigMaps. The argument is `open` if the API needs no tokens.toml.
+              # Fills the node directory from the pod's Secrets and ConfigMaps.
               trap 'exit 1' TERM
               place() {
                   case $1 in
@@ -58,12 +58,6 @@ spec:
               for file in /files/* /settings/*; do
                   test ! -e "$file" || ln -sf "$file" "$(place "$file")"
               done
-              # A node without this file serves everyone, so a lost Secret or volume must not remove it.
-              if ! test -e tokens.toml && { test "$1" != open || test -L tokens.toml; }; then
-                  echo "There is no tokens.toml, so the API rejects all clients. Add the file to the Secret, and restart the pod."
-                  rm -f tokens.toml
-                  echo 'token = []' >tokens.toml
-              fi
               find . -maxdepth 1 -xtype l -delete
               # Only the operator knows whether a missing vote log is that of a new key or was lost.
               for key in keys/consensus*.json; do
@@ -73,8 +67,6 @@ spec:
                       until test -e "$log"; do sleep 1; done
                   fi
               done
-            - prepare
-            - open
           resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"1536Mi"}}
           volumeMounts:
             - { name: home, mountPath: /quorate }

@@ -12,3 +12,7 @@ resources: [bank-a, bank-b, bank-c, bank-d, together.yaml]
 patches:
   - path: apart.yaml
     target: { kind: StatefulSet }
+  # The test network serves clients without a token.
+  - patch: |
+      - { op: add, path: /spec/template/spec/containers/0/env/-, value: { name: QUORATE_RPC_OPEN, value: "true" } }
+    target: { kind: StatefulSet }

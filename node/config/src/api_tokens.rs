@@ -50,7 +50,8 @@ fn path(home: &Path) -> PathBuf {
     home.join("tokens.toml")
 }
 
-/// Loads the API tokens of a node. Without the file, public calls need no token. If the file has no token and lacks
+/// Loads the API tokens of a node. Without the file, they leave public calls open, and
+/// [`NodeConfig::closure`](crate::NodeConfig::closure) decides whether the node serves those. If the file has no token and lacks
 /// `open = true`, no client is served, so that removing the last token does not open the API.
 ///
 /// # Errors
@@ -61,14 +62,14 @@ pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
         let path = path(home);
         let path = path.display();
         tracing::warn!(
-            "{path} contains no tokens, so the API rejects every client without single sign-on. To serve all clients, \
-             remove the file and restart the node"
+            "{path} contains no tokens, so the API rejects every client without single sign-on. Run `quorate token add`. \
+             To serve all clients, delete that file and data/requires-tokens, and restart the node"
         );
     }
     Ok(file.tokens())
 }
 
-/// Returns whether the node's public API calls (all but those for private data) need no token.
+/// Returns whether `tokens.toml` leaves the public API calls (all but those for private data) open.
 ///
 /// # Errors
 /// As [`load`].

@@ -33,6 +33,12 @@ pub struct ConfigFile {
     ///
     /// Default: `127.0.0.1:26600`.
     pub rpc_listen: Option<SocketAddr>,
+    /// Whether a node without tokens, single sign-on and client certificates serves everyone on an `rpc_listen` or
+    /// `ethereum_listen` that is not a loopback address. It never opens a node that has required credentials. See
+    /// `docs/operating/api-access.md`.
+    ///
+    /// Default: `false`.
+    pub rpc_open: Option<bool>,
     /// The address on which the node accepts peer connections. `[::]:26601` accepts IPv6 and IPv4.
     ///
     /// Default: `0.0.0.0:26601`.
@@ -298,6 +304,7 @@ impl ConfigFile {
         Self {
             name: over.name.or(self.name),
             rpc_listen: over.rpc_listen.or(self.rpc_listen),
+            rpc_open: over.rpc_open.or(self.rpc_open),
             p2p_listen: over.p2p_listen.or(self.p2p_listen),
             admin_listen: over.admin_listen.or(self.admin_listen),
             probe_listen: over.probe_listen.or(self.probe_listen),

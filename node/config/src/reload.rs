@@ -106,11 +106,11 @@ impl TokenWatcher {
 
     /// Polls the file, and returns the tokens if they are to replace the current ones.
     pub fn poll(&mut self) -> Option<Tokens> {
-        let advice = "To revoke all tokens, write `token = []`. To serve every client, remove the file and restart the node";
+        let advice = "To revoke all tokens, write `token = []`";
         let mut file = self.file.poll(advice, || Ok(api_tokens::file(&self.folder)?.unwrap_or_default()))?;
         if file.is_open() && !self.is_open {
             tracing::warn!(
-                "tokens.toml has `open = true`, but public calls need a token until the node is restarted"
+                "tokens.toml has `open = true`, but this node has required tokens, so public calls still need one"
             );
         }
         self.is_open &= file.is_open();

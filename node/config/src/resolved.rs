@@ -55,6 +55,8 @@ pub struct NodeConfig {
     pub trust: Option<Pin>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
+    /// Whether an API port that is not on a loopback address may serve clients without credentials.
+    pub rpc_open: bool,
     /// The configuration of the Ethereum API, if it is enabled. It shares the tokens and the single sign-on of
     /// the client API.
     pub ethereum: Option<ServerConfig>,
@@ -196,6 +198,7 @@ impl NodeConfig {
             ethereum: settings.ethereum(&rpc),
             ethereum_call_gas: call_gas(settings.ethereum_call_gas)?,
             rpc,
+            rpc_open: settings.rpc_open.unwrap_or(false),
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,
             p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),

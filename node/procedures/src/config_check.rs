@@ -15,9 +15,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 /// The names of all findings.
-pub const FINDINGS: [&str; 15] = [
+pub const FINDINGS: [&str; 16] = [
     "admin_exposed",
     "any_origin",
+    "api_closed",
     "api_open",
     "certificate_expires",
     "consensus_key_on_host",
@@ -159,8 +160,20 @@ fn of_ports(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings)
 }
 
 fn of_credentials(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) -> Result<(), Error> {
+    let mut serves_anyone = false;
+    for server in std::iter::once(&config.rpc).chain(&config.ethereum) {
+        match config.closure(server) {
+            Some(closure) => {
+                findings.add(true, "api_closed", format!("On {}, {}.", server.listen, closure.reason()))
+            }
+            None => {
+                serves_anyone |=
+                    !server.tokens.are_wanted() && server.sso.is_none() && !server.requires_certificates()
+            }
+        }
+    }
     findings.add(
-        api_tokens::is_open(&config.home)? && settings.sso.is_none() && settings.tls_client_ca.is_none(),
+        serves_anyone,
         "api_open",
         "Everyone who can reach the API can read the ledger and submit transactions. Run `quorate token add`.",
     );

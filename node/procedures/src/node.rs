@@ -2,7 +2,7 @@
 
 use crate::error::{Error, reject};
 use crate::session::User;
-use quorate_config::{ConfigFile, NodeConfig, api_tokens};
+use quorate_config::{ConfigFile, NodeConfig, Requirement, api_tokens};
 use quorate_genesis::member::NewMember;
 use quorate_genesis::{GenesisError, KeyFileError, KeyKind, member, vote_record};
 use quorate_platform::files::folder_of;
@@ -154,7 +154,9 @@ pub fn add_token(home: &Path, name: &str, rights: Rights, user: &dyn User) -> Re
         );
     }
     let has_sso = ConfigFile::load(home).is_ok_and(|settings| settings.sso.is_some());
-    let (was_open, has_public) = (api_tokens::is_open(home)? && !has_sso, rights.has_public());
+    let was_open =
+        api_tokens::is_open(home)? && !has_sso && !Requirement::Tokens.is_recorded(&home.join("data"));
+    let has_public = rights.has_public();
     // An operator may not expect so small a right to close the API.
     let is_small = rights.metrics || rights.limit.is_some();
     let secret = api_tokens::add(home, name, rights)?;
@@ -172,7 +174,7 @@ const fn public_effect(was_open: bool, has_public_permission: bool) -> Option<&'
              --read, --submit or --metrics. Tokens with only private rights can no longer make public calls",
         ),
         (true, false) => {
-            Some("the node's public calls stay open to everyone. Only private calls need this token")
+            Some("this token does not close the node's public calls. Only private calls need it")
         }
         (false, false) => Some(
             "this token allows only private calls. To also read the chain and commit records with it, create it with \

@@ -45,6 +45,10 @@ pub(crate) struct NodeArgs {
     /// The address on which to serve the API, the explorer and /metrics [default: 127.0.0.1:26600].
     #[arg(long, env = "QUORATE_RPC_LISTEN", value_name = "ADDRESS:PORT")]
     rpc_listen: Option<SocketAddr>,
+    /// Serve clients without credentials on an address other than loopback, unless the node has ever required credentials
+    /// [default: false].
+    #[arg(long, env = "QUORATE_RPC_OPEN", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    rpc_open: Option<bool>,
     /// The address on which to accept peer connections. `[::]:PORT` accepts IPv6 and IPv4 [default:
     /// 0.0.0.0:26601].
     #[arg(long, env = "QUORATE_P2P_LISTEN", value_name = "ADDRESS:PORT")]

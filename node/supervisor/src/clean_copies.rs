@@ -3,14 +3,14 @@
 //!
 //! | Entry | Content |
 //! | --- | --- |
-//! | `clean/` | copies of the program, configuration, tokens, webhooks, genesis document and named files, the notice, and the ticket for a remote signer. The node reads nothing else here |
+//! | `clean/` | copies of the program, configuration, tokens, webhooks, genesis document and named files, the records of required credentials, the notice, and the ticket for a remote signer. The node reads nothing else here |
 //! | `digests.json` | the source path and BLAKE3 hash of each copy |
 //! | `launch.json` | how the node is started, for `--accept` (`acceptance.rs`) |
 //! | `memory.json` | the supervisor's state (`saved_state.rs`) |
 //! | `now` | exists while a recovery has been requested |
 
 use crate::error::SupervisorError;
-use quorate_config::{ConfigError, ConfigFile, Notice, api_tokens, webhooks};
+use quorate_config::{ConfigError, ConfigFile, Notice, Requirement, api_tokens, webhooks};
 use quorate_journal::FsDisk;
 use quorate_platform::ErrorContext;
 use quorate_platform::PlatformError;
@@ -356,9 +356,26 @@ impl Staged<'_> {
         })
     }
 
+    /// Makes the trusted records of required credentials equal to those in the node's `data/`.
+    fn copy_requirements(&self) -> Result<(), SupervisorError> {
+        let clean = self.folder.clean();
+        for requirement in Requirement::ALL {
+            let copy = clean.join(requirement.file_name());
+            if requirement.is_recorded(&self.digests.home.join("data")) {
+                requirement.record(&clean)?;
+            } else if copy.exists() {
+                fs::remove_file(&copy).map_err(SupervisorError::file("remove", &copy))?;
+            }
+        }
+        Ok(())
+    }
+
     /// Makes the staged files the trusted copies from which the node starts. Each is replaced atomically,
     /// because a running node reloads some of them.
     pub(crate) fn commit(self) -> Result<Changed, SupervisorError> {
+        if self.touched.iter().any(|name| matches!(called(name), "config" | "tokens")) {
+            self.copy_requirements()?;
+        }
         let clean = self.folder.clean();
         for name in &self.touched {
             let to = clean.join(name);
@@ -377,6 +394,25 @@ impl Staged<'_> {
 mod tests {
     use super::*;
     use rustix::fs::{CWD, Mode, mkfifoat};
+
+    #[test]
+    fn the_records_of_required_credentials_change_only_with_accepted_settings() {
+        let place = tempfile::tempdir().unwrap();
+        let (program, data) = (place.path().join(PROGRAM), place.path().join("data"));
+        let folder = Directory::make(&place.path().join("supervisor")).unwrap();
+        fs::write(&program, "good").unwrap();
+        fs::create_dir(&data).unwrap();
+        let is_required_after = |name: &str| {
+            let mut staged = folder.stage(Digests::new(program.clone(), place.path().to_owned())).unwrap();
+            staged.take(&[name]).unwrap();
+            staged.commit().unwrap();
+            Requirement::Tokens.is_recorded(&folder.clean())
+        };
+        Requirement::Tokens.record(&data).unwrap();
+        assert!(!is_required_after(PROGRAM) && is_required_after("tokens.toml"));
+        fs::remove_file(data.join(Requirement::Tokens.file_name())).unwrap();
+        assert!(is_required_after(PROGRAM) && !is_required_after("config.toml"));
+    }
 
     #[test]
     fn r54_only_what_was_accepted_is_started() {

@@ -49,6 +49,18 @@ fn unsafe_settings_are_listed_until_they_are_corrected_or_allowed() {
 }
 
 #[test]
+fn a_port_that_would_reject_its_clients_is_listed() {
+    let directory = validator();
+    let home = directory.path();
+    let of_api = |options: &[&str]| {
+        findings(home, options).into_iter().filter(|name| name.starts_with("api_")).collect::<Vec<_>>()
+    };
+    assert_eq!(of_api(&["--rpc-listen", "0.0.0.0:26600"]), ["api_closed"]);
+    assert_eq!(of_api(&["--rpc-listen", "0.0.0.0:26600", "--rpc-open"]), ["api_open"]);
+    assert_eq!(of_api(&["--ethereum-listen", "0.0.0.0:8545"]), ["api_closed", "api_open"]);
+}
+
+#[test]
 fn whatever_would_stop_the_node_fails_the_check() {
     let other_chain = format!("{} format 9\n", "ab".repeat(32));
     let faults = [

@@ -70,6 +70,7 @@ mod refusals;
 mod rejections;
 mod release_upgrade;
 mod reload;
+mod required_credentials;
 mod seats;
 mod service_lifecycle;
 mod services;

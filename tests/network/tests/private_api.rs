@@ -423,6 +423,8 @@ fn a_public_permission_closes_the_api(network: &Network, commitment: &Value) -> 
     fs::remove_file(home.join("tokens.toml")).unwrap();
     let late = network.token("late", "all", "read");
     assert!(!is_served(port, None));
+    // The next start is open again only without the record.
+    fs::remove_file(home.join("data/requires-tokens")).unwrap();
     late
 }
 

@@ -48,8 +48,6 @@ spec:
             - -ec
             - |
               {{- .Files.Get "files/prepare.sh" | trim | nindent 14 }}
-            - prepare
-            - {{ ternary "open" "closed" .Values.api.open }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - { name: home, mountPath: /quorate }
@@ -69,6 +67,9 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - name: QUORATE_RPC_HOSTS
               value: "$(SERVICE),$(SERVICE).$(NAMESPACE),$(SERVICE).$(NAMESPACE).svc,$(SERVICE).$(NAMESPACE).svc.cluster.local{{ range .Values.api.hosts }},{{ . }}{{ end }}"
+            {{- if .Values.api.open }}
+            - { name: QUORATE_RPC_OPEN, value: "true" }
+            {{- end }}
             {{- if .Values.api.ethereum }}
             - { name: QUORATE_ETHEREUM_LISTEN, value: "0.0.0.0:8545" }
             {{- end }}

@@ -94,6 +94,15 @@ fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut sto
     });
 }
 
+/// Closes a port whose settings lack the credentials that the node requires, and logs the reason.
+fn guarded(config: &NodeConfig, server: ServerConfig) -> ServerConfig {
+    let closure = config.closure(&server);
+    if let Some(closure) = &closure {
+        tracing::warn!(listen = %server.listen, "{}", closure.reason());
+    }
+    ServerConfig { closure, ..server }
+}
+
 /// Starts the servers on the runtime `clients`.
 pub(crate) async fn start(
     config: &Arc<NodeConfig>,
@@ -132,7 +141,8 @@ pub(crate) async fn start(
         traces: Some(Box::new(tracer.clone())),
         vault: vault_access.map(|vault| Box::new(vault) as _),
     };
-    let server = clients.spawn(RpcServer::bind(limited(config.rpc.clone()), view.clone(), sources));
+    let settings = guarded(config, limited(config.rpc.clone()));
+    let server = clients.spawn(RpcServer::bind(settings, view.clone(), sources));
     let server = server.await.map_err(ended)??;
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
@@ -146,7 +156,7 @@ pub(crate) async fn start(
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
         // A program that has replaced this port's settings must not open it to anonymous clients.
         let settings = ServerConfig { sso: single_sign_on(config), ..limited(settings) };
-        let server = RpcServer::bind_service(settings, view.clone(), Arc::new(api), tokens);
+        let server = RpcServer::bind_service(guarded(config, settings), view.clone(), Arc::new(api), tokens);
         let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");
         servers.push(server);
@@ -158,7 +168,10 @@ pub(crate) async fn start(
         servers.push(server);
     }
     if let Some(admin) = config.admin()? {
-        let server = clients.spawn(RpcServer::bind_admin(limited(admin), view)).await.map_err(ended)??;
+        let server = clients
+            .spawn(RpcServer::bind_admin(guarded(config, limited(admin)), view))
+            .await
+            .map_err(ended)??;
         tracing::info!(admin = %server.local_addr(), "listening for admin API requests");
         servers.push(server);
     }

@@ -1,8 +1,8 @@
-//! Applies changes of `tokens.toml` to the running API server, records the use of the tokens, and reports changes of
-//! the private data settings (`[vault]`), which need a restart.
+//! Applies changes of `tokens.toml` to the running API server, records the use of the tokens and the credentials that
+//! the node requires, and reports changes of the private data settings (`[vault]`), which need a restart.
 
-use quorate_config::NodeConfig;
 use quorate_config::api_tokens::{TokenEntry, TokenUses};
+use quorate_config::{NodeConfig, Requirement};
 use quorate_rpc::LiveTokens;
 use quorate_rpc::audit::Event;
 use std::path::PathBuf;
@@ -24,6 +24,7 @@ pub(super) fn start(
 ) -> impl Future<Output = ()> + use<> {
     let (mut watcher, mut vault) = (config.token_watcher.clone(), config.vault_watcher.clone());
     let (audit, mut before) = (config.audit.clone(), watcher.entries().to_vec());
+    let mut records = RequirementRecords::new(config);
     let mut look = move || {
         vault.poll();
         if let Some(new) = watcher.poll() {
@@ -31,6 +32,7 @@ pub(super) fn start(
             audit.note(reloaded(&before, watcher.entries()));
             before = watcher.entries().to_vec();
         }
+        records.write(tokens.are_wanted());
     };
     look();
     look();
@@ -38,6 +40,45 @@ pub(super) fn start(
         while timeout(LOOK_EVERY, stopped.changed()).await.is_err() {
             look();
         }
+    }
+}
+
+/// Records each kind of credential once, as soon as the node requires it.
+struct RequirementRecords {
+    data: PathBuf,
+    has_sso: bool,
+    has_certificates: bool,
+    unwritten: Vec<Requirement>,
+    has_failed: bool,
+}
+
+impl RequirementRecords {
+    fn new(config: &NodeConfig) -> Self {
+        Self {
+            data: config.home.join("data"),
+            has_sso: config.rpc.sso.is_some(),
+            has_certificates: config.rpc.requires_certificates(),
+            unwritten: Requirement::ALL.into(),
+            has_failed: false,
+        }
+    }
+
+    /// Writes the records that are due. One that fails, as on a full disk, stays due for the next call.
+    fn write(&mut self, has_tokens: bool) {
+        self.unwritten.retain(|requirement| {
+            let is_due = match requirement {
+                Requirement::Tokens => has_tokens || self.has_sso,
+                Requirement::ClientCertificates => self.has_certificates,
+            };
+            if !is_due {
+                return true;
+            }
+            let Err(error) = requirement.record(&self.data) else { return false };
+            if !std::mem::replace(&mut self.has_failed, true) {
+                tracing::warn!(%error, "cannot record that the API requires credentials. The node keeps trying");
+            }
+            true
+        });
     }
 }
 
