@@ -88,6 +88,8 @@ def check_mistakes() -> None:
         ({"backup": {"keep": 0}}, "keep"),
         ({"config": "history = true", "configMap": "own"}, "either config or configMap"),
         ({"config": 'history = true\ntls_certificate = "secrets/tls.crt"'}, "set api.tls"),
+        ({"indexer": {"enabled": True}}, "the indexer would send its token"),
+        ({"monitoring": {"serviceMonitor": True}}, "Prometheus would send its token"),
     ]
     for values, named in mistakes:
         try:

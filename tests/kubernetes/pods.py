@@ -121,7 +121,7 @@ def hand_over(home: Path, bank: str) -> None:
 
 
 def access(release: str, token: str) -> list[str]:
-    return ["--rpc", f"http://{get(f'service/{release}-rpc')['spec']['clusterIP']}:26600", "--token", token]
+    return ["--rpc", f"http://{get(f'service/{release}-rpc')['spec']['clusterIP']}:26600", "--token", token, "--allow-http-token"]
 
 
 def status(release: str, token: str) -> Any:
@@ -155,7 +155,8 @@ def install(cluster: Cluster, account: str, token: str) -> None:
     helm("install", "bank-b", {**admit, "podSecurityContext": {"runAsUser": 54321, "runAsGroup": 777, "fsGroup": 888}})
     helm("install", "bank-c", admit)
     helm("install", "bank-d", admit)
-    helm("install", "audit", {**COMMON, "role": "observer", "peers": {"serviceType": "none"}, "indexer": {"enabled": True}})
+    indexer = {"indexer": {"enabled": True}, "api": {"allowHttpToken": True}}
+    helm("install", "audit", {**COMMON, "role": "observer", "peers": {"serviceType": "none"}, **indexer})
     publish_services(cluster)
     for bank in BANKS:
         hand_over(work / bank, bank)

@@ -26,7 +26,7 @@ const outcomes = [];
 for (const { variables, url, ca, vault } of JSON.parse(process.argv[1])) {
   Object.assign(process.env, variables);
   const call = async () => {
-    const client = new Client(url, { token: "secret", tls: ca ? { ca } : undefined });
+    const client = new Client(url, { token: "secret", allowHttpToken: true, tls: ca ? { ca } : undefined });
     return vault ? client.vault({ url, token: "secret", tls: ca ? { ca } : undefined }).status() : client.chainId();
   };
   outcomes.push(await call().then(() => "connected", (error) => error.message));
@@ -77,7 +77,7 @@ async def call(kind: Any, url: str, ca: str | None, vault: bool) -> None:
         return await value if asyncio.iscoroutine(value) else value
 
     tls = ssl.create_default_context(cadata=ca) if ca else None
-    client = kind(url, token="secret", tls=tls)
+    client = kind(url, token="secret", allow_http_token=True, tls=tls)
     try:
         await result(client.vault(url, token="secret", tls=tls).status() if vault else client.chain_id())
     finally:

@@ -28,6 +28,8 @@ env: {}
 api:
   # Whether the API is open to everyone while the node has never had tokens, single sign-on or client certificates.
   open: false
+  # Whether the indexer and Prometheus may send their tokens without TLS, for example because a service mesh encrypts the traffic.
+  allowHttpToken: false
   # Set this if config.toml sets `tls_certificate`.
   tls: false
   # Set this if config.toml sets `tls_client_ca`. The probes then use their own port, because the kubelet has no certificate.

@@ -104,7 +104,7 @@ impl PrivateStart {
 /// member of the collection.
 fn is_connected(one: &DemoOrganisation, collection: CollectionId) -> Result<bool, DevnetError> {
     let token = read_as(&one.token_file, FileKind::SECRET)?.trim().to_owned();
-    let node = Client::with_access(&one.rpc, Access { token: Some(token), ca: None, certificate: None })?;
+    let node = Client::with_access(&one.rpc, Access { token: Some(token), ..Access::default() })?;
     let mut call = PrivateStatus::default();
     call.collection = Some(collection);
     let view = node.ask(&call)?;

@@ -181,6 +181,7 @@ pub fn access(token: Option<&str>, ca: Option<&Path>, identity: Option<&Path>) -
     let identity = identity.map(read_identity).transpose()?;
     Ok(Access {
         token: token.map(|token| token.trim().to_owned()),
+        allow_http_token: false,
         ca: ca.map(read_certificates).transpose()?,
         certificate: identity.map(|pem| (pem.clone(), pem)),
     })

@@ -27,6 +27,9 @@ pub(crate) struct Credentials {
     /// The API token, if the node requires one.
     #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
     token: Option<String>,
+    /// Send tokens over plain HTTP to other hosts than loopback too, although the network can read them.
+    #[arg(long, env = "QUORATE_ALLOW_HTTP_TOKEN")]
+    allow_http_token: bool,
     /// A PEM file with the certificate authority that signed the node's TLS certificate [default: the public
     /// web authorities].
     #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
@@ -85,6 +88,7 @@ impl NodeAddress {
 impl Credentials {
     /// Collects the API token and reads the TLS files that are needed to connect to the node.
     pub(crate) fn access(&self) -> Result<Access, CliError> {
-        access(self.token.as_deref(), self.tls_ca.as_deref(), self.tls_identity.as_deref())
+        let access = access(self.token.as_deref(), self.tls_ca.as_deref(), self.tls_identity.as_deref())?;
+        Ok(Access { allow_http_token: self.allow_http_token, ..access })
     }
 }

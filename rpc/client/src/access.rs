@@ -11,6 +11,8 @@ use ureq::tls::{Certificate, ClientCert, PrivateKey, RootCerts, TlsConfig};
 pub struct Access {
     /// The API token, which is sent as a bearer token. Leave it `None` if the node requires none.
     pub token: Option<String>,
+    /// Whether the token may be sent over plain HTTP to another host than loopback, where the network can read it.
+    pub allow_http_token: bool,
     /// The CA certificates that may sign the node's certificate, in PEM format. With `None`, the client trusts the
     /// public CAs that browsers trust.
     pub ca: Option<Vec<u8>>,

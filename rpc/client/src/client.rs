@@ -7,6 +7,7 @@ use quorate_rpc_types::node::{Health, HealthOf, Status, StatusOf};
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::submit::SubmittedView;
 use quorate_rpc_types::{Call, RpcError, VALUES_MAX, fits};
+use quorate_sdk_logic::check_token_url;
 use quorate_system::resolver::CachingResolver;
 use quorate_types::{AccountId, Height, Transaction, TransactionId};
 use serde::Deserialize;
@@ -82,8 +83,8 @@ impl Client {
     /// Creates a client for a node that requires an API token, a client certificate or a private CA.
     ///
     /// # Errors
-    /// Returns [`ClientError::Url`] if the URL is invalid, and [`ClientError::Certificate`] if a certificate or key
-    /// cannot be read.
+    /// Returns [`ClientError::Url`] if the URL is invalid, [`ClientError::ExposedToken`] if the network could read the
+    /// token, and [`ClientError::Certificate`] if a certificate or key cannot be read.
     pub fn with_access(url: &str, access: Access) -> Result<Self, ClientError> {
         Self::open(url, access, Some(TIMEOUT), None)
     }
@@ -114,6 +115,9 @@ impl Client {
         between: Option<Duration>,
     ) -> Result<Self, ClientError> {
         let url = parse_url(url).ok_or_else(|| ClientError::Url(url.to_owned()))?;
+        if access.token.is_some() {
+            check_token_url(&url, access.allow_http_token).map_err(ClientError::ExposedToken)?;
+        }
         let config = Agent::config_builder()
             .timeout_global(whole)
             // Without a limit on the whole call, each step needs its own. Connecting includes the TLS handshake.
@@ -144,6 +148,12 @@ impl Client {
     #[must_use]
     pub fn url(&self) -> &str {
         &self.url
+    }
+
+    /// Returns the client's [`Access::allow_http_token`].
+    #[must_use]
+    pub const fn allows_http_token(&self) -> bool {
+        self.access.allow_http_token
     }
 
     pub(crate) fn authorised<B>(&self, request: RequestBuilder<B>) -> RequestBuilder<B> {

@@ -208,3 +208,16 @@ fn so_many_idle_connections_are_kept_and_the_next_calls_open_only_what_lacks() {
         assert_eq!(connections.load(Ordering::SeqCst), opened, "{calls} at once, twice");
     }
 }
+
+#[test]
+fn a_token_needs_tls_loopback_or_the_option() {
+    let access = Access { token: Some("secret".to_owned()), ..Access::default() };
+    for url in ["https://node.invalid", "http://localhost:1", "http://[::1]:1"] {
+        assert!(Client::with_access(url, access.clone()).is_ok(), "{url}");
+    }
+    let exposed = "HTTP://node.invalid:1";
+    assert!(matches!(Client::with_access(exposed, access.clone()), Err(ClientError::ExposedToken(_))));
+    assert!(Client::new(exposed).is_ok());
+    let allowed = Client::with_access(exposed, Access { allow_http_token: true, ..access }).unwrap();
+    assert!(allowed.within(TIMEOUT).is_ok());
+}

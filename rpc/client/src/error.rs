@@ -14,6 +14,9 @@ pub enum ClientError {
         "{0:?} is not an address of the form http://HOST:PORT or https://HOST:PORT, with a port up to 65535"
     )]
     Url(String),
+    /// Plain HTTP would expose the token to the network, and [`Access`](crate::Access) does not allow that.
+    #[error("{0}")]
+    ExposedToken(String),
     /// The connection failed, timed out or closed before the response was complete.
     #[error("no response from the node at {url}: {}", explain(url, source))]
     Unreachable {
@@ -113,6 +116,7 @@ impl ClientError {
             Self::NotANode { status: 502..=504, .. } => true,
             Self::Rpc(error) => error.retry_after().is_some(),
             Self::Url(_)
+            | Self::ExposedToken(_)
             | Self::NotANode { .. }
             | Self::Proof(_)
             | Self::Certificate(_)
@@ -137,6 +141,7 @@ impl ClientError {
             Self::NotANode { status, .. } => matches!(status, 200..=299 | 500..=599),
             Self::Rpc(error) => may_be_done(error),
             Self::Url(_)
+            | Self::ExposedToken(_)
             | Self::Proof(_)
             | Self::Certificate(_)
             | Self::Saved(_)

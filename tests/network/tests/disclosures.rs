@@ -36,7 +36,7 @@ impl Seller {
         let setup = serde_json::from_str::<Value>(&manifest).unwrap()["private"].take();
         let text = |name: &str| setup["organisations"][0][name].as_str().unwrap().to_owned();
         let token = fs::read_to_string(devnet.dir().join(text("token_file"))).unwrap().trim().to_owned();
-        let access = Access { token: Some(token.clone()), ca: None, certificate: None };
+        let access = Access { token: Some(token.clone()), ..Access::default() };
         let (url, collection) = (text("rpc"), setup["collection"].as_str().unwrap().to_owned());
         let wallet = Wallet::load(&devnet.dir().join(text("key_file")), devnet.manifest().chain_id);
         let node = Client::with_access(&url, access).unwrap();

@@ -6,7 +6,7 @@ from http.server import BaseHTTPRequestHandler
 
 import pytest
 
-from adapters import fails
+from adapters import SdkError, fails
 from network import Proxy, needs, run
 
 
@@ -52,3 +52,12 @@ def test_a_broken_response_leads_to_the_next_node(sdk, devnet, payer, response, 
         assert sdk.balance(address=payer) == "1000"
         has_ended.set()
     assert requests == {("/", "Bearer secret")}
+
+
+def test_a_token_needs_tls_loopback_or_the_option(sdk, devnet):
+    # A client connects on its first request, so neither URL is called.
+    urls = (devnet.urls[0], "http://node.invalid:26600")
+    with pytest.raises(SdkError, match="plain HTTP would expose"):
+        sdk.use(devnet, *urls, token="secret")
+    sdk.use(devnet, *urls, token="secret", allow_http_token=True)
+    sdk.use(devnet, *urls)

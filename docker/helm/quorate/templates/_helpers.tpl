@@ -54,3 +54,11 @@ storageClassName: {{ quote . }}
 {{- define "quorate.acceptsPeers" -}}
 {{- if or (eq .Values.role "validator") (ne .Values.peers.serviceType "none") }}yes{{ end -}}
 {{- end -}}
+
+{{/* Fails if a client would send its token to the node without TLS. The argument is a list of the root context and the client's name. */}}
+{{- define "quorate.checkToken" -}}
+{{- $api := (first .).Values.api -}}
+{{- if not (or $api.tls $api.clientCertificates $api.allowHttpToken) -}}
+{{- fail (printf "%s would send its token over plain HTTP. Set up api.tls, or set api.allowHttpToken if you trust the network" (last .)) -}}
+{{- end -}}
+{{- end -}}

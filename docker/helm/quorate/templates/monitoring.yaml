@@ -13,6 +13,7 @@ spec:
       tlsConfig: {{ toJson . }}
       {{- end }}
       {{- if or $monitoring.tokenSecret (not .Values.api.open) }}
+      {{- include "quorate.checkToken" (list . "Prometheus") }}
       authorization:
         credentials: { name: {{ $monitoring.tokenSecret | default (include "quorate.name" (list . "metrics")) }}, key: token }
       {{- end }}

@@ -9,7 +9,6 @@ use clap::Args;
 use quorate_keys::OpenKey;
 use quorate_procedures::inbox::{Board, Inbox};
 use quorate_procedures::{Session, access};
-use quorate_rpc_client::types::private::is_confidential_url;
 use quorate_types::AccountId;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -34,13 +33,9 @@ impl BoardArgs {
     /// Opens the board, if one was given.
     pub(crate) fn open(&self, session: &Session) -> Result<Option<Board>, CliError> {
         let Some(place) = &self.board else { return Ok(None) };
-        let board =
-            Board::open(place, access(self.board_token.as_deref(), self.board_tls_ca.as_deref(), None)?)?;
-        if matches!(board, Board::Server(_)) && !is_confidential_url(place) {
-            session
-                .user
-                .warn("--board is not an https address, so the network can read the token and the payments");
-        }
+        let mut access = access(self.board_token.as_deref(), self.board_tls_ca.as_deref(), None)?;
+        access.allow_http_token = session.node.allows_http_token();
+        let board = Board::open(place, access)?;
         if matches!(board, Board::Public) {
             session.user.warn(
                 "the board is public, so everybody can read its requests for ever, even those that are never paid",

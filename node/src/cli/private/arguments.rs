@@ -41,14 +41,13 @@ impl VaultArgs {
                     .to_owned(),
             )
         })?;
-        let client = self.node.with_token(token).client()?;
         if !self.node.is_confidential() {
             return reject(
                 "nothing was sent, because plain HTTP would expose the token and the private data to the network. Give --rpc an \
                  https:// URL, or a loopback address such as that of an SSH tunnel",
             );
         }
-        Ok(client)
+        self.node.with_token(token).client()
     }
 }
 

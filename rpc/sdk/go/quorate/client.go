@@ -40,6 +40,7 @@ type Config struct {
 	AllowUncheckedPayees bool // Allows a payment to an address at which nobody may be able to spend.
 	AllowWeakerKeys      bool // Allows a change of an account's keys after which fewer of its present keys suffice.
 	AllowStale           bool // Allows the latest state of a node that is catching up or reaches no quorum.
+	AllowHTTPToken       bool // Allows a token for an http URL that is not on loopback, although the network can read it.
 }
 
 // Client is a client of one or more nodes of a chain. It fails over between them, and is safe for concurrent use.
@@ -70,6 +71,14 @@ func NewClient(config Config) (*Client, error) {
 	arguments["allow_unchecked_payees"] = config.AllowUncheckedPayees
 	arguments["allow_weaker_keys"] = config.AllowWeakerKeys
 	arguments["allow_stale"] = config.AllowStale
+	arguments["allow_http_token"] = config.AllowHTTPToken
+	var tokenURLs []string
+	for _, node := range nodes {
+		if node.Token != "" {
+			tokenURLs = append(tokenURLs, node.URL)
+		}
+	}
+	arguments["token_urls"] = tokenURLs
 
 	lifetime, cancel := context.WithCancel(context.Background())
 	d := &driver{new(core.Core), make([]*endpoint, len(nodes)), config.Logger, lifetime}

@@ -73,7 +73,7 @@ func TestAPKCS11KeyFileNamesTheAlternative(t *testing.T) {
 func TestSecretsAreNotPrinted(t *testing.T) {
 	const secret = "swordfish-swordfish-swordfish-32"
 	t.Setenv("no_proxy", "*")
-	config := Config{URLs: []string{"http://node.invalid"}, Token: secret, TrustNodes: true}
+	config := Config{URLs: []string{"https://node.invalid"}, Token: secret, TrustNodes: true}
 	client, key := Must(NewClient(config)), Must(KeyFromSeed(Ed25519, []byte(secret)))
 	var printed bytes.Buffer
 	for _, value := range []any{config, client, key, client.Account(key), KeyOptions{Passphrase: secret}, api.Fields{"a": secret}, Proof(secret)} {

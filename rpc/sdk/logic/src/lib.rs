@@ -8,11 +8,13 @@
 mod delivery;
 mod failure;
 mod nonces;
+mod token_url;
 mod transport;
 mod verdict;
 
 pub use delivery::{Delivered, Delivery, Fate, Origin, PAUSE, Undelivered, Wait};
 pub use failure::{Failure, is_nonce_conflict, is_of_node, is_wrong_url, may_be_done};
 pub use nonces::{Nonces, Reserved};
+pub use token_url::check_token_url;
 pub use transport::{Transport, block_on};
 pub use verdict::{Status, is_final, judge, proven_transaction, required, status};

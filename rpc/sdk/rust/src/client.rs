@@ -130,6 +130,15 @@ fn check_url(url: &str) -> Result<(), Error> {
     Ok(())
 }
 
+/// Checks that a [`Host`] may send a token to this URL, which needs TLS, loopback or `allow_http_token`.
+///
+/// # Errors
+/// Fails if the URL is invalid, or if the network could read the token.
+pub fn check_token_url(url: &str, allow_http_token: bool) -> Result<(), Error> {
+    check_url(url)?;
+    quorate_sdk_logic::check_token_url(url, allow_http_token).map_err(Error::invalid)
+}
+
 impl Client {
     /// Creates a client that does its I/O through `host`. It connects on the first request.
     ///

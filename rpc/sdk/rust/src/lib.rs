@@ -73,7 +73,7 @@ pub use abi_calls::{Contract, ReadContractOptions};
 pub use account::{Account, SendOptions};
 pub use amount::{Asset, AssetAmount};
 pub use approvals::{Approval, Approvals, merge_files, signer_name};
-pub use client::{Client, Settings};
+pub use client::{Client, Settings, check_token_url};
 pub use consent::consenting;
 pub use consent_policy::Consent;
 pub use delivery::{Sending, Sent};

@@ -57,6 +57,8 @@ export interface ClientOptions {
   allowWeakerKeys?: boolean;
   /** Allows the latest state of a node that is catching up or reaches no quorum. */
   allowStale?: boolean;
+  /** Allows a token for an http URL that is not on loopback, although the network can read it. */
+  allowHttpToken?: boolean;
 }
 
 /** The options of a stream of events or blocks. */
@@ -96,7 +98,7 @@ export class Client {
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
     checkNames(options, [
       "genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent",
-      "allowShortDeadlines", "allowSeizedHolds", "allowUncheckedPayees", "allowWeakerKeys", "allowStale",
+      "allowShortDeadlines", "allowSeizedHolds", "allowUncheckedPayees", "allowWeakerKeys", "allowStale", "allowHttpToken",
     ]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
@@ -115,6 +117,8 @@ export class Client {
       allow_unchecked_payees: options.allowUncheckedPayees,
       allow_weaker_keys: options.allowWeakerKeys,
       allow_stale: options.allowStale,
+      allow_http_token: options.allowHttpToken,
+      token_urls: [...known, ...ethereum].filter((node) => node?.token).map((node) => node.url),
     });
     this.native = new Asset(core.run("native") as AssetJson);
     this.#driver = new Driver(core, [...known, ...ethereum]);

@@ -27,6 +27,8 @@ export interface ReaderOptions {
   trustedCheckpoint?: string;
   /** The API token, if the nodes require one. */
   token?: string;
+  /** Allows a token for an http URL that is not on loopback, although the network can read it. */
+  allowHttpToken?: boolean;
   /** The time limit of one request, in milliseconds. The default is 10,000. */
   requestTimeoutMs?: number;
 }
@@ -77,6 +79,17 @@ function exact(_: string, value: unknown, context?: { source?: string }): unknow
   return typeof value === "number" && !Number.isSafeInteger(value) && rawJSON && context?.source ? rawJSON(context.source) : value;
 }
 
+/** Rejects a URL at which the network could read a token, as the core does for a full client. A page's URL may be relative. */
+function checkTokenUrl(url: string): void {
+  const page = (globalThis as { location?: { href: string } }).location?.href;
+  if (!URL.canParse(url, page)) throw new InvalidInput("a node's URL must have the form http://HOST:PORT or https://HOST:PORT");
+  const { protocol, hostname, host } = new URL(url, page);
+  if (protocol === "https:" || /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)) return;
+  throw new InvalidInput(
+    `cannot send a token to ${host}, because plain HTTP would expose it to the network. Use an https:// URL. On a network that you trust, set the option allowHttpToken`,
+  );
+}
+
 /** A client that only reads, and verifies every response against the genesis document. */
 export class Reader {
   readonly #urls: string[];
@@ -88,9 +101,10 @@ export class Reader {
 
   /** Creates a reader of the nodes with these URLs. It uses the first one until that fails. */
   constructor(nodes: string | string[], options: ReaderOptions) {
-    checkNames(options, ["genesis", "trustedCheckpoint", "token", "requestTimeoutMs"]);
+    checkNames(options, ["genesis", "trustedCheckpoint", "token", "allowHttpToken", "requestTimeoutMs"]);
     if (!options.genesis) throw new InvalidInput("a reader needs the option `genesis`, with the text of the genesis document");
     this.#urls = [nodes].flat();
+    if (options.token && !options.allowHttpToken) this.#urls.forEach(checkTokenUrl);
     this.#options = options;
   }
 

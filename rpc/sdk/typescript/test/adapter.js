@@ -59,6 +59,7 @@ const operations = {
       allowUncheckedPayees: more.allow_unchecked_payees,
       allowWeakerKeys: more.allow_weaker_keys,
       allowStale: more.allow_stale,
+      allowHttpToken: more.allow_http_token,
     });
   },
   amount: ({ symbol, decimals, text }) => new Asset({ id: "ab".repeat(32), symbol, issuer: null, decimals }).amount(text).units,

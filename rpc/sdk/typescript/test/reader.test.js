@@ -71,3 +71,11 @@ test("the latest block is never older than one that the reader has seen", async 
   await reader.verify((await (await payer.transfer(payer.address, client.native.amount("1"))).proof()).content);
   await assert.rejects(reader.read("header"), /older than a block that was seen before/);
 });
+
+test("a reader's token needs TLS, loopback or the option", () => {
+  for (const exposed of ["http://node.invalid", "http://127.0.0.1.invalid"]) {
+    assert.throws(() => new Reader([url, exposed], { genesis, token: "secret" }), /plain HTTP/);
+    assert.ok(new Reader(exposed, { genesis, token: "secret", allowHttpToken: true }));
+  }
+  assert.ok(new Reader([url, "https://node.invalid", "http://[::1]:1"], { genesis, token: "secret" }));
+});

@@ -1,7 +1,7 @@
 //! Sends JSON-RPC requests to a node's Ethereum API. Its responses have no proofs.
 
 use crate::tasks::post;
-use quorate_sdk::{Error, ErrorKind};
+use quorate_sdk::{Error, ErrorKind, check_token_url};
 use serde_json::{Value, json};
 use std::cell::Cell;
 use std::time::Duration;
@@ -23,7 +23,12 @@ struct Port {
 thread_local!(static PORT: Cell<Option<Port>> = const { Cell::new(None) });
 
 /// Sets the Ethereum API of this instance's client. No error shows the URL, because it can contain a token.
-pub(crate) fn connect(url: &str, node: usize, timeout: Duration) -> Result<(), Error> {
+pub(crate) fn connect(
+    url: &str,
+    node: usize,
+    timeout: Duration,
+    allow_http_token: bool,
+) -> Result<(), Error> {
     let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://"));
     let is_plain =
         |rest: &&str| !rest.is_empty() && !rest.contains(|one: char| one <= ' ' || "?#@".contains(one));
@@ -31,6 +36,9 @@ pub(crate) fn connect(url: &str, node: usize, timeout: Duration) -> Result<(), E
         Error::invalid("the option `ethereum` must be an HTTP URL such as http://127.0.0.1:8545")
     })?;
     let path = if rest.trim_end_matches('/').contains('/') { "" } else { "/" };
+    if path.is_empty() {
+        check_token_url(url, allow_http_token)?;
+    }
     PORT.set(Some(Port { node, path, timeout }));
     Ok(())
 }

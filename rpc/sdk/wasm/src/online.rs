@@ -20,7 +20,9 @@ use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
 use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_sdk::api::{At, Call};
 use quorate_sdk::types::{Height, Instruction, Step, Transaction};
-use quorate_sdk::{Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, sign_file};
+use quorate_sdk::{
+    Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, check_token_url, sign_file,
+};
 use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::time::Duration;
@@ -169,8 +171,13 @@ fn connect(arguments: &Value) -> Outcome {
     {
         *setting = argument::<Option<u64>>(arguments, name)?.map_or(*setting, Duration::from_millis);
     }
+    let allow_http_token = argument::<Option<bool>>(arguments, "allow_http_token")?.unwrap_or_default();
     if let Some(url) = argument::<Option<String>>(arguments, "ethereum")? {
-        crate::ethereum_port::connect(&url, settings.urls.len(), settings.request_timeout)?;
+        crate::ethereum_port::connect(&url, settings.urls.len(), settings.request_timeout, allow_http_token)?;
+    }
+    // The host language keeps the tokens, and names only the URLs that have one.
+    for url in argument::<Option<Vec<String>>>(arguments, "token_urls")?.unwrap_or_default() {
+        check_token_url(&url, allow_http_token)?;
     }
     CLIENT.set(Some(Client::with_host(settings, EffectHost)?));
     Ok(Value::Null)

@@ -32,7 +32,8 @@ pub(crate) fn write(folder: &Path, (certificate, key): &(String, String)) {
 fn client(node: &Node, ca: &Authority, own: Option<(String, String)>) -> Client {
     let url = format!("https://localhost:{}", node.address.port());
     let certificate = own.map(|(certificate, key)| (certificate.into_bytes(), key.into_bytes()));
-    Client::with_access(&url, Access { token: None, ca: Some(ca.pem().into_bytes()), certificate }).unwrap()
+    Client::with_access(&url, Access { ca: Some(ca.pem().into_bytes()), certificate, ..Access::default() })
+        .unwrap()
 }
 
 #[test]

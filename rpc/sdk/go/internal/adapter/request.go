@@ -47,6 +47,7 @@ type connection struct {
 	AllowUncheckedPayees bool   `json:"allow_unchecked_payees"`
 	AllowWeakerKeys      bool   `json:"allow_weaker_keys"`
 	AllowStale           bool   `json:"allow_stale"`
+	AllowHTTPToken       bool   `json:"allow_http_token"`
 }
 
 type payment struct {
@@ -75,6 +76,7 @@ func (c connection) config() quorate.Config {
 		AllowUncheckedPayees: c.AllowUncheckedPayees,
 		AllowWeakerKeys:      c.AllowWeakerKeys,
 		AllowStale:           c.AllowStale,
+		AllowHTTPToken:       c.AllowHTTPToken,
 	}
 	if c.CAFile != "" {
 		config.TLS = &tls.Config{RootCAs: x509.NewCertPool()}

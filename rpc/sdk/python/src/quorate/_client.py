@@ -49,6 +49,7 @@ class Client:
         allow_unchecked_payees: bool = False,
         allow_weaker_keys: bool = False,
         allow_stale: bool = False,
+        allow_http_token: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -57,7 +58,8 @@ class Client:
         protects against stolen keys of earlier epochs.
 
         `token` and `tls` apply to the nodes that are given only by their URL. `ethereum` is the URL of a node's Ethereum API,
-        which only the providers for web3.py need.
+        which only the providers for web3.py need. A token for an `http` URL that is not on loopback raises `InvalidInput`,
+        unless you set `allow_http_token`.
 
         `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction. `request_timeout` is
         the time limit of one request, in seconds.
@@ -95,6 +97,8 @@ class Client:
             allow_unchecked_payees=allow_unchecked_payees,
             allow_weaker_keys=allow_weaker_keys,
             allow_stale=allow_stale,
+            allow_http_token=allow_http_token,
+            token_urls=[node.url for node in known if node.token],
         )
         self._core, self._driver = core, Driver(core, known)
         self._vault_drivers: dict[Node, Driver] = {}

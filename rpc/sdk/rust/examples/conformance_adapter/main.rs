@@ -32,6 +32,7 @@ fn connect(request: &Request) -> Result<Client, Error> {
             "allow_short_deadlines" => builder.allow_short_deadlines(),
             "allow_unchecked_payees" => builder.allow_unchecked_payees(),
             "allow_weaker_keys" => builder.allow_weaker_keys(),
+            "allow_http_token" => builder.allow_http_token(),
             "allow_stale" => builder.allow_stale(),
             _ => builder,
         };

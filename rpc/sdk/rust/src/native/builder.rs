@@ -1,7 +1,7 @@
 //! Configures a client that runs on Tokio.
 
 use super::http::{Tls, TokioHost};
-use crate::client::{Client, Settings};
+use crate::client::{Client, Settings, check_token_url};
 use crate::consent_policy::Consent;
 use crate::error::Error;
 use quorate_input::FileKind;
@@ -18,6 +18,7 @@ pub struct ClientBuilder {
     genesis_file: Option<PathBuf>,
     consent: Option<Consent>,
     tokens: Vec<Option<String>>,
+    allow_http_token: bool,
     tls: Tls,
 }
 
@@ -31,6 +32,7 @@ impl Client {
             settings,
             genesis_file: None,
             consent: None,
+            allow_http_token: false,
             tls: Tls::default(),
         }
     }
@@ -117,6 +119,12 @@ impl ClientBuilder {
         self
     }
 
+    /// Sends tokens over plain HTTP to other hosts than loopback too, although the network can read them.
+    pub const fn allow_http_token(mut self) -> Self {
+        self.allow_http_token = true;
+        self
+    }
+
     /// Adds a node with an API token of its own.
     pub fn node(mut self, url: impl Into<String>, token: Option<&str>) -> Self {
         self.settings.urls.push(url.into());
@@ -139,9 +147,12 @@ impl ClientBuilder {
     /// Creates the client. It connects on the first request, which must run within a Tokio runtime.
     ///
     /// # Errors
-    /// Fails if a URL, a token, a certificate, the genesis document or `QUORATE_CONSENT` is invalid, or if
-    /// [`Proxy::for_url`](crate::Proxy::for_url) refuses the proxy settings.
+    /// Fails if a URL, a token, a certificate, the genesis document or `QUORATE_CONSENT` is invalid, if plain HTTP would
+    /// expose a token, or if [`Proxy::for_url`](crate::Proxy::for_url) refuses the proxy settings.
     pub fn build(mut self) -> Result<Client, Error> {
+        for (url, _) in self.settings.urls.iter().zip(&self.tokens).filter(|(_, token)| token.is_some()) {
+            check_token_url(url, self.allow_http_token)?;
+        }
         if let Some(path) = &self.genesis_file {
             let text = File::open(path).and_then(|file| FileKind::GENESIS.read_text(&file));
             self.settings.genesis =

@@ -76,10 +76,17 @@ public final class ClientBuilder {
         return set("allow_stale", allow);
     }
 
+    /** Allows a token for an http URL that is not on loopback, although the network can read it. */
+    public ClientBuilder allowHttpToken(boolean allow) {
+        return set("allow_http_token", allow);
+    }
+
     /** Creates the client, which connects on its first request. */
     public Client build() {
         JsonObject arguments = JsonObject.of(settings).with("urls", nodes.stream().map(Node::url).toList());
-        return new Client(arguments, Stream.concat(nodes.stream(), Stream.ofNullable(ethereum)).toList());
+        List<Node> all = Stream.concat(nodes.stream(), Stream.ofNullable(ethereum)).toList();
+        List<String> tokenUrls = all.stream().filter(node -> node.token() != null).map(Node::url).toList();
+        return new Client(arguments.with("token_urls", tokenUrls), all);
     }
 
     private ClientBuilder set(String name, Object value) {

@@ -102,6 +102,7 @@ final class Adapter {
         request.find("allow_unchecked_payees", Boolean.class).ifPresent(builder::allowUncheckedPayees);
         request.find("allow_weaker_keys", Boolean.class).ifPresent(builder::allowWeakerKeys);
         request.find("allow_stale", Boolean.class).ifPresent(builder::allowStale);
+        request.find("allow_http_token", Boolean.class).ifPresent(builder::allowHttpToken);
         Optional<Client> previous = Optional.ofNullable(client);
         client = builder.build();
         previous.ifPresent(Client::close);
