@@ -213,8 +213,10 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         tracing::info!(file, blake3, dir = %folder.path().display(), "stored a clean copy");
     }
     let client = |url: &str, access| Client::with_access(url, access)?.within(ANSWER_TIMEOUT);
-    let own = args.credentials.access()?;
+    let mut own = args.credentials.access()?;
     let others = Access { token: args.via_token.clone(), ..own.clone() };
+    // The node's own listen address is on this machine, even if it is not a loopback address.
+    own.allow_http_token |= args.rpc.is_none();
     let node = client(&args.rpc.clone().unwrap_or_else(|| own_url(&settings)), own)?;
     let via = args.via.iter().map(|url| client(url, others.clone())).collect::<Result<_, _>>()?;
     let options = Options {
