@@ -77,6 +77,14 @@ def check_releases() -> None:
     assert len(rules) == (DOCKER / "prometheus/alerts.yml").read_text().count("- alert:")
 
 
+def check_backups() -> None:
+    node = get("statefulset/everything-validator")["spec"]["template"]["spec"]
+    assert job_of("everything-backup")["securityContext"]["seLinuxOptions"] == node["securityContext"]["seLinuxOptions"]
+    assert "seLinuxOptions" not in job_of("observer-backup")["securityContext"], "OpenShift rejects another level than its own"
+    schedules = [job["spec"]["schedule"] for job in get("cronjobs")["items"]]
+    assert len(set(schedules)) == len(schedules) == 2, schedules
+
+
 def job_of(cron_job: str) -> Any:
     return get(f"cronjob/{cron_job}")["spec"]["jobTemplate"]["spec"]["template"]["spec"]
 
@@ -106,6 +114,7 @@ def main() -> None:
         cluster.start_api_server()
         define_operator_kinds()
         check_releases()
+        check_backups()
         check_mistakes()
     finally:
         cluster.stop()

@@ -45,6 +45,7 @@ peers:
   serviceType: LoadBalancer
   annotations: {}
 
+# A change of the size needs the steps of "Grow a volume" in docs/operating/kubernetes.md.
 storage:
   size: 50Gi
   className: ""
@@ -63,7 +64,8 @@ resources:
   requests: { cpu: 500m, memory: 1536Mi }
   limits: { memory: 2Gi }
 
-# The image runs under any user id. On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+# The image runs under any user id. On OpenShift, set runAsUser, runAsGroup and fsGroup to null. With runAsUser and
+# backups, the pods share one SELinux level, which `seLinuxOptions: { level: … }` overrides.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -90,7 +92,8 @@ indexer:
 # A job that writes a backup of the ledger to the volume NAME-backups, and verifies it.
 backup:
   enabled: false
-  schedule: "17 2 * * *"
+  # A cron schedule. Default: daily between 00:00 and 05:00, at a minute that follows from the release's name and namespace.
+  schedule: ""
   # The number of verified backups to keep.
   keep: 7
   # The volume needs room for one more backup and for a restored ledger.

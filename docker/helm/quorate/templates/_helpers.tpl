@@ -18,12 +18,31 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end -}}
 
+{{/* A number that is constant for a release, and differs between releases and namespaces. */}}
+{{- define "quorate.releaseNumber" -}}
+{{- printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | adler32sum -}}
+{{- end -}}
+
+{{/*
+The pods' security context. Under SELinux, a pod without a level gets a random one, and its volumes are relabelled for it. The
+backup job would so lock the node out of its own volume. Without runAsUser, OpenShift gives a namespace's pods one level.
+*/}}
+{{- define "quorate.podSecurityContext" -}}
+{{- $context := deepCopy .Values.podSecurityContext -}}
+{{- if and .Values.backup.enabled (not (kindIs "invalid" $context.runAsUser)) -}}
+{{- $number := include "quorate.releaseNumber" . -}}
+{{- $level := printf "s0:c%d,c%d" (mod $number 509) (add 512 (mod $number 503)) -}}
+{{- $context = merge $context (dict "seLinuxOptions" (dict "level" $level)) -}}
+{{- end -}}
+{{- toYaml $context -}}
+{{- end -}}
+
 {{/* The settings that all pods share. */}}
 {{- define "quorate.pod" -}}
 # Service links set environment variables. Those of a service named quorate-… would look like the node's settings.
 enableServiceLinks: false
 automountServiceAccountToken: false
-securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+securityContext: {{- include "quorate.podSecurityContext" . | nindent 2 }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets: {{ toJson . }}
 {{- end }}

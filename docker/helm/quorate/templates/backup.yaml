@@ -1,5 +1,6 @@
 {{- if .Values.backup.enabled }}
 {{- $backups := include "quorate.name" (list . "backups") }}
+{{- $minute := mod (include "quorate.releaseNumber" .) 300 }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -11,7 +12,7 @@ apiVersion: batch/v1
 kind: CronJob
 metadata: { name: {{ include "quorate.name" (list . "backup") }} }
 spec:
-  schedule: {{ quote .Values.backup.schedule }}
+  schedule: {{ .Values.backup.schedule | default (printf "%d %d * * *" (mod $minute 60) (div $minute 60)) | quote }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
