@@ -99,8 +99,8 @@ mod view;
 mod websocket;
 
 pub use api_monitor::ApiMonitor;
-pub use diagnosis::{Diagnosis, Disagreement, NotVoting};
 pub use config::{Closure, DemoAccount, ServerConfig};
+pub use diagnosis::{Diagnosis, Disagreement, NotVoting};
 pub use errors::{ApiError, ErrorKind, Fate, error_table};
 pub use handlers::bulk::{
     BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,

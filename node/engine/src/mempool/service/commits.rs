@@ -27,7 +27,7 @@ impl MempoolService {
         let (block, height) = (&committed.block, self.height());
         self.committed_transactions += block.transactions.len() as u64;
         self.pool.committed(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
-        self.pace.find_heavy_writers(&self.tip, &block.transactions, &committed.receipts);
+        self.pace.find_heavy_writers(&self.tip, &block.transactions, &committed.receipts, written);
         self.pace.committed(block, written);
         self.count_commit(block);
         self.review_probes(block);

@@ -170,39 +170,36 @@ impl WriteThrottle {
         self.proposed = self.proposed.split_off(&block.header.height.next());
         self.uncovered
             .take_if(|call| block.transactions.iter().any(|transaction| transaction.id() == call.id));
-        let bytes: usize = block.transactions.iter().map(|transaction| transaction.bytes().len()).sum();
-        let excess = written.saturating_sub(WRITTEN_PER_BYTE * bytes as u64);
-        self.bucket.spend(Instant::now(), excess);
+        self.bucket.spend(Instant::now(), measured_excess(&block.transactions, written));
     }
 
-    /// Records the senders whose transactions in a committed block wrote more than their share. `state` is the state after the
-    /// block. Call it before [`Self::committed`].
+    /// Records the senders whose transactions wrote more than their share in a committed block, which made this node write
+    /// `written` bytes. `state` is the state after the block. Call it before [`Self::committed`].
     pub(super) fn find_heavy_writers<R: StateReader>(
         &mut self,
         state: &R,
         transactions: &[Transaction],
         receipts: &[Receipt],
+        written: u64,
     ) {
         let now = Instant::now();
-        let is_full = self.bucket.spent(now) == 0;
-        if is_full {
+        if self.bucket.spent(now) == 0 {
             self.heavy_writers.clear();
         }
-        for (transaction, receipt) in transactions.iter().zip(receipts) {
-            let is_heavy = if transaction.gas_limit() > 0 {
-                let share = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
-                let in_receipt = borsh::object_length(receipt).unwrap_or_default() as u64;
-                in_receipt.max(written_by_service(receipt)) > share
-            } else {
-                // The estimate can read the state, which ordinary payments should not pay for.
-                !is_full && is_throttled(state, transaction)
-            };
-            if is_heavy {
-                let sender = transaction.body().account;
-                self.heavy_writers.retain(|(writer, _)| *writer != sender);
-                self.heavy_writers.push_front((sender, now));
-                self.heavy_writers.truncate(HEAVY_WRITERS);
-            }
+        let calls = transactions.iter().zip(receipts).filter(|(one, _)| one.gas_limit() > 0);
+        let mut heavy: Vec<_> =
+            calls.filter(|(call, receipt)| shows_heavy_call(call, receipt)).map(|(call, _)| call).collect();
+        if measured_excess(transactions, written) > 0 {
+            // A receipt does not show a call's changes of storage. They are known only if nobody else can have caused the excess.
+            let throttled: Vec<_> = transactions.iter().filter(|one| is_throttled(state, one)).collect();
+            let has_one_sender =
+                throttled.iter().all(|one| one.body().account == throttled[0].body().account);
+            heavy.extend(throttled.into_iter().filter(|one| has_one_sender || one.gas_limit() == 0));
+        }
+        for sender in heavy.into_iter().map(|transaction| transaction.body().account) {
+            self.heavy_writers.retain(|(writer, _)| *writer != sender);
+            self.heavy_writers.push_front((sender, now));
+            self.heavy_writers.truncate(HEAVY_WRITERS);
         }
     }
 
@@ -225,6 +222,18 @@ impl WriteThrottle {
     pub(super) fn is_time_to_look(&self) -> bool {
         self.short_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
     }
+}
+
+/// Returns how many of the bytes that a block has written exceed the share of its transactions.
+fn measured_excess(transactions: &[Transaction], written: u64) -> u64 {
+    let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
+    written.saturating_sub(WRITTEN_PER_BYTE * bytes as u64)
+}
+
+/// Checks whether the receipt of a contract call shows that it wrote more than its share.
+fn shows_heavy_call(call: &Transaction, receipt: &Receipt) -> bool {
+    let in_receipt = borsh::object_length(receipt).unwrap_or_default() as u64;
+    in_receipt.max(written_by_service(receipt)) > WRITTEN_PER_BYTE * call.bytes().len() as u64
 }
 
 /// Checks whether a transaction needs bytes from the token bucket.

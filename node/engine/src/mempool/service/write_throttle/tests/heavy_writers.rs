@@ -43,6 +43,7 @@ fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
         &Empty,
         &[heavy.clone(), light.clone()],
         &[logged(&heavy, 40_000), logged(&light, 32)],
+        41_000,
     );
     // A bucket that is dated in the future does not refill during the test.
     pace.bucket = Bucket { spent: 1, at: Instant::now() + Duration::from_secs(3_600) };
@@ -56,7 +57,7 @@ fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
 fn r41_only_a_senders_own_recent_writes_excuse_its_call() {
     let mut pace = WriteThrottle::new();
     let calls = [call(1, 360_000), call(2, 360_000)];
-    pace.find_heavy_writers(&Empty, &calls, &[logged(&calls[0], 40_000), logged(&calls[1], 32)]);
+    pace.find_heavy_writers(&Empty, &calls, &[logged(&calls[0], 40_000), logged(&calls[1], 32)], 41_000);
     pace.heavy_writers[0].1 += Duration::from_secs(3_600);
     assert_eq!(calls.each_ref().map(|call| pace.paces(&Empty, call)), [true, false]);
     pace.heavy_writers[0].1 = Instant::now() - PACED_FOR;
@@ -67,17 +68,26 @@ fn r41_only_a_senders_own_recent_writes_excuse_its_call() {
 }
 
 #[test]
+fn r41_changes_of_storage_excuse_a_caller_only_if_nobody_else_can_have_made_them() {
+    let calls = [call(1, 9_000_000), call(2, 9_000_000)];
+    let receipts = calls.each_ref().map(|call| logged(call, 32));
+    for (count, written, expected) in [(1, 100_000, 1), (1, 1_000, 0), (2, 100_000, 0)] {
+        let mut pace = WriteThrottle::new();
+        pace.find_heavy_writers(&Empty, &calls[..count], &receipts[..count], written);
+        assert_eq!(pace.heavy_writers.len(), expected, "{count} calls wrote {written} bytes");
+    }
+}
+
+#[test]
 fn r41_an_account_that_rewrites_large_entries_does_not_end_the_term() {
     let mut node = node();
     node.commit_all(vec![heaviest(0)]);
-    node.mempool.pace.bucket.at += Duration::from_secs(3_600);
-    node.commit_all(vec![heaviest(1)]);
     node.mempool.pace.heavy_writers[0].1 += Duration::from_secs(3_600);
     let after = |ms: u64| TimestampMs(crate::mempool::service::jobs::pool_time().0 + ms);
-    node.insert(&[heaviest(2)]);
+    node.insert(&[heaviest(1)]);
     assert_eq!(node.mempool.overdue(after(10_000)), None);
-    node.commit_all(vec![heaviest(2)]);
-    let payment = transaction(3, 100);
+    node.commit_all(vec![heaviest(1)]);
+    let payment = transaction(2, 100);
     node.insert(std::slice::from_ref(&payment));
     assert_eq!(
         node.mempool.overdue(after(20_000)),
