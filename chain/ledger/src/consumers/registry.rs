@@ -22,6 +22,8 @@ struct Stored {
     files: PositionFiles,
     /// The consumers' block stream positions on disk, or `None` if they are unknown because a write failed.
     positions: Option<Positions>,
+    /// The height from [`Reader::hold_blocks_from`](crate::Reader::hold_blocks_from), which is never written.
+    held_from: Option<Height>,
 }
 
 struct Current {
@@ -34,7 +36,10 @@ impl Registry {
     pub(crate) fn open(disk: Arc<dyn Disk>, directory: PathBuf, chain: ChainId) -> Result<Self, LedgerError> {
         let (files, positions) = PositionFiles::open(disk, directory, chain)?;
         Ok(Self {
-            stored: Mutex::new(Rank::ConsumerFiles, Stored { files, positions: Some(positions.clone()) }),
+            stored: Mutex::new(
+                Rank::ConsumerFiles,
+                Stored { files, positions: Some(positions.clone()), held_from: None },
+            ),
             current: Mutex::new(Rank::ConsumerPositions, Current { positions, is_closed: false }),
         })
     }
@@ -125,6 +130,14 @@ impl LockedRegistry<'_> {
     pub(crate) fn save(&mut self) -> Result<(), LedgerError> {
         let positions = self.positions();
         if self.stored.positions.as_ref() == Some(&positions) { Ok(()) } else { self.write(&positions) }
+    }
+
+    pub(crate) fn held_from(&self) -> Option<Height> {
+        self.stored.held_from
+    }
+
+    pub(crate) fn hold_from(&mut self, height: Option<Height>) {
+        self.stored.held_from = height;
     }
 
     fn positions(&self) -> Positions {

@@ -48,6 +48,16 @@ impl Reader {
     pub fn consumers(&self) -> Consumers {
         Consumers { shared: Arc::clone(&self.shared) }
     }
+
+    /// Keeps the blocks from `height` on from being pruned, or releases them with `None`. Waits for a running step of pruning.
+    ///
+    /// A ledger has one such hold, which a node uses to rebuild its history. Unlike a registered consumer, the hold has no
+    /// lag limit, does not delay state sync, and ends when the ledger is closed.
+    pub fn hold_blocks_from(&self, height: Option<Height>) {
+        if let Some(mut registry) = self.shared.consumers.lock() {
+            registry.hold_from(height);
+        }
+    }
 }
 
 impl Consumers {

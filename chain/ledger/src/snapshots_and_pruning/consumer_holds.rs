@@ -55,9 +55,10 @@ impl Upkeep {
     pub(super) fn raise_first_block(&self, older: Height, checkpoint: Height) -> Result<(), LedgerError> {
         // Without the registry's lock, a consumer could register for blocks that are about to be deleted.
         let Some(mut registry) = self.shared.consumers.lock() else { return Ok(()) };
-        let needed = self.consumers_needing(checkpoint).iter().map(|consumer| consumer.next).min();
+        let positions = self.consumers_needing(checkpoint).into_iter().map(|consumer| consumer.next);
+        let needed = positions.chain(registry.held_from()).fold(checkpoint, Height::min);
         let before = self.reader.first_block();
-        let first = self.first_to_keep(older, needed.unwrap_or(checkpoint))?;
+        let first = self.first_to_keep(older, needed)?;
         if first <= before {
             return Ok(());
         }
