@@ -93,7 +93,7 @@ impl Start {
 
     /// Returns the next attempt after a rebuild from the previous index has failed while `pruned` blocks were pruned.
     fn after_failed_rebuild(self, pruned: u64) -> Self {
-        // Pruning may have overtaken the rebuild, so the next one gets a larger lead. The lead at least doubles, so it
+        // Pruning overtakes a rebuild that waits for disk space, so the next one gets a larger lead. It at least doubles, so it
         // ends at the oldest snapshot, which pruning never passes. Any other failure would only be repeated.
         if pruned > self.margin() {
             Self::Rebuild { margin: pruned.saturating_mul(2) }
@@ -130,7 +130,11 @@ impl Worker {
         while !self.is_stopping() {
             let started = Instant::now();
             let first_block = self.reader.first_block();
-            let Err(error) = guarded(|| self.follow_with_merges(start)) else { break };
+            self.reader.hold_blocks_from(Some(first_block));
+            let followed = guarded(|| self.follow_with_merges(start));
+            // A lasting failure must not stop pruning.
+            self.reader.hold_blocks_from(None);
+            let Err(error) = followed else { break };
             if matches!(error, HistoryError::Unusable(_)) {
                 self.indexed.send_replace(None);
                 tracing::warn!(reason = %error, "rebuilding the index of lists and history");
@@ -205,6 +209,9 @@ impl Worker {
 
     fn create(&self, start: Start) -> Result<Store> {
         self.indexed.send_replace(None);
+        if self.options.history && old_index::is_ahead(&self.options.directory, &self.reader) {
+            old_index::move_aside(&self.options.directory)?;
+        }
         let snapshots = self.reader.snapshot_headers();
         let has_all_blocks = self.reader.first_block() <= Height(1);
         let snapshot = match self.options.history {
@@ -223,7 +230,7 @@ impl Worker {
             floor = self.first_height_of_old_index(start.margin())?.map_or(floor, |height| height.min(floor));
         }
         if floor == in_ledger {
-            old_index::remove(&self.options.directory);
+            old_index::remove(&self.options, &self.reader);
         }
         let coverage = Coverage {
             chain: self.reader.chain(),

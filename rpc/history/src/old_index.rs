@@ -7,6 +7,7 @@
 //! The state before the oldest stored block has no certified root. It is taken only from an index that has not been through a
 //! proactive recovery, and must have that index's own root and lead to the certified root of that block.
 
+use crate::Options;
 use crate::error::{HistoryError, Result};
 use crate::keys::{Table, damaged};
 use crate::memory::MemoryLimit;
@@ -30,11 +31,12 @@ fn is_directory(path: &Path) -> bool {
     path.symlink_metadata().is_ok_and(|found| found.is_dir())
 }
 
-/// Returns whether the index in `directory` has history, also if it is set aside for a rebuild.
+/// Returns whether the index in `directory` has history, also if it is set aside for a rebuild. An index that cannot
+/// be read counts as having history, because the error may pass.
 #[must_use]
 pub fn has_history(directory: &Path) -> bool {
     let places = [directory.to_owned(), directory.join(NAME), directory.join(UNFINISHED)];
-    places.iter().filter_map(|place| Store::recorded_coverage(place)).any(|coverage| coverage.history)
+    places.iter().any(|place| Store::may_have_history(place))
 }
 
 /// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger and
@@ -95,9 +97,19 @@ pub(crate) fn exists(directory: &Path) -> bool {
     is_directory(&directory.join(NAME))
 }
 
-pub(crate) fn remove(directory: &Path) {
-    if exists(directory)
-        && let Err(error) = fs::remove_dir_all(directory.join(NAME))
+/// Returns whether the index in `directory` has history of blocks that the ledger lacks, as after the loss of a ledger.
+pub(crate) fn is_ahead(directory: &Path, reader: &Reader) -> bool {
+    Store::recorded_coverage(directory).is_some_and(|coverage| {
+        coverage.history && coverage.chain == reader.chain() && coverage.durable > Some(reader.tip().height)
+    })
+}
+
+/// Removes the predecessor of the index. With history, one that is ahead of the ledger stays until the ledger has caught up.
+pub(crate) fn remove(options: &Options, reader: &Reader) {
+    let old = options.directory.join(NAME);
+    if is_directory(&old)
+        && !(options.history && is_ahead(&old, reader))
+        && let Err(error) = fs::remove_dir_all(old)
     {
         tracing::warn!(%error, "cannot remove the previous index of lists and history");
     }

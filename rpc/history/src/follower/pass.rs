@@ -36,20 +36,32 @@ impl Pass<'_> {
         }));
     }
 
+    /// Makes pruning wait for the blocks that a rebuild from the previous index has not saved yet.
+    fn hold_unread_blocks(&self) {
+        let Coverage { floor, durable, .. } = self.store.coverage();
+        let is_rebuilding = old_index::exists(&self.worker.options.directory);
+        self.worker.reader.hold_blocks_from(is_rebuilding.then(|| durable.unwrap_or(floor).next()));
+    }
+
     /// Saves the indexed entries. Returns `false` if that must wait for disk space or a merge.
     fn try_flush(&self, height: Option<Height>) -> Result<bool> {
         if self.store.is_crowded() {
             return Ok(false);
         }
         match self.store.flush(height, self.worker.block_hash(height)?) {
-            Err(HistoryError::Io(error)) if error.kind() == ErrorKind::StorageFull => return Ok(false),
+            Err(HistoryError::Io(error)) if error.kind() == ErrorKind::StorageFull => {
+                // Pruning frees space, which the ledger needs too.
+                self.worker.reader.hold_blocks_from(None);
+                return Ok(false);
+            }
             flushed => flushed?,
         }
         self.merger.unpark();
         // Pruning never passes the oldest snapshot, so from there on it cannot force a rebuild to start again.
         if self.worker.reader.snapshot_headers().first().is_some_and(|oldest| Some(oldest.height) <= height) {
-            old_index::remove(&self.worker.options.directory);
+            old_index::remove(&self.worker.options, &self.worker.reader);
         }
+        self.hold_unread_blocks();
         Ok(true)
     }
 
@@ -72,9 +84,10 @@ impl Pass<'_> {
                 }
                 is_reported = true;
             }
-            // Once its state is imported, the previous index must not take the space that the new one needs.
+            // Once its state is imported, neither the previous index nor unpruned blocks may take the space that the new one needs.
             if self.store.coverage().durable.is_some() {
-                old_index::remove(&self.worker.options.directory);
+                old_index::remove(&self.worker.options, &self.worker.reader);
+                self.worker.reader.hold_blocks_from(None);
             }
             self.worker.pause(if self.store.is_crowded() { POLL } else { SPACE_POLL });
         }
@@ -82,6 +95,7 @@ impl Pass<'_> {
     }
 
     pub(super) fn follow(&self) -> Result<()> {
+        self.hold_unread_blocks();
         let Coverage { floor, durable, .. } = self.store.coverage();
         let mut height = durable.unwrap_or(floor);
         let calls_floor = stored_calls_floor(self.store, height)?;

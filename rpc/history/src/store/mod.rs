@@ -31,6 +31,7 @@ use quorate_ledger::sorted_runs::{Cursor, ForwardCursor, Merged, ReverseCursor};
 use quorate_types::{BlockHash, Height};
 use run::Run;
 use run_writer::RunWriter;
+use std::io::ErrorKind::NotADirectory;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -80,6 +81,16 @@ impl Store {
     /// Returns the coverage that the manifest in `directory` records, if this release can read it.
     pub(crate) fn recorded_coverage(directory: &Path) -> Option<Coverage> {
         manifest::read(&FsDisk, directory).ok().map(|(coverage, _)| coverage)
+    }
+
+    /// Returns whether the index in `directory` has history, or may have it because its manifest cannot be read.
+    pub(crate) fn may_have_history(directory: &Path) -> bool {
+        match manifest::read(&FsDisk, directory) {
+            Ok((coverage, _)) => coverage.history,
+            Err(HistoryError::Io(error)) => error.kind() != NotADirectory,
+            // No run can be used without the manifest, so a missing or damaged one leaves nothing to keep.
+            Err(_) => false,
+        }
     }
 
     /// Fails if the index in `directory` has transactions in the format of an earlier release.

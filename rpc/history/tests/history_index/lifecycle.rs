@@ -395,6 +395,63 @@ fn the_directory_shows_that_it_has_history_until_that_is_turned_off() {
 }
 
 #[test]
+fn an_index_whose_manifest_cannot_be_read_counts_as_having_history() {
+    let chain = Chain::new(20);
+    fs::create_dir_all(chain.index_directory().join("manifest")).unwrap();
+    assert!(has_history(&chain.index_directory()));
+    fs::remove_dir(chain.index_directory().join("manifest")).unwrap();
+    fs::write(chain.index_directory().join("manifest"), "damaged").unwrap();
+    assert!(!has_history(&chain.index_directory()), "one flipped bit must not turn history on");
+}
+
+#[test]
+fn the_history_survives_a_start_with_an_empty_ledger() {
+    let mut chain = pruned_with_history(27);
+    let mut empty = Chain::new(27);
+    fs::rename(chain.index_directory(), empty.index_directory()).unwrap();
+    for _ in 0..2 {
+        empty.start_index(true);
+        empty.query();
+    }
+    empty.stop_index();
+
+    fs::rename(empty.index_directory(), chain.index_directory()).unwrap();
+    chain.start_index(true);
+    let first = chain.reader.first_block().0;
+    assert_eq!(check_pruned(&chain), first);
+    check_states(&chain, first);
+    chain.stop_index();
+    assert!(!chain.index_directory().join("old").exists());
+}
+
+#[test]
+fn pruning_waits_for_held_blocks() {
+    let mut chain = Chain::pruning(27);
+    chain.reader.hold_blocks_from(Some(Height(1)));
+    chain.grow(80);
+    assert_eq!(chain.reader.first_block(), Height(1));
+    chain.reader.hold_blocks_from(None);
+    chain.grow(1);
+    assert!(chain.reader.first_block() > Height(1));
+}
+
+#[test]
+fn a_rebuild_loses_no_height_while_the_ledger_prunes() {
+    let mut chain = pruned_with_history(27);
+    let before = chain.reader.first_block();
+    set_aside(&chain.index_directory()).unwrap();
+    chain.start_index(true);
+    until("the rebuild has begun", || chain.index_directory().join("manifest").exists());
+    while chain.reader.first_block() == before {
+        chain.grow(1);
+    }
+    let first = chain.reader.first_block().0;
+    // An index that was set aside is not trusted, which costs one height if the rebuild has to start again.
+    assert!(check_pruned(&chain) <= first + 1);
+    check_states(&chain, first);
+}
+
+#[test]
 fn a_rebuild_takes_nothing_from_an_index_with_another_state() {
     let [mut chain, forged] = [28, 29].map(pruned_with_history);
     fs::remove_dir_all(chain.index_directory()).unwrap();
