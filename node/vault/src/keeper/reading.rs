@@ -187,10 +187,12 @@ impl Keeper {
     }
 
     /// Returns whether the vault should have a record whose contents it could not serve. That includes a damaged
-    /// record that it cannot fetch again, because the organisation has left the collection.
+    /// record that it cannot fetch again, because the organisation has left the collection, and a record that has
+    /// expired only by the node's clock, which may be fast.
     fn is_lacking(&self, record: &Record) -> bool {
-        let is_kept = record.erasure != Erasure::Erased && !record.is_expired(self.serving_time());
-        self.state_of(record) == RecordState::NotFetched || (is_kept && record.slot.is_some())
+        let is_kept = record.erasure != Erasure::Erased && !record.is_expired(self.tip.time_ms);
+        self.state_at(record, self.tip.time_ms) == RecordState::NotFetched
+            || (is_kept && record.slot.is_some())
     }
 
     pub(crate) fn export(&self, id: CollectionId, after: u64) -> Result<PrivateExportView> {

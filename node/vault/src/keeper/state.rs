@@ -134,9 +134,14 @@ impl Keeper {
 
     /// Returns the state of a record as of the last applied block and the node's clock.
     pub(super) fn state_of(&self, record: &Record) -> RecordState {
+        self.state_at(record, self.serving_time())
+    }
+
+    /// Returns the state of a record as of the last applied block, and judges its expiry by `time_ms`.
+    pub(super) fn state_at(&self, record: &Record, time_ms: TimestampMs) -> RecordState {
         match record {
             _ if record.erasure != Erasure::None => RecordState::Erased,
-            _ if record.is_expired(self.serving_time()) => RecordState::Expired,
+            _ if record.is_expired(time_ms) => RecordState::Expired,
             Record { number: Some(_), .. } if record.has_contents() => RecordState::Available,
             _ if record.has_contents() => RecordState::Pending,
             Record { number: None, .. } => RecordState::Unknown,

@@ -6,7 +6,9 @@ use crate::world::{
     World, descriptor, fields, members, organisation, pass_seconds, scratch_directory, settle, terms,
     vault_key,
 };
-use quorate_rpc_types::private::{PrivateErase, PrivateEraseView, PrivateGet, PrivateStatus, RecordState};
+use quorate_rpc_types::private::{
+    PrivateErase, PrivateEraseView, PrivateExport, PrivateGet, PrivateStatus, RecordState,
+};
 use quorate_types::private::{ErasureConsent, Terms, VaultStatement};
 use quorate_types::{CollectionId, Commitment};
 use quorate_vault::VaultError;
@@ -300,6 +302,8 @@ async fn p22_a_wrong_clock_destroys_nothing() {
     world.node(1).condition().clock_error_ms = 3_600_000;
     settle().await;
     assert_eq!((world.state(1, id, record).await, stored(&world, 1)), (RecordState::Expired, 1));
+    let page = world.vault(1).export(PrivateExport::new(id, 0)).await.unwrap();
+    assert_eq!((page.records.len(), page.missing.len()), (0, 1));
     world.node(1).condition().clock_error_ms = 0;
     assert_eq!(world.state(1, id, record).await, RecordState::Available);
 }
