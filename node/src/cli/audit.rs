@@ -46,9 +46,22 @@ pub(crate) fn run(command: &AuditCommand, output: Output) -> Result<(), CliError
     let mut json = json!(report);
     json["intact"] = json!(is_intact);
     output.answer(&text(&report, !head.is_empty()), &json)?;
-    let problem = "the audit log is damaged or has been tampered with. Copy it to another machine, and compare it \
-                   with the node's ordinary log";
-    if is_intact { Ok(()) } else { Err(CliError::Usage(problem.to_owned())) }
+    if is_intact { Ok(()) } else { Err(CliError::Usage(failure(&report).to_owned())) }
+}
+
+fn is_only_end_unknown(report: &Report) -> bool {
+    report.problems.iter().all(|problem| problem.kind == "end_unknown")
+}
+
+/// Returns the error message for a report with problems.
+fn failure(report: &Report) -> &'static str {
+    if is_only_end_unknown(report) {
+        "the end of the audit log cannot be checked, because its file `heads` is missing or damaged. Release 0.6.0 did \
+         not write that file. Pass the latest head of each kind from the node's ordinary log with --head"
+    } else {
+        "the audit log is damaged or has been tampered with. Copy it to another machine, and compare it with the \
+         node's ordinary log"
+    }
 }
 
 fn text(report: &Report, has_heads: bool) -> String {
@@ -58,10 +71,25 @@ fn text(report: &Report, has_heads: bool) -> String {
     rows.extend(report.notes.iter().map(|note| ("note", shown(note))));
     rows.extend(report.problems.iter().map(|problem| ("problem", shown(problem))));
     let verdict = match (report.problems.is_empty(), has_heads) {
+        (false, _) if is_only_end_unknown(report) => "no damage found, but the end cannot be checked",
         (false, _) => "not intact",
         (true, true) => "intact, and contains the given heads",
         (true, false) => "intact. Use --head to rule out a rewritten log",
     };
     rows.push(("verdict", verdict.to_owned()));
     table(&rows)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unknown_end_alone_is_not_called_tampering() {
+        let finding = |kind| Finding { kind, place: String::new(), message: String::new() };
+        let mut report = Report { problems: vec![finding("end_unknown")], ..Report::default() };
+        assert!(failure(&report).contains("--head") && text(&report, false).contains("cannot be checked"));
+        report.problems.push(finding("broken_chain"));
+        assert!(failure(&report).contains("tampered") && text(&report, false).contains("not intact"));
+    }
 }
