@@ -99,8 +99,8 @@ def test_a_file_passes_between_the_sdk_and_the_command_line(devnet, client, me, 
     assert "success" in devnet.cli("tx", "submit", path, "--wait").stdout
 
 
-def test_a_disclosure_in_utf_16_is_saved_unchanged_and_privately(tmp_path):
-    content = '{"disclosure": {}}'.encode("utf-16")
+def test_a_proof_in_utf_16_is_saved_unchanged_and_privately(tmp_path):
+    content = "{}".encode("utf-16")
     Proof(content).save(copy := tmp_path / "copy.proof")
     assert (copy.read_bytes(), copy.stat().st_mode & 0o777) == (content, 0o600)
 

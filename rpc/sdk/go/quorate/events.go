@@ -45,7 +45,7 @@ func (f FileCheckpoint) Load(context.Context) (api.Cursor, error) {
 
 // Save replaces the file atomically.
 func (f FileCheckpoint) Save(_ context.Context, cursor api.Cursor) error {
-	return writeFile(string(f), cursor+"\n", 0o666, os.Rename)
+	return writeFile(string(f), cursor+"\n", os.Rename)
 }
 
 // Stream selects events. It starts after the checkpoint's cursor, or else after Since. Without either, it starts at the

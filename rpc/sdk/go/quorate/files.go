@@ -35,12 +35,12 @@ func fileError(action, path string, err error) error {
 }
 
 // writeFile writes a temporary file, and publishes it with [os.Rename] or, to overwrite nothing, with [os.Link].
-// A crash leaves either the old or the new content.
-func writeFile(path, content string, mode os.FileMode, publish func(from, to string) error) error {
+// A crash leaves either the old or the new content. Only the owner can read the file.
+func writeFile(path, content string, publish func(from, to string) error) error {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
 	}
-	file, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".quorate-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	file, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".quorate-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return fileError("write", path, err)
 	}

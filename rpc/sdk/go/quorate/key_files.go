@@ -96,7 +96,7 @@ func (s *Signer) save(path string, arguments object) error {
 	if err != nil {
 		return err
 	}
-	return writeFile(path, text, 0o600, os.Link)
+	return writeFile(path, text, os.Link)
 }
 
 // SignWithCommand runs a program for each signature. It reads standard input, and prints the signature in binary, hex or

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"os"
-	"strings"
 
 	"quorate.invalid/sdk/go/api"
 )
@@ -69,13 +68,9 @@ func LoadProof(path string) (Proof, error) {
 	return Proof(content), err
 }
 
-// Save creates or replaces a file. Only the owner can read a saved disclosure.
+// Save creates or replaces a file. Only the owner can read it.
 func (p Proof) Save(path string) error {
-	// Without its zero bytes, a file in UTF-16 has the same field names.
-	if strings.Contains(strings.ReplaceAll(string(p), "\x00", ""), `"disclosure"`) {
-		return writeFile(path, string(p), 0o600, os.Rename)
-	}
-	return writeFile(path, string(p), 0o666, os.Rename)
+	return writeFile(path, string(p), os.Rename)
 }
 
 // Format prints only the size, because a disclosure contains private fields.

@@ -81,7 +81,7 @@ func LoadPaymentRequest(path string) (*PaymentRequest, error) {
 }
 
 // Save creates or replaces a file.
-func (r *PaymentRequest) Save(path string) error { return writeFile(path, r.Text, 0o666, os.Rename) }
+func (r *PaymentRequest) Save(path string) error { return writeFile(path, r.Text, os.Rename) }
 
 // Merge adds the approvals and declines of another copy of the same request.
 func (r *PaymentRequest) Merge(other *PaymentRequest) (*PaymentRequest, error) {

@@ -48,7 +48,7 @@ func LoadTransactionFile(path string) (*TransactionFile, error) {
 }
 
 // Save creates or replaces a file.
-func (f *TransactionFile) Save(path string) error { return writeFile(path, f.Text, 0o666, os.Rename) }
+func (f *TransactionFile) Save(path string) error { return writeFile(path, f.Text, os.Rename) }
 
 // Sign adds a signature without a node. Prefer [Client.Approve], which checks the file first.
 func (f *TransactionFile) Sign(ctx context.Context, signer *Signer) (*TransactionFile, error) {

@@ -48,7 +48,7 @@ export interface Files {
   /** Reads a file to which only its owner has access. */
   readPrivate(path: string, limit: number): Uint8Array;
   /** Writes a file atomically. */
-  replace(path: string, content: string | Uint8Array, mode?: number): void;
+  replace(path: string, content: string | Uint8Array): void;
   /** Creates a file that only its owner can read. */
   createPrivate(path: string, text: string): void;
 }

@@ -96,9 +96,7 @@ export class Proof {
 
   /** Writes the proof to a file. An existing file is replaced. */
   save(path: string): void {
-    // A disclosure contains private fields, so only the owner may read it. A file in UTF-16 has a zero byte beside each character.
-    const isDisclosure = this.toString().replaceAll("\0", "").includes('"disclosure"');
-    files().replace(path, this.content, isDisclosure ? 0o600 : 0o666);
+    files().replace(path, this.content);
   }
 
   /** Verifies the proof without a node, or throws `Unverified`. */

@@ -125,9 +125,9 @@ test("approvals are counted, merged and removed", async () => {
   assert.ok((await client.submit(copy.merge(file))).succeeded);
 });
 
-test("a disclosure in UTF-16 is saved unchanged and privately", () => {
+test("a proof in UTF-16 is saved unchanged and privately", () => {
   const [original, copy] = [`${directory}/original.proof`, `${directory}/copy.proof`];
-  writeFileSync(original, '\ufeff{"disclosure": {}}', "utf16le");
+  writeFileSync(original, '\ufeff{}', "utf16le");
   Proof.load(original).save(copy);
   assert.deepEqual([readFileSync(copy), statSync(copy).mode & 0o777], [readFileSync(original), 0o600]);
 });

@@ -38,12 +38,12 @@ def create(path: PathLike, content: bytes, mode: int) -> None:
         raise
 
 
-def replace(path: PathLike, content: bytes, mode: int = 0o666) -> None:
-    """Writes a file so that a crash leaves either the old or the new content."""
+def replace(path: PathLike, content: bytes) -> None:
+    """Writes a file so that a crash leaves either the old or the new content. Only its owner can read it."""
     target = Path(path).resolve()
     temporary = target.with_name(f".quorate-{os.urandom(8).hex()}")
     try:
-        create(temporary, content, mode)
+        create(temporary, content, 0o600)
         os.replace(temporary, target)
     except OSError as error:
         with suppress(OSError):

@@ -35,10 +35,8 @@ class Proof:
         return Proof(_files.read(path, PROOF_BYTES))
 
     def save(self, path: _files.PathLike) -> None:
-        """Writes the proof to a file, which it replaces. Only the owner can read a saved disclosure."""
-        # A file in UTF-16 has a zero byte beside each character.
-        is_disclosure = b'"disclosure"' in self.content.replace(b"\0", b"")
-        _files.replace(path, self.content, 0o600 if is_disclosure else 0o666)
+        """Writes the proof to a file, which it replaces. Only the owner can read it."""
+        _files.replace(path, self.content)
 
     def verify(self, genesis: _files.PathLike | bytes, *, trusted_checkpoint: str | None = None) -> dict[str, Any]:
         """Verifies the proof without a node, or raises `Unverified`.

@@ -62,18 +62,12 @@ impl Signer for BlockingSigner {
     }
 }
 
-fn replace(path: &Path, text: &str, is_private: bool) -> Result<(), Error> {
+fn replace(path: &Path, text: &str) -> Result<(), Error> {
     let write = || -> io::Result<()> {
         let directory =
             path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let mut builder = tempfile::Builder::new();
-        builder.prefix(".quorate-");
-        // By default, only the owner can read a temporary file.
-        let mut file = if is_private {
-            builder.tempfile_in(directory)?
-        } else {
-            builder.make_in(directory, |path| File::create_new(path))?
-        };
+        // Only the owner can read a temporary file.
+        let mut file = tempfile::Builder::new().prefix(".quorate-").tempfile_in(directory)?;
         file.write_all(text.as_bytes())?;
         file.as_file().sync_all()?;
         file.persist(path).map(drop).map_err(Into::into)
@@ -81,13 +75,12 @@ fn replace(path: &Path, text: &str, is_private: bool) -> Result<(), Error> {
     write().map_err(|error| Error::invalid(format_args!("cannot write {}: {error}", path.display())))
 }
 
-/// Atomically writes a proof to a file for `quorate proof verify`. An existing file is replaced. Only the owner can read a
-/// saved disclosure.
+/// Atomically writes a proof to a file for `quorate proof verify`. An existing file is replaced. Only the owner can read it.
 ///
 /// # Errors
 /// Fails if the file cannot be written.
 pub fn save_proof(proof: &SavedProof, path: impl AsRef<Path>) -> Result<(), Error> {
-    replace(path.as_ref(), &format!("{:#}\n", serde_json::json!(proof)), proof.disclosure().is_some())
+    replace(path.as_ref(), &format!("{:#}\n", serde_json::json!(proof)))
 }
 
 /// A [`Checkpoint`] in a text file, which is replaced atomically. Use one file for each stream.
@@ -113,6 +106,6 @@ impl Checkpoint for FileCheckpoint {
     }
 
     fn save(&mut self, cursor: Cursor) -> Result<(), Error> {
-        replace(&self.0, &format!("{cursor}\n"), false)
+        replace(&self.0, &format!("{cursor}\n"))
     }
 }

@@ -1,4 +1,4 @@
-/** Reads files within a size limit, and writes them atomically. */
+/** Reads files within a size limit, and writes them atomically and for their owner alone. */
 import { randomUUID } from "node:crypto";
 import fs from "node:fs";
 import { dirname, join } from "node:path";
@@ -6,10 +6,10 @@ import { InvalidInput, SignerFailed } from "../errors.js";
 import type { Files } from "../platform.js";
 
 /** Opens a file for `use`, and reports a failure of the system with the file's name. */
-function withFile<T>(path: string, flags: string, mode: number, use: (file: number) => T): T {
+function withFile<T>(path: string, flags: string, use: (file: number) => T): T {
   let file: number | undefined;
   try {
-    return use((file = fs.openSync(path, flags, mode)));
+    return use((file = fs.openSync(path, flags, 0o600)));
   } catch (error) {
     if (error instanceof InvalidInput) throw error;
     throw new InvalidInput(`cannot ${flags === "r" ? "read" : "write"} the file: ${(error as Error).message.slice(0, 300)}`);
@@ -19,7 +19,7 @@ function withFile<T>(path: string, flags: string, mode: number, use: (file: numb
 }
 
 function read(path: string, limit: number): Uint8Array {
-  return withFile(path, "r", 0, (file) => {
+  return withFile(path, "r", (file) => {
     const buffer = Buffer.allocUnsafe(limit + 1);
     let length = 0;
     for (let count = 1; count > 0 && length <= limit; length += count) count = fs.readSync(file, buffer, length, buffer.length - length, null);
@@ -28,8 +28,8 @@ function read(path: string, limit: number): Uint8Array {
   });
 }
 
-function create(path: string, content: string | Uint8Array, mode: number): void {
-  withFile(path, "wx", mode, (file) => {
+function create(path: string, content: string | Uint8Array): void {
+  withFile(path, "wx", (file) => {
     try {
       fs.writeFileSync(file, content);
       fs.fsyncSync(file);
@@ -50,15 +50,15 @@ export const nodeFiles: Files = {
     }
     return content;
   },
-  replace(path, content, mode = 0o666) {
+  replace(path, content) {
     const target = fs.existsSync(path) ? fs.realpathSync(path) : path;
     const temporary = join(dirname(target), `.quorate-${randomUUID()}`);
     try {
-      create(temporary, content, mode);
+      create(temporary, content);
       fs.renameSync(temporary, target);
     } finally {
       fs.rmSync(temporary, { force: true });
     }
   },
-  createPrivate: (path, text) => create(path, text, 0o600),
+  createPrivate: create,
 };

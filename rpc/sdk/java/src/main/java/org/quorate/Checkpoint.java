@@ -28,7 +28,7 @@ public interface Checkpoint {
 
             @Override
             public void save(String cursor) {
-                Storage.write(path, Encoding.utf8(cursor + "\n"), false, true);
+                Storage.write(path, Encoding.utf8(cursor + "\n"), true);
             }
         };
     }

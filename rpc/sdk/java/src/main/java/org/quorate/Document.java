@@ -1,6 +1,5 @@
 package org.quorate;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
 
 /** The immutable content of a file that the SDKs and the command line share. */
@@ -19,10 +18,8 @@ public abstract class Document {
         return json.get(name, byte[].class);
     }
 
-    /** Writes or atomically replaces a file. Only the owner can read a saved disclosure, because it reveals private fields. */
+    /** Writes or atomically replaces a file. Only the owner can read it. */
     public final void save(Path path) {
-        // Without its zero bytes, a file in UTF-16 has the same field names.
-        String text = new String(toBytes(), UTF_8).replace("\0", "");
-        Storage.write(path, toBytes(), text.contains("\"disclosure\""), true);
+        Storage.write(path, toBytes(), true);
     }
 }

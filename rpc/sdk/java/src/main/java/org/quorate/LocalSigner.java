@@ -32,6 +32,6 @@ public final class LocalSigner extends Signer {
     /** Creates a key file that only its owner can read, and encrypts it unless the passphrase is null. It never overwrites. */
     public void save(Path path, String passphrase) {
         JsonObject frame = new Core().run("write_key_file", secret.with("passphrase", passphrase, "random", Core.random(40)));
-        Storage.write(path, Encoding.utf8(frame.string("done")), true, false);
+        Storage.write(path, Encoding.utf8(frame.string("done")), false);
     }
 }

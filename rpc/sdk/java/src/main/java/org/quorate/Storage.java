@@ -31,13 +31,13 @@ final class Storage {
         return new String(content, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
     }
 
-    /** Creates a file, or replaces it so that a crash leaves the old or the new content. Only its owner can read a secret one. */
-    static void write(Path path, byte[] content, boolean secret, boolean replace) {
+    /** Creates a file, or replaces it so that a crash leaves the old or the new content. Only its owner can read it. */
+    static void write(Path path, byte[] content, boolean replace) {
         try {
             Path target = Files.exists(path) ? path.toRealPath() : path.toAbsolutePath();
             Path created = replace ? target.resolveSibling(".quorate-" + Json.plain(Core.random(8))) : path;
             var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-            Path file = secret && isPosix(path) ? Files.createFile(created, ownerOnly) : Files.createFile(created);
+            Path file = isPosix(path) ? Files.createFile(created, ownerOnly) : Files.createFile(created);
             try {
                 Files.move(Files.write(file, content, StandardOpenOption.SYNC), target, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {

@@ -6,7 +6,6 @@ import java.lang.reflect.Field;
 import java.nio.file.*;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +29,9 @@ class DocumentTest {
     }
 
     @Test
-    void aSavedDisclosureIsPrivateInEveryEncoding(@TempDir Path directory) throws IOException {
-        for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
-            Path path = directory.resolve(encoding);
-            new Proof("\uFEFF{\"disclosure\":{}}".getBytes(encoding)).save(path);
-            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)), encoding);
-        }
+    void aSavedProofIsPrivate(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("proof");
+        new Proof(Encoding.utf8("{}")).save(path);
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
     }
 }
