@@ -26,7 +26,7 @@ configMap: ""
 env: {}
 
 api:
-  # Whether the API is open to everyone while the node has never had tokens, single sign-on or client certificates.
+  # Whether the API needs no token while the node has never had tokens or single sign-on. Client certificates still apply.
   open: false
   # Whether the indexer and Prometheus may send their tokens without TLS, for example because a service mesh encrypts the traffic.
   allowHttpToken: false

@@ -14,5 +14,6 @@ patches:
     target: { kind: StatefulSet }
   # The test network serves clients without a token.
   - patch: |
+      - { op: replace, path: /spec/template/spec/initContainers/0/command/4, value: open }
       - { op: add, path: /spec/template/spec/containers/0/env/-, value: { name: QUORATE_RPC_OPEN, value: "true" } }
     target: { kind: StatefulSet }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Fills the node directory from the pod's Secrets and ConfigMaps.
+# Fills the node directory from the pod's Secrets and ConfigMaps. The argument is `open` if the API needs no tokens.toml.
 trap 'exit 1' TERM
 place() {
     case $1 in
@@ -16,6 +16,12 @@ done
 for file in /files/* /settings/*; do
     test ! -e "$file" || ln -sf "$file" "$(place "$file")"
 done
+# A new volume has no record that tokens were required, and release 0.6.0 keeps none, so a lost Secret must not remove this file.
+if ! test -e tokens.toml && { test "$1" != open || test -L tokens.toml; }; then
+    echo "There is no tokens.toml, so the API rejects all clients. Add the file to the Secret, and restart the pod."
+    rm -f tokens.toml
+    echo 'token = []' >tokens.toml
+fi
 find . -maxdepth 1 -xtype l -delete
 # Only the operator knows whether a missing vote log is that of a new key or was lost.
 for key in keys/consensus*.json; do

@@ -48,6 +48,8 @@ spec:
             - -ec
             - |
               {{- .Files.Get "files/prepare.sh" | trim | nindent 14 }}
+            - prepare
+            - {{ ternary "open" "closed" .Values.api.open }}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - { name: home, mountPath: /quorate }
