@@ -119,8 +119,14 @@ impl Loaded {
     fn warning(&self) -> Option<String> {
         let problem = if self.content.revoked.is_overdue() {
             "a revocation list in tls_client_crl is about to expire or has expired".to_owned()
+        } else if let Some(authority) = &self.unlisted_authority {
+            format!("tls_client_crl has no revocation list of {authority}")
         } else {
-            format!("tls_client_crl has no revocation list of {}", self.unlisted_authority.as_ref()?)
+            return Some(format!(
+                "tls_client_crl has lost a revocation list of {}, so the API server may reject valid clients or accept \
+                 revoked ones. Put the list back. If you have removed it on purpose, restart the node",
+                self.content.revoked.dropped_issuer()?
+            ));
         };
         Some(format!(
             "{problem}, and the API server rejects all clients of an authority without a current list. Replace the file"
@@ -310,34 +316,44 @@ impl CurrentTls {
 mod tests {
     use super::*;
     use rcgen::{
-        BasicConstraints, CertificateParams, CertificateRevocationListParams, CertifiedIssuer, IsCa,
-        KeyIdMethod, KeyPair, date_time_ymd,
+        BasicConstraints, CertificateParams, CertificateRevocationListParams, CertifiedIssuer,
+        CrlDistributionPoint, CrlIssuingDistributionPoint, IsCa, KeyIdMethod, KeyPair, date_time_ymd,
     };
 
-    #[test]
-    fn a_reload_refuses_a_list_that_is_older_than_the_one_in_use() {
-        let folder = tempfile::tempdir().unwrap();
-        let (own, crl) = (folder.path().join("authority.pem"), folder.path().join("list.crl"));
+    /// Creates an authority that is also the server. The file of its revocation lists does not exist yet.
+    fn with_authority(folder: &Path) -> (TlsFiles, CertifiedIssuer<'static, KeyPair>) {
+        let own = folder.join("authority.pem");
         let mut params = CertificateParams::new(Vec::new()).unwrap();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         let authority = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
         std::fs::write(&own, authority.pem() + authority.key().serialize_pem().as_str()).unwrap();
-        let issue = |year| {
-            let list = CertificateRevocationListParams {
-                this_update: date_time_ymd(year, 1, 1),
-                next_update: date_time_ymd(4000, 1, 1),
-                crl_number: 1.into(),
-                issuing_distribution_point: None,
-                revoked_certs: Vec::new(),
-                key_identifier_method: KeyIdMethod::Sha256,
-            };
-            std::fs::write(&crl, list.signed_by(&authority).unwrap().der()).unwrap();
-        };
         let files = TlsFiles {
             certificate: own.clone(),
             key: own.clone(),
             client_ca: Some(own),
-            client_crl: Some(crl.clone()),
+            client_crl: Some(folder.join("list.crl")),
+        };
+        (files, authority)
+    }
+
+    fn empty_list(from_year: i32, until_year: i32) -> CertificateRevocationListParams {
+        CertificateRevocationListParams {
+            this_update: date_time_ymd(from_year, 1, 1),
+            next_update: date_time_ymd(until_year, 1, 1),
+            crl_number: 1.into(),
+            issuing_distribution_point: None,
+            revoked_certs: Vec::new(),
+            key_identifier_method: KeyIdMethod::Sha256,
+        }
+    }
+
+    #[test]
+    fn a_reload_refuses_a_list_that_is_older_than_the_one_in_use() {
+        let folder = tempfile::tempdir().unwrap();
+        let (files, authority) = with_authority(folder.path());
+        let issue = |year| {
+            let list = empty_list(year, 4000).signed_by(&authority).unwrap();
+            std::fs::write(files.client_crl.as_ref().unwrap(), list.der()).unwrap();
         };
         issue(2020);
         let mut content = files.load().unwrap().content;
@@ -347,6 +363,37 @@ mod tests {
             assert_eq!(reloaded.is_ok(), is_accepted, "{year}");
             content = reloaded.map_or(content, |loaded| loaded.content);
         }
+    }
+
+    #[test]
+    fn a_list_that_a_reload_drops_is_reported_unless_it_has_expired() {
+        let folder = tempfile::tempdir().unwrap();
+        let (files, authority) = with_authority(folder.path());
+        let issue = |partitions: &[(&str, i32)]| {
+            let list = |&(uri, year): &(&str, i32)| {
+                let distribution_point = CrlDistributionPoint { uris: vec![uri.to_owned()] };
+                let partition = CrlIssuingDistributionPoint { distribution_point, scope: None };
+                let list = CertificateRevocationListParams {
+                    issuing_distribution_point: Some(partition),
+                    ..empty_list(2000, year)
+                };
+                list.signed_by(&authority).unwrap().pem().unwrap()
+            };
+            let text: String = partitions.iter().map(list).collect();
+            std::fs::write(files.client_crl.as_ref().unwrap(), text).unwrap();
+        };
+        let [first, second, expired] = [("urn:crl:1", 4000), ("urn:crl:2", 4000), ("urn:crl:3", 2001)];
+        issue(&[first, second, expired]);
+        let mut loaded = files.load().unwrap();
+        let mut warning_with = |partitions: &[(&str, i32)]| {
+            issue(partitions);
+            loaded = files.reload(Part::Lists, loaded.content.clone()).unwrap();
+            loaded.warning()
+        };
+        for _reload in 0..2 {
+            assert!(warning_with(&[first]).unwrap().contains("has lost a revocation list"));
+        }
+        assert_eq!(warning_with(&[first, second]), None);
     }
 
     #[test]

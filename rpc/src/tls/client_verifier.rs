@@ -56,7 +56,7 @@ impl ClientCertVerifier for ClientVerifier {
         // rustls does not reveal the chain that it has found, so webpki searches for one that also passes the lists.
         let own = EndEntityCert::try_from(own).map_err(refusal)?;
         let algorithms = aws_lc_rs::default_provider().signature_verification_algorithms.all;
-        let check = |path: &VerifiedPath<'_>| self.lists.check(path, now);
+        let check = |path: &VerifiedPath<'_>| self.lists.check(path, &self.roots.roots, now);
         let usage = KeyUsage::client_auth();
         own.verify_for_usage(algorithms, &self.roots.roots, issuers, now, usage, None, Some(&check))
             .map_err(refusal)?;

@@ -88,6 +88,11 @@ impl List {
         matching.any(|algorithm| key.verify_signature(*algorithm, &self.signed, &self.signature).is_ok())
     }
 
+    /// Checks whether this list has an authority's name and signature.
+    fn is_of(&self, authority: &TrustAnchor<'_>) -> bool {
+        *self.entries.issuer() == *authority.subject && self.is_signed_by(&spki_for_anchor(authority))
+    }
+
     /// Checks whether this list is responsible for a certificate of its issuer. One that names no distribution point may be in
     /// any partition.
     fn covers(&self, certificate: &Cert<'_>, is_authority: bool) -> bool {
@@ -114,12 +119,19 @@ impl List {
     }
 }
 
+/// The validity of the last list of a series.
+#[derive(Clone, Copy, Debug)]
+struct Validity {
+    this_update: SystemTime,
+    next_update: SystemTime,
+}
+
 /// The revocation lists in one file.
 #[derive(Debug, Default)]
 pub(super) struct RevocationLists {
     lists: Vec<List>,
-    /// The time of issue of the last list of each series, also from earlier versions of the file.
-    issued: BTreeMap<Series, SystemTime>,
+    /// Every series that this or an earlier version of the file has had.
+    issued: BTreeMap<Series, Validity>,
 }
 
 impl RevocationLists {
@@ -128,7 +140,7 @@ impl RevocationLists {
         let lists = encoded.iter().map(|bytes| List::parse(bytes)).collect::<Result<Vec<_>, _>>()?;
         let mut issued = previous.issued.clone();
         let mut seen = BTreeSet::new();
-        for List { series, this_update, .. } in &lists {
+        for &List { ref series, this_update, next_update, .. } in &lists {
             let issuer = &series.issuer;
             if !seen.insert(series) {
                 return Err(format!(
@@ -137,8 +149,9 @@ impl RevocationLists {
                 ));
             }
             // A date that is still in the future comes from a wrong clock, and must not block the next lists.
-            let before = issued.insert(series.clone(), *this_update);
-            if before.is_some_and(|before| *this_update < before && before <= SystemTime::now()) {
+            let before = issued.insert(series.clone(), Validity { this_update, next_update });
+            let before = before.map(|before| before.this_update);
+            if before.is_some_and(|before| this_update < before && before <= SystemTime::now()) {
                 return Err(format!("the revocation list of {issuer} is older than one that was in use"));
             }
         }
@@ -154,14 +167,29 @@ impl RevocationLists {
         self.lists.iter().any(|list| list.overdue() <= SystemTime::now())
     }
 
+    /// Returns the issuer of a list that an earlier version of the file had, and that has neither expired nor been replaced.
+    pub(super) fn dropped_issuer(&self) -> Option<&str> {
+        let current = self.issued.iter().filter(|(_, last)| SystemTime::now() < last.next_update);
+        let mut series = current.map(|(series, _)| series);
+        let dropped = series.find(|series| self.lists.iter().all(|list| list.series != **series))?;
+        Some(&dropped.issuer)
+    }
+
     /// Checks whether an authority's key has signed one of the lists.
     pub(super) fn has_list_of(&self, authority: &TrustAnchor<'_>) -> bool {
-        let key = spki_for_anchor(authority);
-        self.lists.iter().any(|list| *list.entries.issuer() == *authority.subject && list.is_signed_by(&key))
+        self.lists.iter().any(|list| list.is_of(authority))
     }
 
     /// Checks that each certificate of a chain has a list, that all of its lists are current, and that none names it.
-    pub(super) fn check(&self, path: &VerifiedPath<'_>, now: UnixTime) -> Result<(), Error> {
+    ///
+    /// A list of another key in `roots` with the issuer's name can revoke a certificate too, because `openssl ca` signs all
+    /// revocations with the renewed key.
+    pub(super) fn check(
+        &self,
+        path: &VerifiedPath<'_>,
+        roots: &[TrustAnchor<'_>],
+        now: UnixTime,
+    ) -> Result<(), Error> {
         let authorities = path.intermediate_certificates();
         let certificates = once((&**path.end_entity(), false)).chain(authorities.map(|one| (one, true)));
         let issuer_keys = path.intermediate_certificates().map(Cert::subject_public_key_info);
@@ -172,12 +200,14 @@ impl RevocationLists {
             if lists.is_empty() {
                 return Err(Error::UnknownRevocationStatus);
             }
-            lists.retain(|list| list.is_signed_by(&issuer_key));
             for list in &lists {
-                if list.entries.find_serial(certificate.serial())?.is_some() {
+                if list.entries.find_serial(certificate.serial())?.is_some()
+                    && (list.is_signed_by(&issuer_key) || roots.iter().any(|root| list.is_of(root)))
+                {
                     return Err(Error::CertRevoked);
                 }
             }
+            lists.retain(|list| list.is_signed_by(&issuer_key));
             let next_update = lists.iter().map(|list| list.next_update).min();
             let next_update = next_update.ok_or(Error::InvalidCrlSignatureForPublicKey)?;
             let next_update =

@@ -232,7 +232,7 @@ fn an_authority_without_a_current_list_has_no_clients() {
 }
 
 #[test]
-fn each_key_of_a_renewed_authority_has_its_own_list() {
+fn each_key_of_a_renewed_authority_needs_a_list_and_revokes_for_both() {
     let files = Files::new();
     let (old, new) = (&files.bank, &authority("bank"));
     files.replace("clients.pem", &[old.pem(), new.pem()]);
@@ -240,11 +240,12 @@ fn each_key_of_a_renewed_authority_has_its_own_list() {
     assert!(files.tls().check().unwrap().unwrap().contains("no revocation list of CN=bank"));
     assert!(!files.client(old, 1).is_served(&files.serve()));
 
-    files.replace("crl.pem", &[list(old, &[1], 4000), list(new, &[2], 4000)]);
+    let untrusted = list(&authority("bank"), &[3], 4000);
+    files.replace("crl.pem", &[list(old, &[1], 4000), list(new, &[2], 4000), untrusted]);
     assert_eq!(files.tls().check().unwrap(), None);
     let node = files.serve();
-    let served = |authority| [1, 2].map(|serial| files.client(authority, serial).is_served(&node));
-    assert_eq!([served(old), served(new)], [[false, true], [true, false]]);
+    let served = |authority| [1, 2, 3].map(|serial| files.client(authority, serial).is_served(&node));
+    assert_eq!([served(old), served(new)], [[false, false, true]; 2]);
 }
 
 #[test]
