@@ -63,7 +63,7 @@ pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
         let path = path.display();
         tracing::warn!(
             "{path} contains no tokens, so the API rejects every client without single sign-on. Run `quorate token add`. \
-             To serve all clients, delete that file and data/requires-tokens, and restart the node"
+             To serve all clients, see docs/operating/api-access.md#open-a-closed-api"
         );
     }
     Ok(file.tokens())

@@ -13,6 +13,12 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::path::Path;
 
+/// The step that applies a remedy for a closed API.
+const APPLY: &str = "Every change except a new token needs a restart of the node";
+/// The step that applies a remedy for a closed API under a supervisor.
+const APPLY_SUPERVISED: &str =
+    "Then run `quorate supervise --dir DIR --accept config,tokens`, and restart the supervisor";
+
 /// A kind of credential that a node requires of its clients. Neither kind replaces the other, because a certificate
 /// only allows a client to connect, and a token says what it may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,40 +66,40 @@ impl NodeConfig {
     /// Returns why one of the node's API ports must reject clients that its own settings would admit, if it must.
     #[must_use]
     pub fn closure(&self, server: &ServerConfig) -> Option<Closure> {
-        let records = self.clean.clone().unwrap_or_else(|| self.home.join("data"));
-        closure(server, &records, self.rpc_open)
+        match &self.clean {
+            Some(clean) => closure(server, clean, self.rpc_open, APPLY_SUPERVISED),
+            None => closure(server, &self.home.join("data"), self.rpc_open, APPLY),
+        }
     }
 }
 
-fn closure(server: &ServerConfig, records: &Path, is_open: bool) -> Option<Closure> {
+/// Returns the closure of a port. `apply` is the last sentence of its reason.
+fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) -> Option<Closure> {
     let has_certificates = server.requires_certificates();
     if !has_certificates && Requirement::ClientCertificates.is_recorded(records) {
-        return Some(Closure::ToAll(
+        return Some(Closure::ToAll(format!(
             "the API is closed, because this node has required client certificates, and `tls_client_ca` is no longer set. \
-             Its operator must restore that setting and restart the node. To do without certificates, delete \
-             data/requires-client-certificates before the restart"
-                .to_owned(),
-        ));
+             Its operator must restore that setting. To do without certificates, delete \
+             data/requires-client-certificates. {apply}"
+        )));
     }
     if server.tokens.are_wanted() || server.sso.is_some() {
         return None;
     }
     if Requirement::Tokens.is_recorded(records) {
-        return Some(Closure::ToAnonymous(
+        return Some(Closure::ToAnonymous(format!(
             "the API is closed, because this node has required tokens or single sign-on, and now has neither. Its operator \
              must restore tokens.toml or the [sso] table, or run `quorate token add`. To serve every client, delete \
-             data/requires-tokens and restart the node"
-                .to_owned(),
-        ));
+             data/requires-tokens. {apply}"
+        )));
     }
     let is_exposed = !server.listen.ip().to_canonical().is_loopback();
     (is_exposed && !has_certificates && !is_open).then(|| {
-        Closure::ToAnonymous(
+        Closure::ToAnonymous(format!(
             "the API is closed, because this port is not on a loopback address, and the node has no credentials for its \
              clients. Its operator must run `quorate token add`. To serve every client, set `rpc_open = true` or \
-             QUORATE_RPC_OPEN=true and restart the node"
-                .to_owned(),
-        )
+             QUORATE_RPC_OPEN=true. {apply}"
+        ))
     })
 }
 
@@ -123,7 +129,7 @@ mod tests {
     #[test]
     fn another_address_than_loopback_needs_credentials_or_the_setting() {
         let records = tempfile::tempdir().unwrap();
-        let is_closed = |server, is_open| closure(&server, records.path(), is_open).is_some();
+        let is_closed = |server, is_open| closure(&server, records.path(), is_open, APPLY).is_some();
         for local in ["127.0.0.1:1", "127.1.0.7:1", "[::1]:1", "[::ffff:127.0.0.1]:1"] {
             assert!(!is_closed(server(local), false), "{local}");
         }
@@ -138,7 +144,7 @@ mod tests {
     #[test]
     fn neither_the_setting_nor_the_other_kind_replaces_a_recorded_requirement() {
         let records = tempfile::tempdir().unwrap();
-        let closure = |server| closure(&server, records.path(), true);
+        let closure = |server| closure(&server, records.path(), true, APPLY);
         let local = || server("127.0.0.1:1");
         Requirement::Tokens.record(records.path()).unwrap();
         assert!(matches!(closure(with_certificates(local())), Some(Closure::ToAnonymous(_))));

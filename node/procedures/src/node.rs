@@ -5,9 +5,12 @@ use crate::session::User;
 use quorate_config::{ConfigFile, NodeConfig, Requirement, api_tokens};
 use quorate_genesis::member::NewMember;
 use quorate_genesis::{GenesisError, KeyFileError, KeyKind, member, vote_record};
+use quorate_journal::{Disk, FsDisk};
+use quorate_platform::ErrorContext;
 use quorate_platform::files::folder_of;
 use quorate_platform::interruption::{all_or_nothing, passively};
 use quorate_platform::leftovers::remove_abandoned;
+use quorate_platform::ownership::OwnerGuard;
 use quorate_rpc::Rights;
 use quorate_signer::{KeyPlace, MemberKey, SecretSource};
 use quorate_types::validator::Card;
@@ -146,6 +149,17 @@ fn create<T>(paths: &[PathBuf], work: impl FnOnce() -> Result<T, Error>) -> Resu
     passively(|| all_or_nothing(paths, work, is_incomplete))
 }
 
+/// Records that a node requires tokens, if it does, so that losing `tokens.toml` before its next start cannot open the API.
+fn record_token_requirement(home: &Path) -> Result<(), Error> {
+    if api_tokens::is_open(home)? {
+        return Ok(());
+    }
+    let data = home.join("data");
+    let _owner = OwnerGuard::new(data.clone());
+    FsDisk.create_dir_all(&data).map_err(Error::file("create", &data))?;
+    Ok(Requirement::Tokens.record(&data)?)
+}
+
 /// Creates an API token and returns its secret.
 pub fn add_token(home: &Path, name: &str, rights: Rights, user: &dyn User) -> Result<String, Error> {
     if !rights.read && !rights.submit && !rights.metrics && rights.private.is_none() {
@@ -160,6 +174,10 @@ pub fn add_token(home: &Path, name: &str, rights: Rights, user: &dyn User) -> Re
     // An operator may not expect so small a right to close the API.
     let is_small = rights.metrics || rights.limit.is_some();
     let secret = api_tokens::add(home, name, rights)?;
+    // The token exists by now, so a failure must not withhold its secret.
+    if let Err(error) = record_token_requirement(home) {
+        user.progress(&format!("warning: {error}. Keep tokens.toml until the node has loaded it"));
+    }
     if is_small || api_tokens::entries(home)?.iter().any(|entry| entry.private.is_some()) {
         public_effect(was_open, has_public).into_iter().for_each(|note| user.progress(note));
     }

@@ -121,7 +121,7 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
             if api_tokens::entries(home)?.is_empty() && !api_tokens::is_open(home)? {
                 output.progress(
                     "that was the last token, so the node now rejects every client without single sign-on. To serve all \
-                     clients, delete tokens.toml and data/requires-tokens, and restart the node",
+                     clients, see docs/operating/api-access.md#open-a-closed-api",
                 );
             }
             Ok(output.answer("removed", &json!({ "removed": name }))?)

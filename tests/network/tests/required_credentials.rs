@@ -9,6 +9,7 @@ use quorate_rpc_client::Client;
 use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// Returns the whole response to a request with a token.
@@ -34,8 +35,8 @@ fn a_node_without_its_tokens_stays_closed_until_its_operator_opens_it() {
     let mut devnet = Devnet::start(1);
     let (home, port, ethereum) = (devnet.home(0), devnet.base_port, devnet.spare_port(0));
     let record = home.join("data/requires-tokens");
-    add_token(&home, "lost");
-    wait_until("the requirement is recorded", || record.exists());
+    fs::write(home.join("tokens.toml"), "token = []").unwrap();
+    wait_until("the node records the requirement", || record.exists());
     devnet.stop();
     fs::remove_file(home.join("tokens.toml")).unwrap();
 
@@ -52,6 +53,17 @@ fn a_node_without_its_tokens_stays_closed_until_its_operator_opens_it() {
     fs::remove_file(record).unwrap();
     let _node = start(&home, port, "");
     assert!(is_served(port, None));
+}
+
+#[test]
+fn a_token_that_closes_the_api_is_recorded_before_the_first_start() {
+    let home = tempfile::tempdir().unwrap();
+    let (home, data) = (home.path(), home.path().join("data"));
+    succeed(&["token", "add", "vault", "--private", "read", "--collection", "all", "--home", &path(home)]);
+    assert!(!data.exists(), "a private token leaves the API open");
+    add_token(home, "app");
+    assert!(data.join("requires-tokens").exists());
+    assert_eq!(data.metadata().unwrap().mode() & 0o777, 0o700);
 }
 
 #[test]
