@@ -198,7 +198,9 @@ def _only_token(library: Any, name: str) -> Any:
     found = [(serial, token) for serial, token in tokens if name in {serial, token.label}]
     if not found:
         raise ValueError("there is no token with this label or serial number")
-    if len(found) > 1:
+    # One token can appear in several slots. The labels must match too, because a smart card has a slot for each of its PINs.
+    is_one_token = found[0][0] != "serial=" and len({(serial, token.label) for serial, token in found}) == 1
+    if len(found) > 1 and not is_one_token:
         serials = " or ".join(serial for serial, _ in found)
         raise ValueError(f"several tokens have this label, so the PIN was not tried. In place of the label, use {serials}")
     return found[0][1]

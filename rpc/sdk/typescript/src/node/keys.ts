@@ -95,7 +95,9 @@ function onlySlot(library: Library, name: string): Buffer {
   });
   const found = tokens.filter(({ label, serial }) => name === label || name === serial);
   if (found.length === 0) throw new Error("there is no token with this label or serial number");
-  if (found.length > 1) {
+  // One token can appear in several slots. The labels must match too, because a smart card has a slot for each of its PINs.
+  const isOneToken = found.every(({ label, serial }) => serial !== "serial=" && serial === found[0].serial && label === found[0].label);
+  if (found.length > 1 && !isOneToken) {
     const serials = found.map(({ serial }) => serial).join(" or ");
     throw new Error(`several tokens have this label, so the PIN was not tried. In place of the label, use ${serials}`);
   }
