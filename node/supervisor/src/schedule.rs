@@ -2,11 +2,11 @@
 
 use crate::error::SupervisorError;
 use crate::identity_signing::Identity;
-use crate::supervisor::{Break, Supervisor};
+use crate::supervisor::{Break, Supervisor, rejection};
 use quorate_consensus::rota::Rota;
 use quorate_genesis::{KeyKind, StoredKey};
 use quorate_platform::clock::now;
-use quorate_rpc_client::types::recovery::{Recovered, RecoveryView, SeatRecovery};
+use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -24,7 +24,9 @@ impl Supervisor {
         let (mut ended, mut told, began) = (None::<Instant>, String::new(), Instant::now());
         let why = loop {
             self.look_for_identity()?;
-            let view = self.view();
+            let response = self.orders.node.ask(&RecoveryOf {});
+            self.report_rejection(response.as_ref().err().and_then(rejection));
+            let view = self.own_view(response);
             let missing = view.as_ref().ok().and_then(|view| self.hear(view));
             let begins = self.rota().begins(self.due, missing.is_some());
             if self.folder.request().exists() {
@@ -73,6 +75,14 @@ impl Supervisor {
         self.memory.identity_was_here |= self.is_identity_here();
         self.memory.unfinished = Some(Recovered::default());
         Ok(self.keep()?)
+    }
+
+    /// Logs that the node rejects its supervisor, and keeps that for `--show`, long before a recovery is due.
+    fn report_rejection(&mut self, rejection: Option<String>) {
+        if let Some(why) = rejection.as_ref().filter(|_| self.waits.is_none()) {
+            tracing::error!(why, "the supervisor cannot use the node's API");
+        }
+        self.waits = rejection;
     }
 
     /// Updates this validator's next scheduled recovery time and its peers from the node's report. Returns

@@ -14,8 +14,8 @@ use quorate_genesis::KeyFile;
 use quorate_platform::clock::now;
 use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
-use quorate_rpc_client::Client;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery, Supervised};
+use quorate_rpc_client::{Client, ClientError};
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{ChainId, PublicKey, TimestampMs};
 use rustix::process::Signal;
@@ -256,7 +256,12 @@ impl Supervisor {
 
     /// Requests the recovery status from the supervised node.
     pub(crate) fn view(&self) -> Awaited<RecoveryView> {
-        let view = self.orders.node.ask(&RecoveryOf {}).map_err(|error| error.to_string())?;
+        self.own_view(self.orders.node.ask(&RecoveryOf {}))
+    }
+
+    /// Checks that a response with the recovery status comes from the supervised node.
+    pub(crate) fn own_view(&self, response: Result<RecoveryView, ClientError>) -> Awaited<RecoveryView> {
+        let view = response.map_err(|error| rejection(&error).unwrap_or_else(|| error.to_string()))?;
         let is_own = view.own == Some(self.memory.validator.identity) && view.seats.len() <= VALIDATORS_MAX;
         if is_own {
             Ok(view)
@@ -322,6 +327,16 @@ impl Supervisor {
         )]);
         Ok(self.shown.insert(notice).write(&self.folder.clean())?)
     }
+}
+
+/// Describes the error if the node has rejected the supervisor's credentials, which only the operator can change.
+pub(crate) fn rejection(error: &ClientError) -> Option<String> {
+    matches!(error.reason(), Some("unauthenticated" | "forbidden")).then(|| {
+        format!(
+            "the node rejects its supervisor, so no proactive recovery can finish. Unless the API is open, restart the \
+             supervisor with an accepted token that has --read and --submit in QUORATE_TOKEN. The node's error: {error}"
+        )
+    })
 }
 
 /// Checks whether a forged ledger can explain the abnormal end of a process. It can exhaust the memory, so only

@@ -191,6 +191,24 @@ fn r54_the_node_has_its_own_session_and_changes_apply_only_once_they_are_accepte
     wait_until("the token is required", || !is_served(port, None) && is_served(port, Some(&token)));
 }
 
+#[test]
+fn a_supervisor_that_its_node_rejects_reports_the_cause_and_the_steps_at_once() {
+    let (devnet, vault) = devnet();
+    let record = devnet.home(3).join("data/requires-tokens");
+    fs::write(&record, "").unwrap();
+    let supervisor = Supervisor::start(&devnet, program(), &["--identity", &vault]);
+    supervisor.wait_until_it_says("the supervisor cannot use the node's API");
+    wait_until("the rejection is shown", || supervisor.ask("--show").contains("rejects its supervisor"));
+    assert_says(&supervisor.ask("--show"), &["QUORATE_TOKEN", "the API is closed", "--accept config,tokens"]);
+
+    fs::remove_file(record).unwrap();
+    succeed(&["supervise", "--dir", &supervisor.dir, "--accept", "config,tokens"]);
+    drop(supervisor);
+    let _supervisor = Supervisor::start(&devnet, program(), &["--identity", &vault]);
+    devnet.wait_until_it_votes(3, 0);
+    assert!(is_served(devnet.base_port + 6, None));
+}
+
 /// Checks that a validator with an emptied directory recovers through another member's node. Its peers' keys
 /// differ from those in genesis, and no peer admits it (R54).
 #[test]
