@@ -124,6 +124,14 @@ pub trait DiskFile: Send + Sync + fmt::Debug {
     fn is_at(&self, _path: &Path) -> bool {
         true
     }
+
+    /// Returns whether the file is known to have no name left, in any directory.
+    fn is_deleted(&self) -> bool {
+        false
+    }
+
+    /// Makes later reads fetch the synced content from the medium, where the operating system supports that.
+    fn drop_cache(&self) {}
 }
 
 /// An exclusive lock on a directory, which is released on drop.

@@ -54,13 +54,26 @@ impl Durability {
         self.synced.store(synced, Ordering::Release);
     }
 
+    /// Returns whether the last segment's file was deleted. Fails if it was moved, because that file would lack the
+    /// records that follow, and would still look complete.
+    pub(super) fn is_deleted(&self, shared: &Shared) -> Result<bool, Error> {
+        let (file, path) = (self.file(), segment_path(&shared.dir, shared.end().segment));
+        if file.is_at(&path) {
+            Ok(false)
+        } else if file.is_deleted() {
+            Ok(true)
+        } else {
+            Err(Error::Moved { path })
+        }
+    }
+
     /// Ensures that the last segment's file still has its name (`restore.rs`). `held` is the content of [`Self::lock`].
     pub(super) fn keep_in_place(&self, shared: &Shared, held: &mut Option<DiskLock>) -> Result<(), Error> {
-        let path = segment_path(&shared.dir, shared.end().segment);
-        if self.file().is_at(&path) {
+        if !self.is_deleted(shared)? {
             return Ok(());
         }
         let (Owner::Chain(_), Some(held)) = (self.owner, held) else {
+            let path = segment_path(&shared.dir, shared.end().segment);
             return Err(Error::corrupt(&path, 0, Corruption::MissingSegment));
         };
         let mut file = self.file.write().unwrap_or_else(PoisonError::into_inner);

@@ -90,6 +90,14 @@ pub enum Error {
         /// Where the journal ends.
         end: Position,
     },
+    /// The last segment of an open journal was moved, by itself or with a directory above it. It is left as it is.
+    #[error(
+        "{} was moved while it was in use. Move it back, or start again from its new directory", path.display()
+    )]
+    Moved {
+        /// The path that the segment's file had.
+        path: PathBuf,
+    },
     /// Another process, or another `Journal` in this process, holds the directory's lock.
     #[error("{} is in use by another process", path.display())]
     Locked {

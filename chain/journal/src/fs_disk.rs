@@ -5,7 +5,7 @@
 
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::io;
-use std::os::unix::fs::{DirBuilderExt, FileExt};
+use std::os::unix::fs::{DirBuilderExt, FileExt, MetadataExt};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -162,6 +162,16 @@ impl DiskFile for FsFile {
 
     fn is_at(&self, path: &Path) -> bool {
         is_at(&self.0, path)
+    }
+
+    fn is_deleted(&self) -> bool {
+        self.0.metadata().is_ok_and(|own| own.nlink() == 0)
+    }
+
+    #[cfg(target_os = "linux")]
+    fn drop_cache(&self) {
+        // After a failure, reads only come from the cache.
+        let _ = rustix::fs::fadvise(&self.0, 0, None, rustix::fs::Advice::DontNeed);
     }
 }
 

@@ -409,6 +409,10 @@ impl DiskFile for MemFile {
     fn is_at(&self, path: &Path) -> bool {
         self.disk.lock_state().names.get(path) == Some(&self.number)
     }
+
+    fn is_deleted(&self) -> bool {
+        !self.disk.lock_state().names.values().any(|number| *number == self.number)
+    }
 }
 
 fn power_is_off() -> io::Error {

@@ -12,11 +12,14 @@ pub struct Verification(Option<Scan>);
 
 impl Verification {
     /// Checks the names, headers and lengths of all files, and then the next `records_max` records. The call after the one
-    /// that reaches the last record starts another pass.
+    /// that reaches the last record starts another pass. Each pass reads the last segment from the medium.
     ///
     /// # Errors
     /// Returns the first damage, or the error that has kept a file from being read.
     pub fn step(&mut self, journal: &Journal, records_max: usize) -> Result<(), Error> {
+        if self.0.is_none() {
+            journal.drop_cache();
+        }
         check_files(journal)?;
         let mut scan = self.0.take().unwrap_or_else(|| journal.scan(journal.first()));
         for _ in 0..records_max {

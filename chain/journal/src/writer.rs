@@ -197,12 +197,21 @@ impl Journal {
     ///
     /// # Errors
     /// After [`Error::Io`], it is unknown which records since the last sync are durable. Every later call,
-    /// including those of readers, returns [`Error::Poisoned`], and the node must stop. A vote log whose last file has
-    /// lost its name returns [`Error::Corrupt`] until [`Self::replace_all`] is called.
+    /// including those of readers, returns [`Error::Poisoned`], and the node must stop. A vote log whose last file was
+    /// deleted returns [`Error::Corrupt`] until [`Self::replace_all`] is called. A moved file causes [`Error::Moved`].
     pub fn sync(&mut self) -> Result<(), Error> {
         self.prepare_sync().run()?;
         self.synced_sequence = self.next_sequence - 1;
         Ok(())
+    }
+
+    /// Copies a deleted last segment back, as a sync of new records does. Call it periodically and before closing.
+    ///
+    /// # Errors
+    /// Fails like [`Self::sync`].
+    pub fn keep_in_place(&self) -> Result<(), Error> {
+        self.shared().check_poison()?;
+        self.durability.keep_in_place(self.shared(), &mut self.durability.lock())
     }
 
     /// Returns a sync of all records that have been appended so far, which another thread can run.
@@ -313,8 +322,8 @@ impl Journal {
     fn start_segment_for(&mut self, first_record_bytes: u64) -> Result<(), Error> {
         self.sync()?;
         let header = self.header_for(self.number + 1, first_record_bytes);
+        self.keep_in_place()?;
         let shared = self.shared();
-        self.durability.keep_in_place(shared, &mut self.durability.lock())?;
         let file = make_segment(shared.disk.as_ref(), &shared.dir, &header).map_err(|failure| {
             match failure {
                 // Nothing refers to the new segment yet, so the next attempt can start over.
@@ -360,14 +369,18 @@ impl Journal {
             && self.durability.file().is_at(&segment_path(dir, self.number))
     }
 
-    /// Durably replaces all records with one that sums them up, whatever has happened to the files or their directory (R47).
+    /// Makes later reads of the last segment fetch it from the medium.
+    pub(super) fn drop_cache(&self) {
+        self.durability.file().drop_cache();
+    }
+
+    /// Durably replaces all records with one that sums them up, even if the files are damaged or deleted (R47).
     ///
     /// The record's segment appears in one rename, above every other, and the others are then removed from the oldest on. After
-    /// a power loss, the files are therefore unchanged, or end with this record. A last segment that was moved away is made
-    /// unusable, because it lacks the records that follow.
+    /// a power loss, the files are therefore unchanged, or end with this record.
     ///
     /// # Errors
-    /// Returns [`Error::Io`] or [`Error::Locked`], and [`Error::Poisoned`] from then on.
+    /// Returns [`Error::Io`], [`Error::Locked`] or [`Error::Moved`], and [`Error::Poisoned`] from then on.
     pub fn replace_all(&mut self, kind: u8, payload: &[u8]) -> Result<(), Error> {
         self.shared().check_poison()?;
         self.try_replace_all(kind, payload)
@@ -379,6 +392,7 @@ impl Journal {
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }
+        self.durability.is_deleted(self.shared())?;
         let number = adopt_segment_files(self.shared())?.saturating_add(1);
         let header = self.header_for(number, record_bytes(bytes));
         let sequence = self.next_sequence;
@@ -390,13 +404,8 @@ impl Journal {
         let file =
             put_segment(self.shared(), held.as_mut().ok_or(Error::Poisoned)?, (number, header.bytes), &fill)?;
         drop(held);
-
-        let (old, path) =
-            (Arc::clone(&self.durability.file()), segment_path(&self.shared().dir, self.number));
-        if !old.is_at(&path) {
-            let spoiled = write_all_at(old.as_ref(), 0, b"replaced").map_err(|(_, source)| source);
-            spoiled.and_then(|()| old.sync_data()).map_err(Error::io("overwrite the former", &path))?;
-        }
+        // A move during the write may have separated the new segment from the others.
+        self.durability.is_deleted(self.shared())?;
         self.next_sequence += 1;
         self.continue_in(file, &header, content.len() as u64);
         self.prune_before(self.end()).map(drop)

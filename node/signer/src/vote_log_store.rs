@@ -211,8 +211,8 @@ impl VoteJournal {
 
     /// Writes the log again from the state in memory. The markers come last, because they declare a log usable.
     fn repair(&mut self, cause: &dyn std::fmt::Display) -> Result<(), LedgerError> {
-        tracing::error!(%cause, "the vote log is damaged or missing, so it is written again from memory. Check the disk");
         self.snapshot()?;
+        tracing::error!(%cause, "the vote log was damaged or missing, and was written again from memory. Check the disk");
         for (path, content) in self.markers.iter().filter(|marker| is_changed(marker)) {
             let failed = |error| LedgerError::Io { path: path.clone(), source: io::Error::other(error) };
             files::replace(path, content).map_err(failed)?;

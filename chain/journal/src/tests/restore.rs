@@ -53,19 +53,21 @@ fn r61_a_sync_fails_if_another_process_has_taken_the_place_of_a_deleted_director
 }
 
 #[test]
-fn r47_a_vote_log_that_was_moved_away_cannot_be_used_once_it_is_replaced() {
-    let root = tempfile::tempdir().unwrap();
-    let (dir, moved) = (root.path().join("votes"), root.path().join("moved"));
-    let open = |dir: &Path| Journal::open(Arc::new(FsDisk), dir, OWNER, SMALL);
-    let (mut journal, _) = open(&dir).unwrap();
-    append(&mut journal, 0, 100);
-    fs::rename(&dir, &moved).unwrap();
-    assert!(journal.sync().unwrap_err().is_corruption());
-    assert!(journal.start_segment().unwrap_err().is_corruption());
-    journal.replace_all(1, SUMMARY).unwrap();
-    drop(journal);
-    assert_eq!(all(&open(&dir).unwrap().0)[0].payload, SUMMARY);
-    assert!(open(&moved).unwrap_err().is_corruption());
+fn r47_a_moved_journal_confirms_nothing_more_and_stays_whole() {
+    for owner in [OWNER, CHAIN] {
+        let root = tempfile::tempdir().unwrap();
+        let (dir, moved) = (root.path().join("journal"), root.path().join("moved"));
+        let open = |dir: &Path| Journal::open(Arc::new(FsDisk), dir, owner, SMALL).unwrap().0;
+        let mut journal = open(&dir);
+        append(&mut journal, 0, 100);
+        fs::rename(&dir, &moved).unwrap();
+        assert!(matches!(journal.sync(), Err(Error::Moved { .. })));
+        assert!(matches!(journal.start_segment(), Err(Error::Moved { .. })));
+        assert!(matches!(journal.replace_all(1, SUMMARY), Err(Error::Moved { .. })));
+        drop(journal);
+        assert!(!dir.exists());
+        assert_eq!(assert_prefix(&open(&moved), &[100]), 1);
+    }
 }
 
 #[test]
