@@ -156,6 +156,16 @@ impl Ledger {
         Ok(position)
     }
 
+    /// Reports the next block as lost, until it is committed, if the ledger lacks a body above its tip that it once stored
+    /// (R43). The vote log names such bodies.
+    pub fn expect_body(&self, height: Height, hash: BlockHash) {
+        if height > self.tip.height && !self.bodies.contains_key(&hash) {
+            // The block itself may never be committed, so its height might not be reached on an idle chain.
+            let mut status = self.shared.repair.lock();
+            status.stored_up_to = status.stored_up_to.max(self.tip.height.next());
+        }
+    }
+
     /// Returns the block with this hash, if it is committed or its body is stored above the tip.
     ///
     /// # Errors

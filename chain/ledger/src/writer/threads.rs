@@ -79,6 +79,7 @@ impl Ledger {
     /// Fails if anything could not be synced. The node must then stop.
     pub fn checkpoint(&mut self) -> Result<(), LedgerError> {
         self.sync()?;
+        self.keep_journal_in_place()?;
         let tree = self.version.tree().clone();
         self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes))
     }

@@ -97,7 +97,12 @@ impl Executor {
 
     /// Works until it is told to stop, and returns the file in which the mempool is to be saved.
     fn run(&mut self, jobs: &Receiver<Job>) -> Result<Option<PathBuf>, LedgerError> {
+        let mut journal_checked = Instant::now();
         loop {
+            if journal_checked.elapsed() >= IDLE {
+                self.ledger.keep_journal_in_place()?;
+                journal_checked = Instant::now();
+            }
             self.links.syncer.announce_durable(self.ledger.reader().durable_height());
             let patience = if self.ledger.is_unsynced() { SYNC_AFTER } else { IDLE };
             match jobs.recv_timeout(patience) {

@@ -79,6 +79,32 @@ fn a_ledger_whose_journal_is_missing_starts_at_genesis_and_keeps_its_store() {
 }
 
 #[test]
+fn r61_a_checkpoint_without_new_blocks_puts_a_deleted_journal_back() {
+    let mut node = Node::new(3, false);
+    node.opened.ledger.checkpoint().unwrap();
+    let last = segment(node.data.path(), node.opened.ledger.journal.end().segment);
+    let content = fs::read(&last).unwrap();
+    fs::remove_dir_all(node.data.path().join("journal/chain")).unwrap();
+    node.opened.ledger.checkpoint().unwrap();
+    assert_eq!(fs::read(&last).unwrap(), content);
+}
+
+#[test]
+fn r43_a_lost_body_is_reported_until_the_next_commit() {
+    let mut node = Node::new(3, false);
+    let (ledger, reader) = (&mut node.opened.ledger, &node.opened.reader);
+    let (block, lost) = (next_block(ledger), quorate_types::BlockHash([9; 32]));
+    ledger.append_body(&block).unwrap();
+    ledger.expect_body(block.header.height, block.hash());
+    ledger.expect_body(Height(TIP), lost);
+    assert_eq!(reader.journal_damage(), JournalDamage::default());
+    ledger.expect_body(Height(TIP + 3), lost);
+    assert_eq!(reader.journal_damage().set_aside_up_to, Some(Height(TIP + 1)));
+    fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
+    assert_eq!(reader.journal_damage(), JournalDamage::default());
+}
+
+#[test]
 fn r71_a_segment_without_its_header_is_read_and_one_without_any_intact_record_is_kept() {
     let peer = Node::new(3, false);
     for is_readable in [true, false] {
