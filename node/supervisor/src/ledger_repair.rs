@@ -57,6 +57,9 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
         erase_consensus_key(keys)?;
         found.push("consensus keys that did not match this chain were erased");
     }
+    if unlink_store(&data)? {
+        found.push("data/state was a symbolic link, which was removed. The state store is rebuilt");
+    }
     let is_whole = doubt != Doubt::Journal && passes(verify_journal(&data, &genesis))?;
     if is_whole && doubt == Doubt::Store {
         delete_store(&data.join("state"))?;
@@ -130,6 +133,13 @@ fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), Supervi
     Ok(())
 }
 
+/// Removes a symbolic link in the place of the state store, and returns whether there was one. An intruder may have
+/// planted it, so that the repair deletes or moves files elsewhere.
+fn unlink_store(data: &Path) -> Result<bool, SupervisorError> {
+    let store = data.join("state");
+    if store.is_symlink() { remove(&store).map(|()| true) } else { Ok(false) }
+}
+
 /// Deletes the state store, or whatever an intruder has put in the place of its directory.
 fn delete_store(store: &Path) -> Result<(), SupervisorError> {
     if store.is_dir() {
@@ -166,4 +176,21 @@ fn set_aside(data: &Path) -> Result<(), SupervisorError> {
          blocks that it should keep"
     );
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_in_the_place_of_the_store_is_removed_and_its_target_is_kept() {
+        let (data, target) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let store = data.path().join("state");
+        std::fs::write(target.path().join("applied"), "other").unwrap();
+        std::os::unix::fs::symlink(target.path(), &store).unwrap();
+        assert!(unlink_store(data.path()).unwrap());
+        assert!(!store.is_symlink() && target.path().join("applied").exists());
+        std::fs::create_dir(&store).unwrap();
+        assert!(!unlink_store(data.path()).unwrap() && store.is_dir());
+    }
 }
