@@ -208,16 +208,21 @@ impl Folder {
         };
         tracing::info!(peer, "a node connected, and the signer now accepts its signing requests");
         let mut keeper = GuardedSigner::new(&mut keys, self.chain);
-        loop {
-            // After the connection has ended, the log is closed and can no longer be repaired.
-            let request = match read(stream).await {
-                Ok(request) => request,
-                Err(ended) => return keeper.check_vote_log().map_err(io::Error::other).and(Err(ended)),
-            };
-            NodeTicket::check(&self.home, fingerprint).map_err(io::Error::other)?;
-            // The disk and the token are waited for right here: nobody else is served meanwhile anyway.
-            let answer = answer(&mut keeper, request).map_err(io::Error::other)?;
-            write(stream, &answer).await?;
+        let served: io::Result<()> = async {
+            loop {
+                let request = read(stream).await?;
+                NodeTicket::check(&self.home, fingerprint).map_err(io::Error::other)?;
+                // The disk and the token are waited for right here: nobody else is served meanwhile anyway.
+                let answer = answer(&mut keeper, request).map_err(io::Error::other)?;
+                write(stream, &answer).await?;
+            }
+        }
+        .await;
+        // After the connection has ended, the log is closed and can no longer be repaired.
+        let checked = keeper.check_vote_log().map_err(io::Error::other);
+        match served {
+            Err(ended) if ended.kind() != ErrorKind::UnexpectedEof => Err(ended),
+            served => checked.and(served),
         }
     }
 }

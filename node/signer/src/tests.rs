@@ -169,6 +169,22 @@ fn r54_a_supervised_signer_serves_only_the_latest_ticket_and_erases_nothing() {
 }
 
 #[test]
+fn r47_a_revoked_ticket_does_not_skip_the_last_check_of_the_vote_log() {
+    let served = Served::new();
+    let link = served.listen_on_socket();
+    let log = HotKeys::all(served.home.path()).unwrap()[0].files().record();
+    let mut first = reconnect(&link, None);
+    first.take_up(served.key, true).unwrap();
+    first.write(vec![Record::Prepare(VOTE)]).unwrap();
+    std::fs::remove_dir_all(log).unwrap();
+    let ticket = NodeTicket::generate();
+    NodeTicket::require(served.home.path(), ticket.fingerprint()).unwrap();
+    assert!(first.keys().is_err());
+    let mut second = reconnect(&link, Some(&ticket));
+    assert_eq!(second.take_up(served.key, true).unwrap().record.prepares[&Height(1)], VOTE);
+}
+
+#[test]
 fn each_end_wants_the_others_certificate() {
     let served = Served::new();
     let port = served.listen_by_tls();
