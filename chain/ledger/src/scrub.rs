@@ -17,6 +17,7 @@ use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
 use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::BlockPlace;
+use crate::store::SCRUB_POSITION;
 use position::{Place, Position};
 use quorate_journal::{self as journal, Lack};
 use quorate_types::block::{Block, transactions_root};
@@ -82,7 +83,7 @@ impl Scrub {
             shared,
             position: Mutex::new(Rank::Walk, Position::default()),
             status: Mutex::new(Rank::Progress, ScrubStatus::default()),
-            file: store_directory.map(|directory| directory.join(position::FILE)),
+            file: store_directory.map(|directory| directory.join(SCRUB_POSITION)),
         }
     }
 

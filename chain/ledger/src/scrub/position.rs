@@ -11,8 +11,6 @@ use std::fs::{self, File};
 use std::io::Read;
 use std::path::Path;
 
-/// The name of the file with the scrub's position.
-pub(super) const FILE: &str = "scrub";
 /// Maximum number of bytes that are read from the file. They hold over 100,000 damaged segments.
 const FILE_BYTES: u64 = 1024 * 1024;
 

@@ -37,6 +37,9 @@ use quorate_journal::Position;
 use quorate_types::ids::Height;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+/// The name of the file in the store's directory that has the scrub's position.
+pub(crate) const SCRUB_POSITION: &str = "scrub";
+
 /// A table of the state store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Table {

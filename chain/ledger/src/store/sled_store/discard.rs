@@ -4,13 +4,14 @@ use super::files::{APPLIED, found};
 use super::floor::FLOOR;
 use super::rewrite::{COPY, SCRATCH};
 use super::{DAMAGED, OPEN, SLED, SledStore, TREE};
+use crate::store::SCRUB_POSITION;
 use crate::store::run_directory::RUNS;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The entries of a store's directory, including the scrub's position. Its other entries may belong to the operator.
-const ENTRIES: [&str; 10] = [APPLIED, TREE, "scrub", RUNS, SCRATCH, COPY, DAMAGED, OPEN, FLOOR, SLED];
+/// The entries of a store's directory. Its other entries may belong to the operator.
+const ENTRIES: [&str; 10] = [APPLIED, TREE, SCRUB_POSITION, RUNS, SCRATCH, COPY, DAMAGED, OPEN, FLOOR, SLED];
 /// The name of a store that was moved aside, without its number.
 const COPY_PREFIX: &str = "state.damaged-";
 

@@ -7,6 +7,7 @@
 //! segment is full, which is before sled frees what that segment replaces, and then records the position.
 //! Everything above the floor can be replayed from the journal.
 
+use super::SLED;
 use super::blobs::Blobs;
 use super::files::{self, APPLIED, found};
 use super::log_format::SEGMENT_BYTES;
@@ -48,7 +49,7 @@ pub(super) struct Floor {
 impl Floor {
     /// Syncs all of sled's files, and sets the floor (the durable log position) to the end of the log.
     pub(super) fn new(directory: &Path, database: &sled::Db) -> io::Result<Self> {
-        let sled = directory.join("sled");
+        let sled = directory.join(SLED);
         let blobs = Blobs::new(&sled, written(database))?;
         files::sync_directory(&sled)?;
         let floor = Self {
@@ -112,7 +113,7 @@ impl Floor {
 pub(super) fn remove_unfinished_database(directory: &Path) -> io::Result<()> {
     // The stores of releases that kept no floor have a checkpoint.
     if !directory.join(FLOOR).try_exists()? && !directory.join(APPLIED).try_exists()? {
-        found(std::fs::remove_dir_all(directory.join("sled")))?;
+        found(std::fs::remove_dir_all(directory.join(SLED)))?;
     }
     Ok(())
 }
@@ -126,7 +127,7 @@ fn written(database: &sled::Db) -> u64 {
 /// covers the checkpoint file and the name of sled's snapshot. The floor thus becomes invalid if an older
 /// release, which ignores it, has advanced either one.
 fn note_of(directory: &Path, place: u64) -> io::Result<Vec<u8>> {
-    let snapshot = files::snapshot_name(&directory.join("sled"))?.unwrap_or_default().into_encoded_bytes();
+    let snapshot = files::snapshot_name(&directory.join(SLED))?.unwrap_or_default().into_encoded_bytes();
     let checkpoint = found(fs::read(directory.join(APPLIED)))?.unwrap_or_default();
     let sum = blake3::hash(&[&place.to_le_bytes()[..], &snapshot, &checkpoint].concat());
     Ok([&place.to_le_bytes()[..], sum.as_bytes()].concat())
@@ -167,7 +168,7 @@ fn behind(last: i64) -> u64 {
 pub(super) fn cut_back(directory: &Path) -> io::Result<()> {
     let note = found(fs::read(directory.join(FLOOR)))?.unwrap_or_default();
     let Some(floor) = note.first_chunk().copied().map(u64::from_le_bytes) else { return Ok(()) };
-    let log = found(File::options().read(true).write(true).open(directory.join("sled/db")))?;
+    let log = found(File::options().read(true).write(true).open(directory.join(SLED).join("db")))?;
     let Some(log) = log else { return Ok(()) };
     if note != note_of(directory, floor)? {
         return Ok(());
