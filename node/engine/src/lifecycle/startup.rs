@@ -15,7 +15,7 @@ use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock};
 use quorate_governance::check_trust;
 use quorate_governance::epoch;
-use quorate_ledger::{GenesisState, Lack, LedgerError, Opened};
+use quorate_ledger::{GenesisState, Lack, Ledger, LedgerError, Opened};
 use quorate_p2p::{Event, Network, PeerAddress};
 use quorate_platform::ErrorContext;
 use quorate_platform::data_permissions::restrict_data;
@@ -147,6 +147,9 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
     let mut signer = signer(config, host)?;
     let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
+    if let Some(voter) = &voter {
+        expect_voted_bodies(&opened.ledger, voter);
+    }
     if voter.is_none() && !held.consensus.is_empty() {
         tracing::info!(
             epoch = tip.epoch.0,
@@ -168,6 +171,18 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
         voter,
         kept: mempool_store::read(config),
     })
+}
+
+/// Has the ledger report a loss if it lacks a block that the vote log shows it to have stored (R43).
+fn expect_voted_bodies(ledger: &Ledger, voter: &Voter) {
+    let tip = ledger.tip();
+    let me = tip.validators.index_of(voter.key);
+    // A recorded Prepare can precede its body, but one in a certificate was sent. In a later epoch, the ledger does not know the signers.
+    let prepared = voter.record.highest_prepared.iter().filter(|prepared| {
+        prepared.vote.epoch > tip.epoch
+            || prepared.signatures.iter().any(|signed| Some(signed.validator) == me)
+    });
+    prepared.for_each(|prepared| ledger.expect_body(prepared.vote.height, prepared.vote.block));
 }
 
 /// Joins the peer-to-peer network with the network key by which the given validators know this node.
