@@ -2,8 +2,8 @@
 //!
 //! A sync succeeds on a file that has lost its name, although the next opening would not find it. Each sync therefore checks
 //! the last segment's name. A chain's journal then copies the segment back from its open file. A vote log is useless without
-//! its earlier segments, so its sync fails, and its owner calls `Journal::replace_all`. A file that was moved is never
-//! written again at its old path, so the sync fails for good.
+//! its earlier segments, so its sync fails, and its owner calls `Journal::replace_all`. A file that was moved is not
+//! written again at its old path, so the sync fails for good, unless another vote log has been put there.
 
 use std::io::{self, ErrorKind};
 use std::sync::{Arc, PoisonError};

@@ -392,7 +392,7 @@ impl Journal {
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }
-        self.durability.is_deleted(self.shared())?;
+        self.durability.is_lost(self.shared())?;
         let number = adopt_segment_files(self.shared())?.saturating_add(1);
         let header = self.header_for(number, record_bytes(bytes));
         let sequence = self.next_sequence;
@@ -404,11 +404,21 @@ impl Journal {
         let file =
             put_segment(self.shared(), held.as_mut().ok_or(Error::Poisoned)?, (number, header.bytes), &fill)?;
         drop(held);
-        // A move during the write may have separated the new segment from the others.
-        self.durability.is_deleted(self.shared())?;
+        self.spoil_if_elsewhere()?;
         self.next_sequence += 1;
         self.continue_in(file, &header, content.len() as u64);
         self.prune_before(self.end()).map(drop)
+    }
+
+    /// Makes the last segment's file unusable if it has lost its place, because it lacks the records that follow.
+    fn spoil_if_elsewhere(&self) -> Result<(), Error> {
+        let path = segment_path(&self.shared().dir, self.number);
+        let file = self.durability.file();
+        if file.is_at(&path) {
+            return Ok(());
+        }
+        let written = write_all_at(file.as_ref(), 0, b"replaced").map_err(|(_, source)| source);
+        written.and_then(|()| file.sync_data()).map_err(Error::io("overwrite the former", &path))
     }
 
     /// Zeroes the bytes that a failed append wrote, because recovery expects zeros after the last record.

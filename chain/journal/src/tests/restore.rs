@@ -53,6 +53,26 @@ fn r61_a_sync_fails_if_another_process_has_taken_the_place_of_a_deleted_director
 }
 
 #[test]
+fn r47_an_older_copy_that_takes_the_place_of_a_vote_log_is_overwritten() {
+    let root = tempfile::tempdir().unwrap();
+    let [dir, copy, moved] = ["votes", "copy", "moved"].map(|name| root.path().join(name));
+    let open = |dir: &Path| Journal::open(Arc::new(FsDisk), dir, OWNER, SMALL);
+    let (mut journal, _) = open(&dir).unwrap();
+    fs::create_dir(&copy).unwrap();
+    for file in fs::read_dir(&dir).unwrap().map(Result::unwrap) {
+        fs::copy(file.path(), copy.join(file.file_name())).unwrap();
+    }
+    append(&mut journal, 0, 100);
+    fs::rename(&dir, &moved).unwrap();
+    fs::rename(&copy, &dir).unwrap();
+    assert!(journal.sync().unwrap_err().is_corruption());
+    journal.replace_all(1, SUMMARY).unwrap();
+    drop(journal);
+    assert_eq!(all(&open(&dir).unwrap().0)[0].payload, SUMMARY);
+    assert!(open(&moved).unwrap_err().is_corruption());
+}
+
+#[test]
 fn r47_a_moved_journal_confirms_nothing_more_and_stays_whole() {
     for owner in [OWNER, CHAIN] {
         let root = tempfile::tempdir().unwrap();
