@@ -73,7 +73,10 @@ def webdav(network):
     ask(url + "page.html", "PUT", b"<script>1</script>")
     must("a page in the folder cannot run", "sandbox" in ask(url + "page.html")[1]["Content-Security-Policy"])
     must("a password is asked for", [ask(url + "new", "PUT", b"x", one)[0] for one in (None, "Basic YW55Om9wZW4=")] == [401, 401])
-    must("a relay without a key only reads", ask(network.serve("keyless", None) + "new", "PUT", b"x")[0] == 403)
+    keyless = network.relay("keyless", "serve", "--listen", "127.0.0.1:0", *network.options(None))[1]["url"]
+    must("a relay without a key needs no password", ask(keyless, login=None)[0] == 200)
+    must("a name that merely leads here is refused", ask(keyless, login=None, Host="folder.example")[0] == 403)
+    must("a relay without a key only reads", ask(keyless + "new", "PUT", b"x")[0] == 403)
 
 
 def mount(network):

@@ -86,6 +86,11 @@ impl NodeAddress {
 }
 
 impl Credentials {
+    /// Returns whether the client has a token or a TLS client certificate.
+    pub(crate) const fn has_secret(&self) -> bool {
+        self.token.is_some() || self.tls_identity.is_some()
+    }
+
     /// Collects the API token and reads the TLS files that are needed to connect to the node.
     pub(crate) fn access(&self) -> Result<Access, CliError> {
         let access = access(self.token.as_deref(), self.tls_ca.as_deref(), self.tls_identity.as_deref())?;

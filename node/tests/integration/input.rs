@@ -133,7 +133,9 @@ fn a_shared_folder_is_neither_published_nor_served_openly_by_omission() {
     workspace
         .assert_rejected("files init --key key.json --genesis v/genesis.json", "publish them with --public");
     let serve = format!("files serve --folder {:064} --key key.json --genesis v/genesis.json", 1);
-    workspace.assert_rejected(&serve, "--password-file");
+    for secret in ["--key key.json", "--age key.json", "--token secret"] {
+        workspace.assert_rejected(&serve.replace("--key key.json", secret), "--password-file");
+    }
     workspace.write("password", "open sesame");
     fs::set_permissions(workspace.0.path().join("password"), PermissionsExt::from_mode(0o644)).unwrap();
     workspace

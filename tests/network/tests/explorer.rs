@@ -180,7 +180,7 @@ fn a_browser_uploads_to_a_folder_downloads_from_it_and_verifies_the_evidence() {
     let (browser, shared) = (&scene.browser, Shared::on(&scene.devnet, "1"));
     let (relay, runtime) = (shared.relay(&[1]), tokio::runtime::Runtime::new().unwrap());
     relay.make_directory(InodeNumber::ROOT, &name("minutes"), 0o755).unwrap();
-    let bind = dav::bind(relay, ([127, 0, 0, 1], 0).into(), "secret", std::future::pending());
+    let bind = dav::bind(relay, ([127, 0, 0, 1], 0).into(), Some("secret"), std::future::pending());
     let (address, serve) = runtime.block_on(bind).unwrap();
     runtime.spawn(serve);
     let (own, bytes) = (scene.devnet.beside(NAME), "signed and sealed\n".repeat(5_000));

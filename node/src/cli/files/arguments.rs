@@ -64,6 +64,11 @@ pub(crate) struct FolderArgs {
 }
 
 impl FolderArgs {
+    /// Returns whether the options include a writer's key or a credential for the API.
+    pub(super) const fn has_secrets(&self) -> bool {
+        !self.keys.is_empty() || self.network.credentials.has_secret()
+    }
+
     pub(super) fn open(&self, strict: bool, age: Option<Age>, may_change: bool) -> Result<Folder, CliError> {
         let keys =
             self.keys.iter().map(|path| Unlocking::default().secret(path)).collect::<Result<_, _>>()?;

@@ -67,9 +67,10 @@ pub(crate) struct ServeArgs {
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:26900")]
     listen: SocketAddr,
     /// A file that other users cannot read, with a password in its first line. A client that gives this password, with
-    /// any user name, reads and writes with your keys.
+    /// any user name, reads and writes with your keys. Only a relay on loopback that has no keys and no API credentials
+    /// can do without it.
     #[arg(long, value_name = "FILE")]
-    password_file: PathBuf,
+    password_file: Option<PathBuf>,
     /// Also serve NFS version 3 on this loopback address, such as 127.0.0.1:26949. Each mount needs a new secret path,
     /// which the command prints.
     #[arg(long, value_name = "ADDRESS:PORT")]
@@ -151,7 +152,12 @@ pub(super) fn mount(
 }
 
 pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
-    let password = read_password(&args.password_file)?;
+    let password = args.password_file.as_deref().map(read_password).transpose()?;
+    if password.is_none() && (args.relay.age.is_some() || args.relay.folder.has_secrets()) {
+        return reject(
+            "every user of this machine could use the relay's keys or API credentials. Protect it with --password-file",
+        );
+    }
     let refused =
         |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen on {address}: {error}"));
     args.relay.run(output, |runtime, relay, rights| {
@@ -159,7 +165,7 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
             let signals = stop_signals()?;
             let (stopped, stop) = tokio::sync::oneshot::channel();
             let (mut nfs_server, stop) = (tokio::task::JoinSet::new(), async { drop(stop.await) });
-            let (address, webdav) = dav::bind(relay.clone(), args.listen, &password, stop).await.map_err(refused(args.listen))?;
+            let (address, webdav) = dav::bind(relay.clone(), args.listen, password.as_deref(), stop).await.map_err(refused(args.listen))?;
             let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
             let mut nfs_path = None;
             if let Some(at) = args.nfs {

@@ -23,12 +23,13 @@ use crate::relay::Relay;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Request, State};
+use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use dav_server::{DavConfig, DavHandler};
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use tokio::net::TcpListener;
 
 /// The number of bytes that a download reads at a time.
@@ -42,22 +43,28 @@ struct Server {
     relay: Relay,
     handler: DavHandler,
     /// The hash of the password, which is kept because hashes are compared in constant time.
-    password: blake3::Hash,
+    password: Option<blake3::Hash>,
 }
 
-/// Binds the WebDAV server. Returns its address and the future that serves until `stop` completes. A client
-/// that knows the password reads and writes with the file relay's keys.
+/// Binds the WebDAV server. Returns its address and the future that serves until `stop` completes. Every
+/// accepted client writes with the file relay's keys.
 ///
 /// # Errors
-/// Fails if the address cannot be bound.
+/// Fails if the address cannot be bound, or if it is not a loopback address and there is no password.
 pub async fn bind(
     relay: Relay,
     address: SocketAddr,
-    password: &str,
+    password: Option<&str>,
     stop: impl Future<Output = ()> + Send + 'static,
 ) -> io::Result<(SocketAddr, impl Future<Output = io::Result<()>>)> {
+    if password.is_none() && !address.ip().is_loopback() {
+        return Err(io::Error::other(
+            "other machines could access the folder at this address without a password. Set --password-file, \
+             or listen on a loopback address such as 127.0.0.1",
+        ));
+    }
     let handler = DavHandler::builder().read_buf_size(READ_BYTES).hide_symlinks(true);
-    let password = blake3::hash(password.as_bytes());
+    let password = password.map(|text| blake3::hash(text.as_bytes()));
     let routes = Router::new().fallback(answer).with_state(Server {
         relay,
         handler: handler.build_handler(),
@@ -71,12 +78,24 @@ pub async fn bind(
 
 impl Server {
     fn refusal(&self, headers: &HeaderMap) -> Option<Response> {
-        let given = headers
-            .get(header::AUTHORIZATION)
-            .and_then(|value| BASE64_STANDARD.decode(value.to_str().ok()?.strip_prefix("Basic ")?).ok());
+        let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
+        let Some(password) = self.password else {
+            // Check the host name to prevent DNS rebinding.
+            let host = text(header::HOST).and_then(|host| host.parse::<Authority>().ok());
+            let is_own =
+                |host: &str| host == "localhost" || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
+            let refused = (
+                StatusCode::FORBIDDEN,
+                "a relay without a password accepts only `localhost` or an IP address as the host name. \
+                 Connect to localhost or 127.0.0.1, or start the relay with --password-file\n",
+            );
+            return (!host.is_some_and(|host| is_own(host.host()))).then(|| refused.into_response());
+        };
+        let given = text(header::AUTHORIZATION)
+            .and_then(|text| BASE64_STANDARD.decode(text.strip_prefix("Basic ")?).ok());
         let given = given.and_then(|both| both.splitn(2, |byte| *byte == b':').nth(1).map(blake3::hash));
         let asked = [(header::WWW_AUTHENTICATE, "Basic realm=\"Quorate\", charset=\"UTF-8\"")];
-        (given != Some(self.password)).then(|| {
+        (given != Some(password)).then(|| {
             let message = "the password is missing or wrong. Enter any user name, and the password from the \
                            relay's --password-file\n";
             (StatusCode::UNAUTHORIZED, asked, message).into_response()
