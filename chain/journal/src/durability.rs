@@ -4,7 +4,6 @@ use super::catalog::Shared;
 use super::disk::{DiskFile, DiskLock};
 use super::error::{Corruption, Error};
 use super::format::segment_path;
-use super::layout::segment_number;
 use super::owner::Owner;
 use super::restore::copy_last_segment;
 use std::io;
@@ -55,32 +54,13 @@ impl Durability {
         self.synced.store(synced, Ordering::Release);
     }
 
-    /// Returns whether the last segment's file was deleted, or another vote log has taken its place. Fails if it was only moved,
-    /// because that file would lack the records that follow, and would still look complete.
-    pub(super) fn is_lost(&self, shared: &Shared) -> Result<bool, Error> {
-        let (file, path) = (self.file(), segment_path(&shared.dir, shared.end().segment));
-        if file.is_at(&path) {
-            Ok(false)
-        } else if file.is_deleted() || self.is_displaced(shared) {
-            Ok(true)
-        } else {
-            Err(Error::Moved { path })
-        }
-    }
-
-    /// Returns whether a vote log's directory has segments. They may be an older copy, which the next start must not find.
-    fn is_displaced(&self, shared: &Shared) -> bool {
-        let has_segments = |names: Vec<String>| names.iter().any(|name| segment_number(name).is_some());
-        !matches!(self.owner, Owner::Chain(_)) && shared.disk.list(&shared.dir).is_ok_and(has_segments)
-    }
-
     /// Ensures that the last segment's file still has its name (`restore.rs`). `held` is the content of [`Self::lock`].
     pub(super) fn keep_in_place(&self, shared: &Shared, held: &mut Option<DiskLock>) -> Result<(), Error> {
-        if !self.is_lost(shared)? {
+        let path = segment_path(&shared.dir, shared.end().segment);
+        if self.file().is_at(&path) {
             return Ok(());
         }
-        let (Owner::Chain(_), Some(held)) = (self.owner, held) else {
-            let path = segment_path(&shared.dir, shared.end().segment);
+        let Some(held) = held.as_mut().filter(|_| matches!(self.owner, Owner::Chain(_))) else {
             return Err(Error::corrupt(&path, 0, Corruption::MissingSegment));
         };
         let mut file = self.file.write().unwrap_or_else(PoisonError::into_inner);

@@ -98,6 +98,15 @@ pub enum Error {
         /// The path that the segment's file had.
         path: PathBuf,
     },
+    /// The directory of an open vote log has records beyond its last one, which another process has written. It is left as it is.
+    #[error(
+        "the vote log in {} was replaced with a newer one, so another process has voted with the same key. Make sure that \
+         only one process has the key, and rotate it with `quorate validator renew`", path.display()
+    )]
+    Overtaken {
+        /// The vote log's directory.
+        path: PathBuf,
+    },
     /// Another process, or another `Journal` in this process, holds the directory's lock.
     #[error("{} is in use by another process", path.display())]
     Locked {

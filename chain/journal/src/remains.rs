@@ -65,9 +65,15 @@ impl Remains {
         Self { file: Some(file), segment }
     }
 
-    /// Passes each intact record to `visit`.
+    /// Passes each intact record to `visit`, and skips what cannot be read.
     pub(super) fn walk(&self, visit: Visit<'_>) -> io::Result<()> {
-        let Some(file) = self.file.as_deref() else { return Ok(()) };
+        self.walk_and_report(visit).map(drop)
+    }
+
+    /// Walks like [`Self::walk`], and returns whether the whole file could be read.
+    pub(super) fn walk_and_report(&self, visit: Visit<'_>) -> io::Result<bool> {
+        let Some(file) = self.file.as_deref() else { return Ok(false) };
+        let mut is_readable = true;
         let (mut window, mut offset) = (Window::default(), SEGMENT_HEADER_BYTES);
         while offset < self.segment.bytes {
             let next = match slot(&mut window, file, &self.segment, offset, SCAN_WINDOW_BYTES) {
@@ -83,11 +89,14 @@ impl Remains {
             };
             offset = match next {
                 Ok(next) => next.unwrap_or(self.segment.bytes),
-                Err(error) if is_lost_data(&error) => (offset + 1).next_multiple_of(PAGE_BYTES),
+                Err(error) if is_lost_data(&error) => {
+                    is_readable = false;
+                    (offset + 1).next_multiple_of(PAGE_BYTES)
+                }
                 Err(error) => return Err(error),
             };
         }
-        Ok(())
+        Ok(is_readable)
     }
 
     /// Returns whether any record can be read and verified.

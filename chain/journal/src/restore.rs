@@ -2,19 +2,22 @@
 //!
 //! A sync succeeds on a file that has lost its name, although the next opening would not find it. Each sync therefore checks
 //! the last segment's name. A chain's journal then copies the segment back from its open file. A vote log is useless without
-//! its earlier segments, so its sync fails, and its owner calls `Journal::replace_all`. A file that was moved is not
-//! written again at its old path, so the sync fails for good, unless another vote log has been put there.
+//! its earlier segments, so its sync fails, and its owner calls `Journal::replace_all`. A file that was moved is never
+//! written again at its old path, because the moved one would lack the records that follow and would still look complete.
 
 use std::io::{self, ErrorKind};
-use std::sync::{Arc, PoisonError};
+use std::ops::ControlFlow;
+use std::sync::Arc;
 
-use super::catalog::{Segment, Shared};
+use super::catalog::Shared;
 use super::disk::{DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::Error;
 use super::format::{LOCK_NAME, RESTORE_NAME, segment_path};
 use super::layout::segment_number;
+use super::owner::Owner;
 use super::reader::SCAN_WINDOW_BYTES;
 use super::recovery::lock;
+use super::remains::Remains;
 
 /// Number of attempts to create a file in a directory that another program is still deleting.
 const ATTEMPTS: u32 = 3;
@@ -22,21 +25,36 @@ const ATTEMPTS: u32 = 3;
 /// A callback that writes the content of a new segment file.
 type Fill<'a> = &'a dyn Fn(&dyn DiskFile) -> io::Result<()>;
 
+/// Fails if `last`, the open file of the last segment, has a name other than its own.
+pub(super) fn check_not_moved(shared: &Shared, last: &dyn DiskFile) -> Result<(), Error> {
+    let path = segment_path(&shared.dir, shared.end().segment);
+    if last.is_at(&path) || last.is_deleted() { Ok(()) } else { Err(Error::Moved { path }) }
+}
+
+/// Locks the directory again if `held` is no longer its lock.
+fn keep_locked(shared: &Shared, held: &mut DiskLock) -> Result<(), Error> {
+    if !held.is_at(&shared.dir.join(LOCK_NAME)) {
+        *held = lock(shared.disk.as_ref(), &shared.dir)?;
+    }
+    Ok(())
+}
+
 /// Durably gives segment `number` a new file of `bytes` bytes, which appears completely or not at all. The directory and its
-/// lock file are created again if they are missing.
+/// lock file are created again if they are missing, unless `last`, the open file of the last segment, was moved.
 pub(super) fn put_segment(
     shared: &Shared,
     held: &mut DiskLock,
+    last: &dyn DiskFile,
     (number, bytes): (u64, u64),
     fill: Fill<'_>,
 ) -> Result<Arc<dyn DiskFile>, Error> {
-    let (disk, dir) = (shared.disk.as_ref(), &shared.dir);
-    let (temporary, path) = (dir.join(RESTORE_NAME), segment_path(dir, number));
+    let Shared { disk, dir, .. } = shared;
+    let temporary = dir.join(RESTORE_NAME);
+    let path = segment_path(dir, number);
     let mut attempt = || {
+        check_not_moved(shared, last)?;
         disk.create_dir_all(dir).map_err(Error::io("create", dir))?;
-        if !held.is_at(&dir.join(LOCK_NAME)) {
-            *held = lock(disk, dir)?;
-        }
+        keep_locked(shared, held)?;
         let file = disk.create(&temporary, bytes).map_err(|cause| Error::not_created(&path, bytes, cause))?;
         fill(file.as_ref()).map_err(Error::io("write", &temporary))?;
         file.sync_all().map_err(Error::io("sync", &temporary))?;
@@ -61,7 +79,7 @@ pub(super) fn copy_last_segment(
 ) -> Result<Arc<dyn DiskFile>, Error> {
     let end = shared.end();
     let (segment, _) = shared.segment(end)?;
-    let copy = put_segment(shared, held, (end.segment, segment.bytes), &|copy| {
+    let copy = put_segment(shared, held, open, (end.segment, segment.bytes), &|copy| {
         let mut chunk = vec![0; SCAN_WINDOW_BYTES];
         for at in (0..end.offset).step_by(SCAN_WINDOW_BYTES) {
             let chunk = &mut chunk[..SCAN_WINDOW_BYTES.min((end.offset - at) as usize)];
@@ -76,17 +94,57 @@ pub(super) fn copy_last_segment(
     Ok(copy)
 }
 
-/// Adds the directory's unknown segment files to the catalog, so that pruning removes them. Returns the highest number in use.
-pub(super) fn adopt_segment_files(shared: &Shared) -> Result<u64, Error> {
-    let names = match shared.disk.list(&shared.dir) {
-        Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
-        names => names.map_err(Error::io("list", &shared.dir))?,
+/// Locks the directory if it exists, and returns the numbers of its segment files in ascending order.
+pub(super) fn lock_segments(shared: &Shared, held: &mut DiskLock) -> Result<Vec<u64>, Error> {
+    let listed = keep_locked(shared, held)
+        .and_then(|()| shared.disk.list(&shared.dir).map_err(Error::io("list", &shared.dir)));
+    let names = match listed {
+        Err(Error::Io { source, .. }) if source.kind() == ErrorKind::NotFound => Vec::new(),
+        names => names?,
     };
-    let mut catalog = shared.catalog.write().unwrap_or_else(PoisonError::into_inner);
-    let mut highest = catalog.end.segment;
-    for number in names.iter().filter_map(|name| segment_number(name)) {
-        catalog.segments.entry(number).or_insert(Segment::missing());
-        highest = highest.max(number);
+    let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
+    numbers.sort_unstable();
+    Ok(numbers)
+}
+
+/// The result of reading a journal's segment files.
+pub(super) struct Contents {
+    /// The highest sequence number of an intact record, or 0 if there is none.
+    pub(super) last_sequence: u64,
+    /// Whether every read has succeeded. Otherwise the files may have later records.
+    pub(super) is_readable: bool,
+}
+
+/// Reads these segment files. Fails if one of them belongs to another owner.
+pub(super) fn read_segments(shared: &Shared, owner: Owner, numbers: &[u64]) -> Result<Contents, Error> {
+    let mut contents = Contents { last_sequence: 0, is_readable: true };
+    for number in numbers {
+        let path = segment_path(&shared.dir, *number);
+        let remains = match Remains::open(shared.disk.as_ref(), &path, (owner, *number), None) {
+            Err(error) if error.is_damage() => {
+                contents.is_readable = false;
+                continue;
+            }
+            remains => remains?,
+        };
+        let walked = remains.walk_and_report(&mut |_, record, _| {
+            contents.last_sequence = contents.last_sequence.max(record.sequence);
+            ControlFlow::Continue(())
+        });
+        contents.is_readable &= walked.map_err(Error::io("read", &path))?;
     }
-    Ok(highest)
+    Ok(contents)
+}
+
+/// Durably removes those of these segment files that exist, one after the other.
+pub(super) fn remove_segments(shared: &Shared, numbers: &[u64]) -> Result<(), Error> {
+    for number in numbers {
+        let path = segment_path(&shared.dir, *number);
+        match shared.disk.remove(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => continue,
+            removed => removed.map_err(Error::io("remove", &path))?,
+        }
+        shared.disk.sync_dir(&shared.dir).map_err(Error::io("sync", &shared.dir))?;
+    }
+    Ok(())
 }

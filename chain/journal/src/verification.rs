@@ -35,7 +35,8 @@ impl Verification {
 
 fn check_files(journal: &Journal) -> Result<(), Error> {
     let reader = journal.reader();
-    let (shared, end) = (&reader.shared, reader.end());
+    let shared = &reader.shared;
+    let end = reader.end();
     shared.check_poison()?;
     let path = segment_path(&shared.dir, end.segment);
     if !journal.is_in_place() {
@@ -52,7 +53,8 @@ fn check_files(journal: &Journal) -> Result<(), Error> {
         reader.check_header(number)?;
     }
     // Opening takes anything but zeros after the last record for a damaged one.
-    let (file, (segment, _)) = (shared.file(end.segment)?, shared.segment(end)?);
+    let file = shared.file(end.segment)?;
+    let (segment, _) = shared.segment(end)?;
     let mut window = Window::default();
     let after = slot(&mut window, file.as_ref(), &segment, end.offset, RECORD_HEADER_BYTES as usize);
     match after.map_err(Error::io("read", &path))? {

@@ -14,7 +14,7 @@ use super::owner::Owner;
 use super::pruner::Pruner;
 use super::reader::{Reader, Scan};
 use super::recovery::{self, OnDamage, Recovered};
-use super::restore::{adopt_segment_files, put_segment};
+use super::restore::{check_not_moved, lock_segments, put_segment, read_segments, remove_segments};
 use super::segments::{MakeSegment, make_segment};
 
 /// Default segment size of a journal of block bodies, certificates and state deltas.
@@ -197,8 +197,8 @@ impl Journal {
     ///
     /// # Errors
     /// After [`Error::Io`], it is unknown which records since the last sync are durable. Every later call,
-    /// including those of readers, returns [`Error::Poisoned`], and the node must stop. A vote log whose last file was
-    /// deleted returns [`Error::Corrupt`] until [`Self::replace_all`] is called. A moved file causes [`Error::Moved`].
+    /// including those of readers, returns [`Error::Poisoned`], and the node must stop. A vote log whose last file has
+    /// lost its name returns [`Error::Corrupt`] until [`Self::replace_all`] is called. A chain's moved file causes [`Error::Moved`].
     pub fn sync(&mut self) -> Result<(), Error> {
         self.prepare_sync().run()?;
         self.synced_sequence = self.next_sequence - 1;
@@ -364,7 +364,8 @@ impl Journal {
 
     /// Returns whether the last segment and the lock file still have their names.
     pub(super) fn is_in_place(&self) -> bool {
-        let (dir, held) = (&self.shared().dir, self.durability.lock());
+        let dir = &self.shared().dir;
+        let held = self.durability.lock();
         held.as_ref().is_some_and(|held| held.is_at(&dir.join(LOCK_NAME)))
             && self.durability.file().is_at(&segment_path(dir, self.number))
     }
@@ -377,10 +378,12 @@ impl Journal {
     /// Durably replaces all records with one that sums them up, even if the files are damaged or deleted (R47).
     ///
     /// The record's segment appears in one rename, above every other, and the others are then removed from the oldest on. After
-    /// a power loss, the files are therefore unchanged, or end with this record.
+    /// a failure or a power loss, the files are therefore unchanged, or end with this record. Only files that were read without
+    /// an error and lack the last synced record are removed beforehand, because opening could take them for complete.
     ///
     /// # Errors
-    /// Returns [`Error::Io`], [`Error::Locked`] or [`Error::Moved`], and [`Error::Poisoned`] from then on.
+    /// Returns [`Error::Foreign`], [`Error::Overtaken`] or [`Error::Locked`] without changing a file, or [`Error::Moved`] or
+    /// [`Error::Io`]. It returns [`Error::Poisoned`] from then on.
     pub fn replace_all(&mut self, kind: u8, payload: &[u8]) -> Result<(), Error> {
         self.shared().check_poison()?;
         self.try_replace_all(kind, payload)
@@ -388,37 +391,40 @@ impl Journal {
     }
 
     fn try_replace_all(&mut self, kind: u8, payload: &[u8]) -> Result<(), Error> {
-        let (bytes, max) = (payload.len() as u64, self.options.record_bytes_max);
+        let bytes = payload.len() as u64;
+        let max = self.options.record_bytes_max;
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }
-        self.durability.is_lost(self.shared())?;
-        let number = adopt_segment_files(self.shared())?.saturating_add(1);
+        let shared = self.shared();
+        let mut syncing = self.durability.lock();
+        let held = syncing.as_mut().ok_or(Error::Poisoned)?;
+        let found = lock_segments(shared, held)?;
+        let contents = read_segments(shared, self.owner, &found)?;
+        if contents.last_sequence >= self.next_sequence {
+            return Err(Error::Overtaken { path: shared.dir.clone() });
+        }
+        if contents.is_readable && contents.last_sequence < self.durability.synced() {
+            remove_segments(shared, &found)?;
+        }
+
+        let number = found.iter().copied().fold(self.number, u64::max).saturating_add(1);
         let header = self.header_for(number, record_bytes(bytes));
         let sequence = self.next_sequence;
         let record = RecordHeader { length: bytes as u32, sequence, synced: sequence - 1, kind, slack: 0 };
         let mut content = header.encode().to_vec();
         record.encode(&header.key(), payload, &mut content);
         let fill = |file: &dyn DiskFile| write_all_at(file, 0, &content).map_err(|(_, source)| source);
-        let mut held = self.durability.lock();
-        let file =
-            put_segment(self.shared(), held.as_mut().ok_or(Error::Poisoned)?, (number, header.bytes), &fill)?;
-        drop(held);
-        self.spoil_if_elsewhere()?;
+        let former = Arc::clone(&self.durability.file());
+        let file = put_segment(shared, held, former.as_ref(), (number, header.bytes), &fill)?;
+        check_not_moved(shared, former.as_ref())?;
+        remove_segments(shared, &found)?;
+        drop(syncing);
+
         self.next_sequence += 1;
         self.continue_in(file, &header, content.len() as u64);
-        self.prune_before(self.end()).map(drop)
-    }
-
-    /// Makes the last segment's file unusable if it has lost its place, because it lacks the records that follow.
-    fn spoil_if_elsewhere(&self) -> Result<(), Error> {
-        let path = segment_path(&self.shared().dir, self.number);
-        let file = self.durability.file();
-        if file.is_at(&path) {
-            return Ok(());
-        }
-        let written = write_all_at(file.as_ref(), 0, b"replaced").map_err(|(_, source)| source);
-        written.and_then(|()| file.sync_data()).map_err(Error::io("overwrite the former", &path))
+        self.shared().forget_below(number);
+        Ok(())
     }
 
     /// Zeroes the bytes that a failed append wrote, because recovery expects zeros after the last record.

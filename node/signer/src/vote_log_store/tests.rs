@@ -149,6 +149,22 @@ fn r47_a_vote_is_durable_although_its_log_was_deleted_just_before() {
 }
 
 #[test]
+fn r47_the_vote_log_of_another_key_keeps_its_votes_and_markers() {
+    let homes = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let [own, other] = homes.each_ref().map(|home| HotKeys::make(home.path()).unwrap().files().clone());
+    let open = |keys| VoteJournal::of(keys, ChainId([1; 32]), true).unwrap();
+    open(&other).write([prepare(1)]).unwrap();
+    let mut votes = open(&own);
+    std::fs::remove_dir_all(own.record()).unwrap();
+    std::fs::rename(other.record(), own.record()).unwrap();
+    assert!(votes.check_part().is_err() && votes.write([prepare(2)]).is_err());
+    drop(votes);
+    std::fs::rename(own.record(), other.record()).unwrap();
+    other.check_record().unwrap();
+    assert_eq!(open(&other).state().prepares.len(), 1);
+}
+
+#[test]
 fn r47_votes_depend_on_one_file_and_a_log_without_its_start_is_refused() {
     let home = tempfile::tempdir().unwrap();
     let keys = HotKeys::make(home.path()).unwrap().files().clone();
