@@ -223,5 +223,5 @@ impl Error {
 
 /// Returns whether a read failed because of the file or the medium, and not because a resource is exhausted.
 pub(super) fn is_lost_data(error: &io::Error) -> bool {
-    Lack::of(error).is_none_or(|lack| lack == Lack::Disk)
+    !Lack::has_blocked_read(error)
 }

@@ -38,6 +38,13 @@ impl Lack {
         }
     }
 
+    /// Returns whether a shortage has kept a read from succeeding, so that its error says nothing about the stored data. A failure
+    /// of the disk does not count, because it may be a bad sector.
+    #[must_use]
+    pub fn has_blocked_read(error: &io::Error) -> bool {
+        Self::of(error).is_some_and(|lack| lack != Self::Disk)
+    }
+
     /// Returns advice for the operator, to append to an I/O error's message. It is empty if no shortage
     /// caused the error.
     #[must_use]
@@ -92,6 +99,7 @@ mod tests {
             let source = io::Error::from(errno);
             assert_eq!(Lack::of(&source), Some(lack), "{errno}");
             assert_eq!(Lack::next_step(&source), format!("; {lack}"));
+            assert_eq!(Lack::has_blocked_read(&source), errno != Errno::IO);
         }
         let damage =
             [ErrorKind::UnexpectedEof, ErrorKind::InvalidData, ErrorKind::Other, ErrorKind::NotFound];

@@ -281,7 +281,8 @@ fn replay(
         state.apply(record);
     }
     if covered < written {
-        let (path, what) = (folder.join("*.journal"), quorate_journal::Corruption::MissingRecord);
+        let path = folder.join("*.journal");
+        let what = quorate_journal::Corruption::MissingRecord;
         return Err(quorate_journal::Error::Corrupt { path, offset: 0, what }.into());
     }
     Ok(state)
@@ -291,7 +292,7 @@ fn replay(
 fn is_changed((path, content): &(PathBuf, Vec<u8>)) -> bool {
     match std::fs::read(path) {
         Ok(found) => found != *content,
-        Err(error) => Lack::of(&error).is_none_or(|lack| lack == Lack::Disk),
+        Err(error) => !Lack::has_blocked_read(&error),
     }
 }
 

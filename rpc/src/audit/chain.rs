@@ -28,11 +28,6 @@ pub(super) fn list_or_create(disk: &dyn Disk, directory: &Path) -> io::Result<Ve
     }
 }
 
-/// Returns whether a failed read may succeed later. A bad sector does not pass, unlike a lack of permission or of file descriptors.
-pub(super) fn may_pass(error: &io::Error) -> bool {
-    Lack::of(error).is_some_and(|lack| lack != Lack::Disk)
-}
-
 /// Something that is wrong with a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Flaw {
@@ -202,7 +197,7 @@ impl Chain {
         let numbers = self.series().numbers(&list_or_create(self.disk.as_ref(), &self.directory)?);
         for number in numbers.iter().rev().copied() {
             let (last, flaw) = match self.read_tail(number) {
-                Err(error) if may_pass(&error) => return Err(error),
+                Err(error) if Lack::has_blocked_read(&error) => return Err(error),
                 read => read.unwrap_or((None, Some(Flaw::Unreadable))),
             };
             if let Some(flaw) = flaw {

@@ -1,10 +1,10 @@
 //! The thread that writes the audit log. Events that arrive during a sync share the next one.
 
-use super::chain::{Chain, list_or_create, may_pass};
+use super::chain::{Chain, list_or_create};
 use super::format::{Head, Series};
 use super::heads;
 use super::queue::Queues;
-use quorate_ledger::journal::{Disk, DiskLock};
+use quorate_ledger::journal::{Disk, DiskLock, Lack};
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -126,7 +126,7 @@ impl Writer {
         list_or_create(self.disk.as_ref(), directory)?;
         let lock = self.disk.lock(&directory.join("lock"))?;
         let recorded = match heads::load(self.disk.as_ref(), directory) {
-            Err(error) if may_pass(&error) => return Err(error),
+            Err(error) if Lack::has_blocked_read(&error) => return Err(error),
             loaded => loaded.unwrap_or_default(),
         };
         for Output { chain, .. } in self.outputs.iter_mut().filter(|output| output.chain.durable().is_none())

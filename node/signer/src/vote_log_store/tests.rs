@@ -65,8 +65,6 @@ fn an_unreadable_vote_log_counts_as_damaged_but_a_failed_sync_does_not() {
 fn r42_a_local_vote_log_discards_no_vote_above_its_highest_commit() {
     let folder = tempfile::tempdir().unwrap();
     let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
-    let (epoch, view, block) = (Epoch(0), View(0), BlockHash([1; 32]));
-    let prepare = |height| Record::Prepare(PrepareVote { epoch, view, height: Height(height), block });
     votes.write((1..=300).map(prepare)).unwrap();
     votes.snapshot().unwrap();
     assert_eq!(votes.state().prepares.len(), 300);
@@ -93,8 +91,8 @@ fn what_is_said_to_be_durable_is_there_again_and_snapshots_keep_it() {
 }
 
 fn prepare(height: u64) -> Record {
-    let (epoch, view, block) = (Epoch(0), View(0), BlockHash([1; 32]));
-    Record::Prepare(PrepareVote { epoch, view, height: Height(height), block })
+    let block = BlockHash([1; 32]);
+    Record::Prepare(PrepareVote { epoch: Epoch(0), view: View(0), height: Height(height), block })
 }
 
 fn segment(folder: &Path) -> PathBuf {
