@@ -4,7 +4,7 @@
 //! cannot direct entries into another of the node's files.
 
 use super::event::Event;
-use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, Head, Series, is_torn};
+use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, HEADS_STARTED, Head, Series, is_torn};
 use quorate_ledger::journal::{Disk, FsDisk, Lack, read_exact_at, write_all_at};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -39,8 +39,6 @@ enum Flaw {
     Changed,
     /// The files end before the entry that the file `heads` names, or have another one in its place.
     CutOff,
-    /// The file `heads` does not name the last entry, as in a log of release 0.6.0.
-    EndUnknown,
 }
 
 /// The file to which entries are appended.
@@ -67,7 +65,7 @@ pub(super) struct Chain {
     /// The number of the last file that this process has created.
     number: u64,
     current: Option<Current>,
-    /// The entry about a flaw, until the next file has been created for it.
+    /// The entry about a flaw or a missing head, until the next file has been created for it.
     unrecorded: Option<Event>,
     is_damaged: bool,
 }
@@ -96,13 +94,13 @@ impl Chain {
         self.durable
     }
 
-    /// Returns whether this writer has found a flaw that neither a power loss nor an upgrade explains.
+    /// Returns whether this writer has found a flaw that a power loss does not explain.
     pub(super) const fn is_damaged(&self) -> bool {
         self.is_damaged
     }
 
-    /// Returns whether a flaw waits for [`Self::prepare`] to record it.
-    pub(super) const fn has_unrecorded_flaw(&self) -> bool {
+    /// Returns whether an entry about the existing files waits for [`Self::prepare`].
+    pub(super) const fn has_unrecorded_entry(&self) -> bool {
         self.unrecorded.is_some()
     }
 
@@ -216,7 +214,9 @@ impl Chain {
                 self.found(newest, Flaw::CutOff);
                 self.head = recorded;
             }
-            None if self.head.seq > 0 && self.unrecorded.is_none() => self.found(newest, Flaw::EndUnknown),
+            None if self.head.seq > 0 && self.unrecorded.is_none() => {
+                self.unrecorded = Some(Event::new(HEADS_STARTED))
+            }
             _ => {}
         }
         self.durable = Some(self.head);
@@ -246,15 +246,14 @@ impl Chain {
             Flaw::Unreadable => "unreadable",
             Flaw::Changed => "changed",
             Flaw::CutOff => "cut_off",
-            Flaw::EndUnknown => "end_unknown",
         };
         tracing::warn!(
             file,
             kind,
             "a file of the audit log is incomplete or damaged, so the log continues in a new one. A torn line is \
-             normal after a power loss, and an unknown end after an upgrade from 0.6.0. Run `quorate audit verify`"
+             normal after a power loss. Run `quorate audit verify`"
         );
-        self.is_damaged |= !matches!(flaw, Flaw::TornLine | Flaw::EndUnknown);
+        self.is_damaged |= flaw != Flaw::TornLine;
         self.unrecorded = Some(Event::new(DAMAGE_FOUND).with("file", file).with("kind", kind));
     }
 }

@@ -12,6 +12,8 @@ pub(super) const LINE_BYTES_MAX: usize = 128 * 1024;
 pub(super) const FILES_REMOVED: &str = "files_removed";
 /// The event with which the node records a flaw in a file. Its details are `file` and `kind`.
 pub(super) const DAMAGE_FOUND: &str = "damage_found";
+/// The event with which the node continues a chain that had no recorded head, as in a log of release 0.6.0.
+pub(super) const HEADS_STARTED: &str = "heads_started";
 
 /// The text between the hashed part of a line and its hash.
 const BEFORE_HASH: &str = ",\"hash\":\"";

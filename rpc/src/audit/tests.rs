@@ -308,5 +308,5 @@ async fn a_log_without_recorded_heads_needs_given_ones_until_the_node_continues_
 
     assert!(!run(directory.path(), &["restarted"]).await);
     let continued = report(&[]);
-    assert_eq!((kinds(&continued.problems), kinds(&continued.notes)), (vec![], vec!["damage_found"; 2]));
+    assert_eq!((kinds(&continued.problems), kinds(&continued.notes)), (vec![], vec!["heads_started"; 2]));
 }

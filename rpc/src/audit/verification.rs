@@ -1,6 +1,8 @@
 //! Checks the hash chains of an audit log.
 
-use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, Head, LINE_BYTES_MAX, Series, is_torn};
+use super::format::{
+    DAMAGE_FOUND, Entry, FILES_REMOVED, HEADS_STARTED, Head, LINE_BYTES_MAX, Series, is_torn,
+};
 use super::heads;
 use serde::Serialize;
 use std::fs::{self, File};
@@ -162,6 +164,10 @@ impl Walk<'_> {
                 place,
                 "the node has recorded a flaw in an earlier file",
             );
+        } else if entry.event == HEADS_STARTED {
+            let message = "the node began to record the log's end here, as it does after an upgrade from 0.6.0. Only an \
+                           earlier head shows whether entries were removed before that";
+            add(&mut self.report.notes, HEADS_STARTED, place, message);
         }
     }
 

@@ -106,7 +106,7 @@ impl Writer {
         for index in 0..self.outputs.len() {
             let Output { chain, is_failing, .. } = &self.outputs[index];
             let series = chain.series();
-            if self.shared.queues().of(series).is_empty() && !is_failing && !chain.has_unrecorded_flaw() {
+            if self.shared.queues().of(series).is_empty() && !is_failing && !chain.has_unrecorded_entry() {
                 continue;
             }
             let written = self.write_batch(index);
