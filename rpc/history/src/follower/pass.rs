@@ -43,15 +43,24 @@ impl Pass<'_> {
         self.worker.reader.hold_blocks_from(is_rebuilding.then(|| durable.unwrap_or(floor).next()));
     }
 
+    /// Lets pruning free space on a full disk, which the ledger needs too. The previous index stays, so that a rebuild that
+    /// pruning overtakes can start again.
+    fn release_blocks(&self) {
+        self.worker.reader.hold_blocks_from(None);
+    }
+
     /// Saves the indexed entries. Returns `false` if that must wait for disk space or a merge.
     fn try_flush(&self, height: Option<Height>) -> Result<bool> {
         if self.store.is_crowded() {
+            // The merge may wait for space too.
+            if !self.store.has_room(0)? {
+                self.release_blocks();
+            }
             return Ok(false);
         }
         match self.store.flush(height, self.worker.block_hash(height)?) {
             Err(HistoryError::Io(error)) if error.kind() == ErrorKind::StorageFull => {
-                // Pruning frees space, which the ledger needs too.
-                self.worker.reader.hold_blocks_from(None);
+                self.release_blocks();
                 return Ok(false);
             }
             flushed => flushed?,
@@ -74,20 +83,13 @@ impl Pass<'_> {
                 tracing::warn!(
                     "the index of lists and history pauses until a merge has ended or more disk space is free"
                 );
-                if self.store.coverage().durable.is_none()
-                    && old_index::exists(&self.worker.options.directory)
-                {
+                if !self.store.is_crowded() && old_index::exists(&self.worker.options.directory) {
                     tracing::warn!(
                         "the previous index takes up space in data/history/old. If you cannot free other space, stop \
-                         the node and remove that directory, which gives up the history before the oldest state snapshot"
+                         the node and remove that directory, which can cost the history before the oldest state snapshot"
                     );
                 }
                 is_reported = true;
-            }
-            // Once its state is imported, neither the previous index nor unpruned blocks may take the space that the new one needs.
-            if self.store.coverage().durable.is_some() {
-                old_index::remove(&self.worker.options, &self.worker.reader);
-                self.worker.reader.hold_blocks_from(None);
             }
             self.worker.pause(if self.store.is_crowded() { POLL } else { SPACE_POLL });
         }

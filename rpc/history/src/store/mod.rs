@@ -206,7 +206,8 @@ impl Store {
         self.numbers.fetch_add(1, Ordering::Relaxed)
     }
 
-    fn has_room(&self, bytes: u64) -> Result<bool> {
+    /// Returns whether the disk can take `bytes` more, and still has the space that the ledger needs.
+    pub(crate) fn has_room(&self, bytes: u64) -> Result<bool> {
         let needed = free_bytes_needed(self.reserve_bytes, self.disk_bytes(), bytes);
         Ok(self.disk.free_bytes(&self.directory)? >= needed)
     }

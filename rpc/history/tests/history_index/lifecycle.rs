@@ -372,7 +372,8 @@ fn the_migration_of_a_pruned_index_from_0_5_0_loses_no_height() {
     check_lists(&chain);
     check_searches(&chain, &chain.query(), first);
     check_states(&chain, first);
-    let (before, asset) = (Height(first - 1), AssetId::NATIVE);
+    let before = Height(first - 1);
+    let asset = AssetId::NATIVE;
     for account in (0..4).map(id) {
         let found = balance_of(&chain.query().state_at(before).unwrap(), account, asset).unwrap();
         assert_eq!(found, chain.balance(before, account, asset));
@@ -473,6 +474,8 @@ fn an_index_without_disk_space_answers_for_its_blocks_and_for_no_later_ones() {
     chain.query();
     chain.stop_index();
     chain.grow(30);
+    let old = chain.index_directory().join("old");
+    fs::create_dir(&old).unwrap();
     chain.reserve_bytes = u64::MAX;
     chain.start_index(true);
     let history = chain.history();
@@ -495,4 +498,5 @@ fn an_index_without_disk_space_answers_for_its_blocks_and_for_no_later_ones() {
         assert!(matches!(refusal, Err(HistoryError::Behind { .. })), "{number}: {refusal:?}");
     }
     check_searches(&chain, &query, 3);
+    assert!(old.exists(), "a wait must not cost the previous index");
 }
