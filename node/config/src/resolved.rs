@@ -84,6 +84,8 @@ pub struct NodeConfig {
     pub mempool_wait: Duration,
     /// Whether the node indexes historical state and transactions.
     pub history: bool,
+    /// Whether the operator has set `history = false`, which alone deletes the history that the node has.
+    pub deletes_history: bool,
     /// The number of threads that verify signatures, at least 1.
     pub workers: usize,
     /// The configured peers. Their addresses take precedence over those in validator descriptors.
@@ -179,6 +181,7 @@ impl NodeConfig {
             retention: settings.keeping()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
             history: with_history.has_history(),
+            deletes_history: settings.history == Some(false),
             workers: workers(settings.workers)?,
             keep_pool: settings.keep_pool.unwrap_or(true),
             relaying: settings.relaying.unwrap_or(true),

@@ -209,7 +209,7 @@ impl Worker {
 
     fn create(&self, start: Start) -> Result<Store> {
         self.indexed.send_replace(None);
-        if self.options.history && old_index::is_ahead(&self.options.directory, &self.reader) {
+        if old_index::must_stay(&self.options.directory, &self.options, &self.reader) {
             old_index::move_aside(&self.options.directory)?;
         }
         let snapshots = self.reader.snapshot_headers();

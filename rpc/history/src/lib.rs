@@ -67,8 +67,10 @@ const WAKE_EVERY: Duration = Duration::from_millis(2);
 /// The settings of an index.
 pub struct Options {
     /// Whether to index past states and transactions, as well as the lists of current assets, accounts and
-    /// other entries. Without it, the history that the index has is deleted.
+    /// other entries.
     pub history: bool,
+    /// Whether an index without `history` deletes the history that its directory has. Otherwise that is set aside and kept.
+    pub deletes_history: bool,
     /// The free disk space that the index leaves to the ledger, in bytes.
     pub reserve_bytes: u64,
     /// The memory limit of the index, in bytes. The default is 128 MiB.
@@ -97,6 +99,7 @@ impl Options {
     ) -> Self {
         Self {
             history: false,
+            deletes_history: false,
             reserve_bytes: 0,
             memory_bytes: 128 * 1024 * 1024,
             scrub_interval: Duration::ZERO,

@@ -32,11 +32,11 @@ fn is_directory(path: &Path) -> bool {
 }
 
 /// Returns whether the index in `directory` has history, also if it is set aside for a rebuild. An index that cannot
-/// be read counts as having history, because the error may pass.
+/// be read does not count, but it is kept until it can be read or [`Options::deletes_history`] is set.
 #[must_use]
 pub fn has_history(directory: &Path) -> bool {
     let places = [directory.to_owned(), directory.join(NAME), directory.join(UNFINISHED)];
-    places.iter().any(|place| Store::may_have_history(place))
+    places.iter().any(|place| Store::has_history(place) == Some(true))
 }
 
 /// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger and
@@ -97,18 +97,22 @@ pub(crate) fn exists(directory: &Path) -> bool {
     is_directory(&directory.join(NAME))
 }
 
-/// Returns whether the index in `directory` has history of blocks that the ledger lacks, as after the loss of a ledger.
-pub(crate) fn is_ahead(directory: &Path, reader: &Reader) -> bool {
+/// Returns whether the index in `directory` may have history that the next index would neither replace nor be told to delete.
+pub(crate) fn must_stay(directory: &Path, options: &Options, reader: &Reader) -> bool {
+    if !options.history {
+        return !options.deletes_history && Store::has_history(directory) != Some(false);
+    }
+    // After the loss of a ledger, the index has blocks that the ledger lacks.
     Store::recorded_coverage(directory).is_some_and(|coverage| {
         coverage.history && coverage.chain == reader.chain() && coverage.durable > Some(reader.tip().height)
     })
 }
 
-/// Removes the predecessor of the index. With history, one that is ahead of the ledger stays until the ledger has caught up.
+/// Removes the predecessor of the index, unless it [must stay](must_stay).
 pub(crate) fn remove(options: &Options, reader: &Reader) {
     let old = options.directory.join(NAME);
     if is_directory(&old)
-        && !(options.history && is_ahead(&old, reader))
+        && !must_stay(&old, options, reader)
         && let Err(error) = fs::remove_dir_all(old)
     {
         tracing::warn!(%error, "cannot remove the previous index of lists and history");

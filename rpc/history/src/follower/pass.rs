@@ -39,7 +39,7 @@ impl Pass<'_> {
     /// Makes pruning wait for the blocks that a rebuild from the previous index has not saved yet.
     fn hold_unread_blocks(&self) {
         let Coverage { floor, durable, .. } = self.store.coverage();
-        let is_rebuilding = old_index::exists(&self.worker.options.directory);
+        let is_rebuilding = self.worker.options.history && old_index::exists(&self.worker.options.directory);
         self.worker.reader.hold_blocks_from(is_rebuilding.then(|| durable.unwrap_or(floor).next()));
     }
 

@@ -47,15 +47,30 @@ impl Coverage {
 }
 
 pub(super) fn read(disk: &dyn Disk, directory: &Path) -> Result<(Coverage, Vec<RunId>)> {
-    read_with_format(disk, directory).map(|(_, coverage, runs)| (coverage, runs))
+    decode(&read_content(disk, directory)?).map(|(_, coverage, runs)| (coverage, runs))
 }
 
 /// Returns whether the index has transactions in the format of an earlier release.
 pub(super) fn is_outdated(disk: &dyn Disk, directory: &Path) -> Result<bool> {
-    read_with_format(disk, directory).map(|(format, coverage, _)| format != FORMAT && coverage.history)
+    decode(&read_content(disk, directory)?).map(|(format, coverage, _)| format != FORMAT && coverage.history)
 }
 
-fn read_with_format(disk: &dyn Disk, directory: &Path) -> Result<(u32, Coverage, Vec<RunId>)> {
+/// Returns whether the index has history, or `None` if that is unknown because the manifest cannot be read or is from a later
+/// release.
+pub(super) fn has_history(disk: &dyn Disk, directory: &Path) -> Option<bool> {
+    let is_later =
+        |content: &[u8]| content.first_chunk().is_some_and(|format| u32::from_le_bytes(*format) > FORMAT);
+    match read_content(disk, directory) {
+        Ok(content) if is_later(&content) => None,
+        Ok(content) => Some(decode(&content).is_ok_and(|(_, coverage, _)| coverage.history)),
+        Err(HistoryError::Io(error)) if error.kind() != ErrorKind::NotADirectory => None,
+        // No run can be used without the manifest, so a missing or damaged one leaves nothing to keep.
+        Err(_) => Some(false),
+    }
+}
+
+/// Returns the manifest's bytes without their checksum.
+fn read_content(disk: &dyn Disk, directory: &Path) -> Result<Vec<u8>> {
     let file = match disk.open(&directory.join(NAME)) {
         Err(error) if error.kind() == ErrorKind::NotFound => {
             return Err(HistoryError::Unusable("it does not exist yet".to_owned()));
@@ -64,10 +79,18 @@ fn read_with_format(disk: &dyn Disk, directory: &Path) -> Result<(u32, Coverage,
     };
     let mut bytes = vec![0; file.len()? as usize];
     read_exact_at(file.as_ref(), 0, &mut bytes).map_err(|error| unopened("its manifest", error))?;
-    match unseal(&bytes).and_then(|bytes| <(u32, Coverage, Vec<RunId>)>::try_from_slice(bytes).ok()) {
-        Some(manifest @ (EARLIER_FORMAT..=FORMAT, ..)) => Ok(manifest),
-        _ => Err(HistoryError::Unusable("its manifest is damaged or from another release".to_owned())),
+    unseal(&bytes).map(<[u8]>::to_vec).ok_or_else(unusable)
+}
+
+fn decode(content: &[u8]) -> Result<(u32, Coverage, Vec<RunId>)> {
+    match <(u32, Coverage, Vec<RunId>)>::try_from_slice(content) {
+        Ok(manifest @ (EARLIER_FORMAT..=FORMAT, ..)) => Ok(manifest),
+        _ => Err(unusable()),
     }
+}
+
+fn unusable() -> HistoryError {
+    HistoryError::Unusable("its manifest is damaged or from another release".to_owned())
 }
 
 pub(super) fn write(disk: &dyn Disk, directory: &Path, coverage: Coverage, runs: &[RunId]) -> Result<()> {

@@ -31,7 +31,6 @@ use quorate_ledger::sorted_runs::{Cursor, ForwardCursor, Merged, ReverseCursor};
 use quorate_types::{BlockHash, Height};
 use run::Run;
 use run_writer::RunWriter;
-use std::io::ErrorKind::NotADirectory;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -83,14 +82,9 @@ impl Store {
         manifest::read(&FsDisk, directory).ok().map(|(coverage, _)| coverage)
     }
 
-    /// Returns whether the index in `directory` has history, or may have it because its manifest cannot be read.
-    pub(crate) fn may_have_history(directory: &Path) -> bool {
-        match manifest::read(&FsDisk, directory) {
-            Ok((coverage, _)) => coverage.history,
-            Err(HistoryError::Io(error)) => error.kind() != NotADirectory,
-            // No run can be used without the manifest, so a missing or damaged one leaves nothing to keep.
-            Err(_) => false,
-        }
+    /// Returns whether the index in `directory` has history, or `None` if its manifest cannot be read or is from a later release.
+    pub(crate) fn has_history(directory: &Path) -> Option<bool> {
+        manifest::has_history(&FsDisk, directory)
     }
 
     /// Fails if the index in `directory` has transactions in the format of an earlier release.

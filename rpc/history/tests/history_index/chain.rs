@@ -127,6 +127,7 @@ pub(crate) struct Chain {
     pub(crate) memory_bytes: usize,
     /// The free disk space that the index leaves to the ledger.
     pub(crate) reserve_bytes: u64,
+    pub(crate) deletes_history: bool,
     /// The number of blocks after which the index is saved, or 0.
     pub(crate) save_blocks: u32,
     pending: Vec<Transaction>,
@@ -163,6 +164,7 @@ impl Chain {
             random: StdRng::seed_from_u64(seed),
             memory_bytes: 24 * 1024,
             reserve_bytes: 0,
+            deletes_history: true,
             save_blocks: 0,
             pending: Vec::new(),
             nonces: BTreeMap::new(),
@@ -182,6 +184,7 @@ impl Chain {
         self.stop_index();
         let mut options = Options::new(self.index_directory(), || Ok(genesis()));
         options.history = history;
+        options.deletes_history = self.deletes_history;
         options.memory_bytes = self.memory_bytes;
         options.reserve_bytes = self.reserve_bytes;
         options.save_blocks = self.save_blocks;

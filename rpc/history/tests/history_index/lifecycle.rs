@@ -352,14 +352,19 @@ fn a_rebuild_keeps_the_history_of_a_pruned_ledger() {
     assert!(!old.exists());
 }
 
+/// Changes the version of a manifest, which starts with its version and ends with a checksum.
+fn set_format(path: &std::path::Path, format: u32) {
+    let manifest = fs::read(path).unwrap();
+    let changed = [&format.to_le_bytes(), &manifest[4..manifest.len() - 4]].concat();
+    fs::write(path, [&changed[..], &crc32fast::hash(&changed).to_le_bytes()].concat()).unwrap();
+}
+
 #[test]
 fn the_migration_of_a_pruned_index_from_0_5_0_loses_no_height() {
     let mut chain = pruned_with_history(27);
-    // The states have the same format in that release. A manifest starts with its version, and ends with a checksum.
+    // The states have the same format in that release.
     let path = chain.index_directory().join("manifest");
-    let manifest = fs::read(&path).unwrap();
-    let earlier = [&3_u32.to_le_bytes(), &manifest[4..manifest.len() - 4]].concat();
-    fs::write(&path, [&earlier[..], &crc32fast::hash(&earlier).to_le_bytes()].concat()).unwrap();
+    set_format(&path, 3);
     // The migration is interrupted once.
     chain.reserve_bytes = u64::MAX;
     chain.start_index(true);
@@ -396,13 +401,34 @@ fn the_directory_shows_that_it_has_history_until_that_is_turned_off() {
 }
 
 #[test]
-fn an_index_whose_manifest_cannot_be_read_counts_as_having_history() {
+fn an_unreadable_or_damaged_manifest_does_not_turn_history_on() {
     let chain = Chain::new(20);
     fs::create_dir_all(chain.index_directory().join("manifest")).unwrap();
-    assert!(has_history(&chain.index_directory()));
+    assert!(!has_history(&chain.index_directory()));
     fs::remove_dir(chain.index_directory().join("manifest")).unwrap();
     fs::write(chain.index_directory().join("manifest"), "damaged").unwrap();
-    assert!(!has_history(&chain.index_directory()), "one flipped bit must not turn history on");
+    assert!(!has_history(&chain.index_directory()));
+}
+
+#[test]
+fn an_index_that_may_have_history_is_kept_until_its_manifest_can_be_read() {
+    let mut chain = pruned_with_history(27);
+    let path = chain.index_directory().join("manifest");
+    let readable = fs::read(&path).unwrap();
+    set_format(&path, u32::MAX);
+    chain.deletes_history = false;
+    chain.start_index(false);
+    check_lists(&chain);
+    chain.stop_index();
+
+    let kept = chain.index_directory().join("old/manifest");
+    assert!(kept.exists() && !has_history(&chain.index_directory()));
+    fs::write(kept, readable).unwrap();
+    assert!(has_history(&chain.index_directory()));
+    chain.start_index(true);
+    let first = chain.reader.first_block().0;
+    assert_eq!(check_pruned(&chain), first);
+    check_states(&chain, first);
 }
 
 #[test]
