@@ -6,6 +6,7 @@
 
 use crate::error::ConfigError;
 use crate::resolved::NodeConfig;
+use quorate_ledger::tools::REQUIREMENT_FILES;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::sync_name;
 use quorate_rpc::{Closure, ServerConfig};
@@ -36,9 +37,10 @@ impl Requirement {
     /// Returns the name of the file that records the requirement.
     #[must_use]
     pub const fn file_name(self) -> &'static str {
+        let [tokens, client_certificates] = REQUIREMENT_FILES;
         match self {
-            Self::Tokens => "requires-tokens",
-            Self::ClientCertificates => "requires-client-certificates",
+            Self::Tokens => tokens,
+            Self::ClientCertificates => client_certificates,
         }
     }
 

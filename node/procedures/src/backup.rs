@@ -1,14 +1,12 @@
 //! Creates, verifies and restores backups of a ledger.
-//!
-//! The comment in a backup's gzip header lists the credentials that its node has required, so that a restore without the
-//! node's settings does not open the API.
 
 use crate::error::{Error, reject};
 use crate::ledger::{genesis_state, is_piped, open_input};
 use crate::node::raise_file_limit;
 use crate::session::User;
+use flate2::Compression;
 use flate2::bufread::MultiGzDecoder;
-use flate2::{Compression, GzBuilder, GzHeader};
+use flate2::write::GzEncoder;
 use quorate_config::{ConfigFile, Requirement};
 use quorate_evm::EvmExecutor;
 use quorate_genesis::{HotKeyFiles, HotKeys, member};
@@ -43,7 +41,7 @@ pub fn create(home: &Path, to: &Path, user: &dyn User) -> Result<Backup, Error> 
     // The backup keeps the journal segments above the snapshot open.
     raise_file_limit();
     let mut write = |sink: &mut dyn Write| {
-        let mut packed = gzip_header(&home.join("data")).write(BufWriter::new(sink), Compression::fast());
+        let mut packed = GzEncoder::new(BufWriter::new(sink), Compression::fast());
         let made = create_backup(&home.join("data"), &genesis, &mut packed, &mut *meter);
         let made = made.and_then(|made| Ok(packed.finish()?.flush().map(|()| made)?));
         made.map_err(|error| match error {
@@ -64,18 +62,6 @@ pub fn create(home: &Path, to: &Path, user: &dyn User) -> Result<Backup, Error> 
         return write(&mut io::stdout().lock());
     }
     passively(|| create_file(to, 0o600, |file| write(file)))
-}
-
-/// Returns a gzip header that lists the requirements recorded in a data directory.
-fn gzip_header(data: &Path) -> GzBuilder {
-    let recorded = Requirement::ALL.into_iter().filter(|requirement| requirement.is_recorded(data));
-    let names: Vec<_> = recorded.map(Requirement::file_name).collect();
-    if names.is_empty() { GzBuilder::new() } else { GzBuilder::new().comment(names.join(" ")) }
-}
-
-fn listed_requirements(header: Option<&GzHeader>) -> Vec<Requirement> {
-    let comment = String::from_utf8_lossy(header.and_then(GzHeader::comment).unwrap_or_default());
-    Requirement::ALL.into_iter().filter(|requirement| comment.contains(requirement.file_name())).collect()
 }
 
 /// Checks a backup by restoring it into a temporary directory in `scratch`. It is read from standard input if `from` is `-`, and
@@ -124,20 +110,16 @@ pub fn restore(from: &Path, trust: Option<Pin>, home: &Path, user: &dyn User) ->
     Ok(backup)
 }
 
-/// Opens a backup for reading, whether or not it is still compressed. Also returns the credentials that its node has required.
-fn open(from: &Path) -> Result<(Box<dyn Read>, Vec<Requirement>), Error> {
+/// Opens a backup for reading, whether or not it is still compressed.
+fn open(from: &Path) -> Result<Box<dyn Read>, Error> {
     let (mut raw, _) = open_input(from)?;
     match raw.fill_buf().map_err(Error::file("read", from))? {
-        [GZIP, ..] => {
-            let unpacked = MultiGzDecoder::new(raw);
-            let requirements = listed_requirements(unpacked.header());
-            Ok((Box::new(BufReader::new(unpacked)), requirements))
-        }
+        [GZIP, ..] => Ok(Box::new(BufReader::new(MultiGzDecoder::new(raw)))),
         start if start.starts_with(ARCHIVE_MAGIC) => Err(Error::in_file(
             from,
             "this is a block archive, not a backup. Load it with `quorate ledger import`",
         )),
-        _ => Ok((Box::new(raw), Vec::new())),
+        _ => Ok(Box::new(raw)),
     }
 }
 
@@ -150,17 +132,14 @@ fn unpack(
     within: &Path,
     user: &dyn User,
 ) -> Result<(Temporary, TempDir, Backup), Error> {
-    let (source, requirements) = open(from)?;
+    let source = open(from)?;
     let mut meter = user.meter()?;
     let (registered, scratch) = passively(|| Temporary::directory(within, "restoring-"))?;
     let executor = Arc::new(EvmExecutor::default());
     let restored =
         restore_backup_with_executor(scratch.path(), genesis, source, trust, executor, &mut *meter);
     let why = match restored {
-        Ok(backup) => {
-            requirements.into_iter().try_for_each(|requirement| requirement.record(scratch.path()))?;
-            return Ok((registered, scratch, backup));
-        }
+        Ok(backup) => return Ok((registered, scratch, backup)),
         Err(BackupError::Tool(error)) if matches!(*error, ToolError::Ledger(_) | ToolError::Interrupted) => {
             return Err(Error::from(*error));
         }

@@ -33,7 +33,9 @@ fn start(home: &Path, port: u16, options: &str) -> Node {
 #[test]
 fn a_node_without_its_tokens_stays_closed_until_its_operator_opens_it() {
     let mut devnet = Devnet::start(1);
-    let (home, port, ethereum) = (devnet.home(0), devnet.base_port, devnet.spare_port(0));
+    let home = devnet.home(0);
+    let port = devnet.base_port;
+    let ethereum = devnet.spare_port(0);
     let record = home.join("data/requires-tokens");
     fs::write(home.join("tokens.toml"), "token = []").unwrap();
     wait_until("the node records the requirement", || record.exists());
@@ -58,7 +60,8 @@ fn a_node_without_its_tokens_stays_closed_until_its_operator_opens_it() {
 #[test]
 fn a_token_that_closes_the_api_is_recorded_before_the_first_start() {
     let home = tempfile::tempdir().unwrap();
-    let (home, data) = (home.path(), home.path().join("data"));
+    let home = home.path();
+    let data = home.join("data");
     succeed(&["token", "add", "vault", "--private", "read", "--collection", "all", "--home", &path(home)]);
     assert!(!data.exists(), "a private token leaves the API open");
     add_token(home, "app");
@@ -69,9 +72,12 @@ fn a_token_that_closes_the_api_is_recorded_before_the_first_start() {
 #[test]
 fn a_restored_node_that_required_certificates_serves_no_token_without_them() {
     let mut devnet = Devnet::start(1);
-    let (home, port, admin) = (devnet.home(0), devnet.base_port, devnet.spare_port(0));
+    let home = devnet.home(0);
+    let port = devnet.base_port;
+    let admin = devnet.spare_port(0);
     devnet.stop();
-    let (record, backup) = (home.join("data/requires-client-certificates"), path(devnet.beside("backup")));
+    let record = home.join("data/requires-client-certificates");
+    let backup = path(devnet.beside("backup"));
     fs::write(&record, "").unwrap();
     succeed(&["backup", "create", "--home", &path(&home), "--to", &backup]);
     fs::remove_file(record).unwrap();

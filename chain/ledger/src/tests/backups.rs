@@ -59,3 +59,20 @@ fn a_slow_backup_survives_the_pruning_of_its_snapshot_and_blocks() {
         assert_eq!(restore(restored.path(), &sink.bytes[..]).unwrap(), backup);
     }
 }
+
+#[test]
+fn a_backup_keeps_the_records_of_required_credentials() {
+    let data = tempfile::tempdir().unwrap();
+    drop(manual().open(data.path(), &genesis()).unwrap());
+    let [required, other] = crate::tools::REQUIREMENT_FILES;
+    std::fs::write(data.path().join(required), "").unwrap();
+    let mut backup = Vec::new();
+    create_backup(data.path(), &genesis(), &mut backup, &mut |_, _, _| ControlFlow::Continue(())).unwrap();
+    assert_eq!(&backup[40..61], b"\x11\0\0\0\0requires-tokens\n");
+
+    let restored = tempfile::tempdir().unwrap();
+    restore(restored.path(), &backup).unwrap();
+    assert!(restored.path().join(required).exists() && !restored.path().join(other).exists());
+    backup[50] ^= 1;
+    assert!(matches!(restore(&restored.path().join("damaged"), &backup), Err(BackupError::Refused(_))));
+}

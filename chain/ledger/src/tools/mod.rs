@@ -32,7 +32,7 @@ pub use archive::{
     ARCHIVE_MAGIC, ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader,
     ArchiveWriter, ArchivedBlock,
 };
-pub use backup::{Backup, BackupError, create_backup, restore_backup_with_executor};
+pub use backup::{Backup, BackupError, REQUIREMENT_FILES, create_backup, restore_backup_with_executor};
 pub use chain_checks::LinkError;
 pub use error::ToolError;
 pub use export::{Exported, Range, export, resume_export};

@@ -5,7 +5,7 @@
 //! The node may prune while the sink is slow, so every file is read or opened before the first byte is written.
 
 use super::held_files::HeldFiles;
-use super::{Backup, BackupError, MAGIC, refused};
+use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::journal_records::{self, CommitRecord, front, read_body};
@@ -55,7 +55,7 @@ pub fn create_backup(
     let journal = look(&directory, chain).map_err(LedgerError::from)?;
     let start = start_of(&journal, after.next())?;
     open_early_bodies(&journal, start, after);
-    let head = encode(&(MAGIC, chain, encode(&id)));
+    let head = encode(&(MAGIC, chain, [encode(&id), requirement_lines(data)?.into_bytes()].concat()));
     match &snapshot {
         Some(snapshot) => write_snapshot(&shelf, snapshot, head, &mut sink, progress)?,
         None => sink.write_all(&head)?,
@@ -70,6 +70,18 @@ pub fn create_backup(
     }
     archive.end()?;
     Ok(Backup { base: id, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
+}
+
+/// Returns a line with the name of each of the [`REQUIREMENT_FILES`] in a data directory.
+fn requirement_lines(data: &Path) -> Result<String, LedgerError> {
+    let mut lines = String::new();
+    for name in REQUIREMENT_FILES {
+        let path = data.join(name);
+        if path.try_exists().map_err(|source| LedgerError::Io { path, source })? {
+            lines.extend([name, "\n"]);
+        }
+    }
+    Ok(lines)
 }
 
 /// Writes the backup's first bytes (`head`), the snapshot's proofs and its ranges.

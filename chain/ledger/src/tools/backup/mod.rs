@@ -6,7 +6,7 @@
 //! ```
 //!
 //! Each part between the chain id and the archive is a 4-byte length, followed by the response that a peer
-//! would send in a state sync.
+//! would send in a state sync. The first part ends with a line for each of the [`REQUIREMENT_FILES`] that the node has.
 //!
 //! | file | content |
 //! | --- | --- |
@@ -28,6 +28,10 @@ use crate::snapshot::BaseId;
 use quorate_types::{Epoch, Height, TimestampMs};
 
 const MAGIC: [u8; 8] = *b"QRTBACK1";
+
+/// The empty files in a data directory with which a node records that its clients need tokens or certificates. They protect the
+/// ledger, so its backup has them too.
+pub const REQUIREMENT_FILES: [&str; 2] = ["requires-tokens", "requires-client-certificates"];
 
 /// A summary of a backup's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

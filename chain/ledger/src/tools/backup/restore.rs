@@ -1,7 +1,7 @@
 //! Restores a backup into an empty data directory. Its snapshot is verified as in state sync, and its blocks
 //! are executed as in an archive import.
 
-use super::{Backup, BackupError, MAGIC, refused};
+use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
@@ -10,9 +10,9 @@ use crate::snapshot::{BaseId, Shelf};
 use crate::state_sync::{Ask, ChunkWriter, SnapshotVerifier};
 use crate::tools::{Progress, Stage, ToolError, import, tell};
 use crate::writer::open_watched;
+use borsh::BorshDeserialize;
 use quorate_journal::{Disk, FsDisk};
 use quorate_types::ChainId;
-use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::proof::Pin;
 use std::io::Read;
@@ -71,7 +71,10 @@ pub fn restore_backup_with_executor(
             genesis.chain
         )));
     }
-    let base: Option<BaseId> = decode(&part(&mut source)?).map_err(refused)?;
+    let first_part = part(&mut source)?;
+    let mut rest = first_part.as_slice();
+    let base = Option::<BaseId>::deserialize(&mut rest).map_err(refused)?;
+    restore_requirements(data, rest)?;
     if let Some(id) = base {
         let mut done = 0;
         plant(data, genesis, id, |_| {
@@ -100,6 +103,19 @@ pub fn restore_backup_with_executor(
         }
     }
     Ok(Backup { base, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
+}
+
+/// Durably creates each of the [`REQUIREMENT_FILES`] that has a line in `lines`.
+fn restore_requirements(data: &Path, lines: &[u8]) -> Result<(), BackupError> {
+    for name in String::from_utf8_lossy(lines).lines() {
+        if !REQUIREMENT_FILES.contains(&name) {
+            return Err(refused("the backup is damaged, or a later release has created it"));
+        }
+        let path = data.join(name);
+        let created = FsDisk.create_dir_all(data).and_then(|()| FsDisk.create(&path, 0));
+        created.and_then(|_| FsDisk.sync_dir(data)).map_err(|source| LedgerError::Io { path, source })?;
+    }
+    Ok(())
 }
 
 /// Starts a new ledger in `data` from the state snapshot `id`. `answer` supplies its proofs and chunks, as a
