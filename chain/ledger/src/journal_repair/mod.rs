@@ -28,6 +28,7 @@ mod set_aside;
 
 pub use downloads::UnverifiedBlock;
 pub use outcomes::OutcomePart;
+pub(crate) use outcomes::OutcomeUpload;
 
 use crate::error::LedgerError;
 use crate::journal_records::{BODY, CHANGES};

@@ -49,6 +49,7 @@ pub use stream::BlockWithChanges;
 use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
 use crate::journal_records::{CommitRecord, read_body, read_commit};
+use crate::journal_repair::OutcomeUpload;
 use crate::options::IndexLevel;
 use crate::scrub::{Scrub, ScrubStatus};
 use crate::shared::Shared;
@@ -76,6 +77,7 @@ pub struct Reader {
     lookups: Arc<LookupCaches>,
     scrub: Arc<Scrub>,
     executor: Arc<dyn BlockExecutor>,
+    pub(super) outcome_upload: Arc<OutcomeUpload>,
 }
 
 impl std::fmt::Debug for Reader {
@@ -92,7 +94,14 @@ impl Reader {
     }
 
     pub(super) fn new(shared: Arc<Shared>, scrub: Arc<Scrub>, executor: Arc<dyn BlockExecutor>) -> Self {
-        Self { shared, recent: Arc::new(RecentBlocks::new()), lookups: Arc::default(), scrub, executor }
+        Self {
+            shared,
+            recent: Arc::new(RecentBlocks::new()),
+            lookups: Arc::default(),
+            scrub,
+            executor,
+            outcome_upload: Arc::new(OutcomeUpload::new()),
+        }
     }
 
     /// Adds a newly committed block to the in-memory cache.
