@@ -4,6 +4,7 @@ use crate::command_checks::Background;
 use crate::devnet::Devnet;
 use crate::nodes::Node;
 use crate::program::succeed;
+use crate::program::wait_for;
 use crate::reload::wait_for_log;
 use quorate_genesis::HotKeys;
 
@@ -49,4 +50,28 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
         (0..2).all(|index| !devnet.home(index).join("data/evidence").exists()),
         "it has contradicted itself"
     );
+}
+
+#[test]
+fn a_standby_that_takes_over_a_signer_reports_no_damage() {
+    let devnet = Devnet::start(4);
+    devnet.pay();
+    devnet.kill(2);
+    devnet.kill(3);
+    let socket = devnet.beside("signer.sock");
+    let start_node = |name, ports| {
+        devnet.furnish(&devnet.beside(name), ports, &format!("signer = {socket:?}"));
+        Node::start(&devnet.beside(name))
+    };
+    let _signer = Background::start(&devnet, "signer --home @net/validator-3 --listen @signer.sock");
+    let first = start_node("first", 3);
+    devnet.pay();
+
+    // Without peers, the standby stays below the blocks that the signer has voted for.
+    devnet.kill(0);
+    devnet.kill(1);
+    drop(first);
+    let _standby = start_node("standby", 4);
+    let health = wait_for("the standby serves clients", || devnet.node(4).health().ok());
+    assert!(!health.notes.concat().contains("damaged"), "{:?}", health.notes);
 }

@@ -147,7 +147,9 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
     let mut signer = signer(config, host)?;
     let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
-    if let Some(voter) = &voter {
+    // A remote signer's votes may be those of another node, for which this one is the standby. Its blocks then come from peers.
+    let needs_own_bodies = config.signer.is_none() || tip.validators.validators().len() == 1;
+    if let Some(voter) = voter.as_ref().filter(|_| needs_own_bodies) {
         expect_voted_bodies(&opened.ledger, voter);
     }
     if voter.is_none() && !held.consensus.is_empty() {
