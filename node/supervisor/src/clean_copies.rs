@@ -398,7 +398,8 @@ mod tests {
     #[test]
     fn the_records_of_required_credentials_change_only_with_accepted_settings() {
         let place = tempfile::tempdir().unwrap();
-        let (program, data) = (place.path().join(PROGRAM), place.path().join("data"));
+        let program = place.path().join(PROGRAM);
+        let data = place.path().join("data");
         let folder = Directory::make(&place.path().join("supervisor")).unwrap();
         fs::write(&program, "good").unwrap();
         fs::create_dir(&data).unwrap();

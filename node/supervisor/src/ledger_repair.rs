@@ -184,7 +184,8 @@ mod tests {
 
     #[test]
     fn a_link_in_the_place_of_the_store_is_removed_and_its_target_is_kept() {
-        let (data, target) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let data = tempfile::tempdir().unwrap();
+        let target = tempfile::tempdir().unwrap();
         let store = data.path().join("state");
         std::fs::write(target.path().join("applied"), "other").unwrap();
         std::os::unix::fs::symlink(target.path(), &store).unwrap();
