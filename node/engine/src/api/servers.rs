@@ -60,6 +60,7 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
     let genesis = move || shared.genesis_state().map_err(|error| error.to_string());
     let mut options = Options::new(config.home.join("data/history"), genesis);
     options.history = config.history;
+    options.deletes_history = config.deletes_history;
     options.memory_bytes = usize::try_from(config.memory.history_index_bytes).unwrap_or(usize::MAX);
     options.reserve_bytes = config.disk_reserve_bytes;
     options.scrub_interval = config.ledger.scrub_interval;
