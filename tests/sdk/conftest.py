@@ -11,7 +11,7 @@ from quorate import Client
 from adapters import SDKS, Adapter, command_of
 from network import WORK, SdkDevnet, run
 
-# The SDKs follow the machine's proxy settings, which package managers still need.
+# The tests' own HTTP clients follow the machine's proxy settings, which package managers still need.
 os.environ["no_proxy"] = "127.0.0.1,localhost," + os.environ.get("no_proxy", os.environ.get("NO_PROXY", ""))
 
 

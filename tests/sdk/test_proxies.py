@@ -52,7 +52,8 @@ class Forwarder(socketserver.BaseRequestHandler):
             if method == b"CONNECT":
                 self.request.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
             else:
-                node.sendall(b"POST / " + rest)
+                # The node does not have this name in `rpc_hosts`.
+                node.sendall(b"POST / " + rest.replace(b"node.invalid", b"127.0.0.1"))
             other = {node: self.request, self.request: node}
             while data := (source := select.select(list(other), [], [])[0][0]).recv(65536):
                 other[source].sendall(data)
@@ -109,28 +110,49 @@ def test_requests_follow_the_proxy_settings(
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         monkeypatch.delenv(name)
     certificate, key, tls = tmp_path / "certificate.pem", tmp_path / "key.pem", ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=node", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate)
+    run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=node", "-addext", "subjectAltName=IP:127.0.0.1,DNS:node.invalid", "-keyout", key, "-out", certificate)
     tls.load_cert_chain(certificate, key)
     address, plain, ca = f"127.0.0.1:{proxy.server_address[1]}", devnet.urls[0], certificate.read_text()
     with Proxy(plain, lambda _, forward: forward(), tls) as node:
-        secure, known = f"https://127.0.0.1:{node.server_port}", f"http://ann:p%40ss@{address}"
+        # Only the proxy reaches a name below `invalid`.
+        remote, secure = plain.replace("127.0.0.1", "node.invalid"), f"https://node.invalid:{node.server_port}"
+        known = f"http://ann:p%40ss@{address}"
         cases = [
-            {"variables": {"HTTP_PROXY": known}, "url": plain},
+            {"variables": {"HTTP_PROXY": known}, "url": remote},
             {"variables": {"https_proxy": known}, "url": secure, "ca": ca},
-            {"variables": {"ALL_PROXY": known, "NO_PROXY": "127.0.0.0/8"}, "url": plain},
-            # A node on loopback would skip this proxy, but the SDKs do not recognise this spelling of its address.
-            {"variables": {"ALL_PROXY": f"socks5://{address}"}, "url": plain.replace("127.0.0.1", "127.1")},
+            {"variables": {"HTTP_PROXY": known}, "url": plain},
+            {"variables": {"ALL_PROXY": known}, "url": f"https://127.0.0.1:{node.server_port}", "ca": ca},
+            {"variables": {"ALL_PROXY": f"socks5://{address}"}, "url": remote},
             {"variables": {"ALL_PROXY": known}, "url": plain, "vault": True},
+            {"variables": {"ALL_PROXY": known}, "url": remote, "vault": True},
+            {"variables": {"ALL_PROXY": f"socks5://{address}", "NO_PROXY": ".invalid"}, "url": remote, "vault": True},
             {"variables": {"ALL_PROXY": known}, "url": secure, "ca": ca, "vault": True},
-            {"variables": {"ALL_PROXY": known}, "url": f"https://localhost:{node.server_port}", "ca": ca},
+            {"variables": {"ALL_PROXY": known}, "url": f"https://other.invalid:{node.server_port}", "ca": ca},
             {"variables": {"ALL_PROXY": address}, "url": secure, "ca": ca},
         ]
-        *direct_or_proxied, socks, plain_vault, secure_vault, wrong_name, anonymous = outcomes(sdk, cases, node_project)
-    assert direct_or_proxied == ["connected"] * 3 and "socks5 proxies are not supported" in socks
+        *connected, socks, local_vault, plain_vault, exempt, secure_vault, wrong_name, anonymous = outcomes(sdk, cases, node_project)
+    assert connected == ["connected"] * 4 and "socks5 proxies are not supported" in socks
     # The node itself rejects the token on both routes.
-    assert "unauthenticated" in plain_vault and "unauthenticated" in secure_vault
-    assert "localhost" in wrong_name and "407" in anonymous
+    assert "unauthenticated" in local_vault and "unauthenticated" in secure_vault
+    # `NO_PROXY` lets the client start despite its proxy, and the vault then fails before any request.
+    assert "plain HTTP" in plain_vault and "plain HTTP" in exempt
+    assert "other.invalid" in wrong_name and "407" in anonymous
     forwarded, *tunnelled = proxy.heads
-    assert forwarded.startswith(f"post {plain}/ ".encode()) and b"bearer secret" in forwarded
-    assert tunnelled[1].startswith(f"connect 127.0.0.1:{node.server_port} ".encode())
-    assert all(head.startswith(b"connect ") and b"secret" not in head for head in tunnelled)
+    assert forwarded.startswith(f"post {remote}/ ".encode()) and b"bearer secret" in forwarded
+    assert tunnelled[1].startswith(f"connect node.invalid:{node.server_port} ".encode())
+    assert all(head.startswith(b"connect ") and b"secret" not in head and b"127.0.0.1" not in head for head in tunnelled)
+
+
+READER_SCRIPT = """
+import { Reader } from "quorate/reader";
+const [url, genesis] = process.argv.slice(1);
+console.log((await new Reader(url, { genesis, token: "secret" }).read("header")).method);
+"""
+
+
+def test_a_reader_reaches_loopback_directly_although_fetch_would_not(devnet: SdkDevnet, node_project: Path, proxy: Any) -> None:
+    devnet.fund()
+    variables = {"PATH": os.environ["PATH"], "NODE_USE_ENV_PROXY": "1", "HTTP_PROXY": f"http://ann:p%40ss@127.0.0.1:{proxy.server_address[1]}"}
+    arguments = [READER_SCRIPT, devnet.urls[0], devnet.genesis.read_text()]
+    assert run("node", "--input-type=module", "--eval", *arguments, cwd=node_project, env=variables).stdout.strip() == "header"
+    assert proxy.heads == []

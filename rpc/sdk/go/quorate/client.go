@@ -87,7 +87,7 @@ func NewClient(config Config) (*Client, error) {
 		return nil, err
 	}
 	for index, node := range nodes {
-		if d.nodes[index], err = newEndpoint(node, true); err != nil {
+		if d.nodes[index], err = newEndpoint(node); err != nil {
 			return nil, err
 		}
 	}

@@ -53,7 +53,7 @@ type endpoint struct {
 	transport *http.Transport
 }
 
-func newEndpoint(node Node, mayUseProxy bool) (*endpoint, error) {
+func newEndpoint(node Node) (*endpoint, error) {
 	if _, err := url.Parse(node.URL); err != nil {
 		return nil, newError(ErrInvalidInput, "a node's URL is invalid: %w", err)
 	}
@@ -72,10 +72,7 @@ func newEndpoint(node Node, mayUseProxy bool) (*endpoint, error) {
 		}
 		e.header.Set("Authorization", "Bearer "+token)
 	}
-	if mayUseProxy {
-		return e, e.selectProxy()
-	}
-	return e, nil
+	return e, e.selectProxy()
 }
 
 // selectProxy applies the core's rules, which differ from those of net/http.

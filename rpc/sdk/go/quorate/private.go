@@ -3,7 +3,6 @@ package quorate
 import (
 	"context"
 	"iter"
-	"strings"
 	"time"
 
 	"quorate.invalid/sdk/go/api"
@@ -50,7 +49,7 @@ func (c *Client) Vault(node Node, timeout time.Duration) (*Vault, error) {
 		return nil, err
 	}
 	// Private records pass a proxy only inside TLS.
-	only, err := newEndpoint(node, strings.HasPrefix(node.URL, "https://"))
+	only, err := newEndpoint(node)
 	if err != nil {
 		return nil, err
 	}

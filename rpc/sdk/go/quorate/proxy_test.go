@@ -27,17 +27,16 @@ func firstRequest(t *testing.T, d *driver) string {
 	return <-seen
 }
 
-func TestAProxySeesNoTokenOfATunnelAndNoPrivateRecords(t *testing.T) {
+func TestAProxySeesNoTokenOfATunnelOrOfLoopback(t *testing.T) {
 	t.Setenv("no_proxy", "other.invalid")
 	t.Setenv("http_proxy", "http://ann:p%40ss@127.0.0.1:1")
 	t.Setenv("https_proxy", "http://ann:p%40ss@127.0.0.1:1")
-	const tunnel = "127.0.0.1:1 CONNECT [Basic YW5uOnBAc3M=] []"
-	for _, test := range []struct{ url, ofClient, ofVault string }{
-		{"http://127.0.0.1:2", "127.0.0.1:1 POST [Basic YW5uOnBAc3M=] [Bearer a]", "127.0.0.1:2 POST [] [Bearer b]"},
-		{"https://127.0.0.1:2", tunnel, tunnel},
+	for url, expected := range map[string]string{
+		"http://node.invalid:2":  "127.0.0.1:1 POST [Basic YW5uOnBAc3M=] [Bearer a]",
+		"https://node.invalid:2": "127.0.0.1:1 CONNECT [Basic YW5uOnBAc3M=] []",
+		"http://127.0.0.1:2":     "127.0.0.1:2 POST [] [Bearer a]",
 	} {
-		client := Must(NewClient(Config{URLs: []string{test.url}, Token: "a", TrustNodes: true}))
-		expectEqual(t, firstRequest(t, client.driver), test.ofClient)
-		expectEqual(t, firstRequest(t, Must(client.Vault(Node{URL: test.url, Token: "b"}, 0)).driver), test.ofVault)
+		client := Must(NewClient(Config{URLs: []string{url}, Token: "a", AllowHTTPToken: true, TrustNodes: true}))
+		expectEqual(t, firstRequest(t, client.driver), expected)
 	}
 }

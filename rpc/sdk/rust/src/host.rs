@@ -78,9 +78,6 @@ pub trait Host: Send + Sync + 'static {
     /// node can predict it.
     fn random(&self) -> u64;
 
-    /// Stops sending `http` requests through a proxy, because the client is about to carry private records.
-    fn bypass_plain_proxy(&self) {}
-
     /// Returns the function that checks validators' signatures. It must agree with [`strict`] on every input.
     fn signature_check(&self) -> SignatureCheck {
         strict

@@ -1,4 +1,4 @@
-//! Selects the HTTP proxy for a node from the environment. The hosts of all three SDKs use this one rule.
+//! Selects the HTTP proxy for a node from the environment. The hosts of all SDKs use this one rule.
 
 use crate::error::Error;
 use base64::Engine;
@@ -29,12 +29,12 @@ impl Proxy {
     /// Returns the proxy for a node's URL, or `None` for a direct connection. `variable` reads an environment variable.
     ///
     /// The variables are `https_proxy` or `http_proxy`, then `all_proxy`, and `no_proxy`. Each may be in upper case.
-    /// A node on loopback is reached directly, unless the proxy is an `http` proxy on loopback.
+    /// A node on loopback is always reached directly, because it may be sent a token or private records without TLS.
     ///
     /// # Errors
     /// Fails if the variable that applies is malformed, or names another kind of proxy than `http`.
     pub fn for_url(url: &str, variable: impl Fn(&str) -> Option<String>) -> Result<Option<Self>, Error> {
-        let Some(node) = Url::parse(url) else { return Ok(None) };
+        let Some(node) = Url::parse(url).filter(|node| !node.is_loopback()) else { return Ok(None) };
         let setting = |name: &str| {
             let names = [name.to_owned(), name.to_ascii_uppercase()];
             // In a CGI program, the request's `Proxy` header sets `HTTP_PROXY`.
@@ -53,11 +53,6 @@ impl Proxy {
         {
             return Ok(None);
         }
-        let proxy = Url::parse(value.trim());
-        let is_local = proxy.as_ref().is_some_and(|proxy| proxy.scheme == "http" && proxy.is_loopback());
-        if node.is_loopback() && !is_local {
-            return Ok(None);
-        }
         // The value is not repeated, because it can contain a password.
         let refuse = |cause: &str| {
             Error::invalid(format_args!(
@@ -65,7 +60,7 @@ impl Proxy {
                 node.host
             ))
         };
-        let proxy = proxy.ok_or_else(|| refuse("it is not a valid URL"))?;
+        let proxy = Url::parse(value.trim()).ok_or_else(|| refuse("it is not a valid URL"))?;
         if proxy.scheme != "http" {
             return Err(refuse(&format!("{} proxies are not supported", proxy.scheme)));
         }
@@ -102,7 +97,8 @@ impl<'a> Url<'a> {
     }
 
     fn is_loopback(&self) -> bool {
-        self.host == "localhost" || self.host.parse().is_ok_and(|address: IpAddr| address.is_loopback())
+        self.host == "localhost"
+            || self.host.parse().is_ok_and(|address: IpAddr| address.to_canonical().is_loopback())
     }
 
     /// Checks whether an entry of `no_proxy` covers this URL.
@@ -159,13 +155,20 @@ mod tests {
             ("https://node", "HTTPS_PROXY=a:1;https_proxy=", Some(("a", 1))),
             ("https://node", "HTTP_PROXY=b:2", None),
             ("http://node", "HTTP_PROXY=b:2;REQUEST_METHOD=GET", None),
-            ("http://127.0.0.1:26600", "ALL_PROXY=socks5://a:1", None),
-            ("http://127.0.0.1:26600", "ALL_PROXY=socks5://127.0.0.1:1080", None),
-            ("http://127.0.0.1:26600", "HTTP_PROXY=a:1", None),
-            ("http://[::1]:26600", "HTTP_PROXY=localhost:2", Some(("localhost", 2))),
         ] {
             let proxy = select(url, variables).unwrap();
             assert_eq!(proxy.as_ref().map(|proxy| (&*proxy.host, proxy.port)), expected, "{url} {variables}");
+        }
+    }
+
+    #[test]
+    fn loopback_never_has_a_proxy() {
+        for url in
+            ["http://127.0.0.2:1", "https://LocalHost", "http://[::1]:1/api", "http://[::ffff:127.0.0.1]"]
+        {
+            for variables in ["HTTP_PROXY=localhost:2", "ALL_PROXY=127.0.0.1:2", "ALL_PROXY=socks5://a:1"] {
+                assert_eq!(select(url, variables).unwrap(), None, "{url} {variables}");
+            }
         }
     }
 

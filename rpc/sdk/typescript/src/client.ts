@@ -196,7 +196,7 @@ export class Client {
     const { timeoutMs, ...node } = options;
     const settings = { url: node.url, timeout_ms: timeoutMs };
     this.#core.run("private_connect", { vault: settings });
-    return new Vault(new Driver(this.#core, [node], { isVault: true }), settings);
+    return new Vault(new Driver(this.#core, [node]), settings);
   }
 
   /** Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it. */

@@ -10,10 +10,10 @@ function describe(error: unknown): string {
   return text.replace(/\p{Surrogate}/gu, "?");
 }
 
-/** Returns the proxy that the environment sets for a node. Private records pass a proxy only inside TLS. */
-function proxyFor(core: Core, url: string, isVault: boolean): HttpProxy | undefined {
+/** Returns the proxy that the environment sets for a node. */
+function proxyFor(core: Core, url: string): HttpProxy | undefined {
   const settings = Object.entries(platform.environment ?? {}).filter(([name]) => /_proxy$/i.test(name));
-  if (settings.every(([name]) => /^no_proxy$/i.test(name)) || (isVault && !url.startsWith("https://"))) return undefined;
+  if (settings.every(([name]) => /^no_proxy$/i.test(name))) return undefined;
   const variables = { ...Object.fromEntries(settings), REQUEST_METHOD: platform.environment?.REQUEST_METHOD };
   return (core.run("proxy", { url, variables }) as HttpProxy | null) ?? undefined;
 }
@@ -25,9 +25,8 @@ export class Driver {
   constructor(
     private readonly core: Core,
     private readonly nodes: NodeOptions[],
-    { isVault = false } = {},
   ) {
-    this.proxies = nodes.map((node) => proxyFor(core, node.url, isVault));
+    this.proxies = nodes.map((node) => proxyFor(core, node.url));
   }
 
   /** Runs an operation to its end, and returns its result. */

@@ -92,6 +92,11 @@ async function fetchPost({ url, headers, body, timeoutMs, signal }: Post): Promi
   return [response.status, new Uint8Array(await new Response(response.body?.pipeThrough(limit)).arrayBuffer())];
 }
 
+/** Checks whether a URL names this machine. */
+export function isLoopback({ hostname }: URL): boolean {
+  return /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+}
+
 export interface Platform {
   post: typeof fetchPost;
   /** The environment variables that select proxies. A browser applies its own settings. */

@@ -6,7 +6,7 @@ import type * as api from "./api.js";
 import { decoder, encoder, fromBase64, toBytes } from "./bytes.js";
 import { InvalidInput, NotFound, QuorateError, Rejected, Unavailable, Unverified } from "./errors.js";
 import { checkNames } from "./options.js";
-import { platform } from "./platform.js";
+import { isLoopback, platform } from "./platform.js";
 import type { ProvenResponse } from "./proof.js";
 import base64 from "./verifier-wasm.js";
 
@@ -83,10 +83,10 @@ function exact(_: string, value: unknown, context?: { source?: string }): unknow
 function checkTokenUrl(url: string): void {
   const page = (globalThis as { location?: { href: string } }).location?.href;
   if (!URL.canParse(url, page)) throw new InvalidInput("a node's URL must have the form http://HOST:PORT or https://HOST:PORT");
-  const { protocol, hostname, host } = new URL(url, page);
-  if (protocol === "https:" || /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname)) return;
+  const parsed = new URL(url, page);
+  if (parsed.protocol === "https:" || isLoopback(parsed)) return;
   throw new InvalidInput(
-    `cannot send a token to ${host}, because plain HTTP would expose it to the network. Use an https:// URL. On a network that you trust, set the option allowHttpToken`,
+    `cannot send a token to ${parsed.host}, because plain HTTP would expose it to the network. Use an https:// URL. On a network that you trust, set the option allowHttpToken`,
   );
 }
 

@@ -136,7 +136,7 @@ class AsyncClient:
         node, settings = Node(url, token, tls), {"url": url, "timeout_ms": round(timeout * 1000)}
         check_token(node)
         self._core.run("private_connect", vault=settings)
-        return AsyncVault(self._vault_drivers.setdefault(node, AsyncDriver(self._core, [node], is_vault=True)), settings)
+        return AsyncVault(self._vault_drivers.setdefault(node, AsyncDriver(self._core, [node])), settings)
 
     async def sign_vaults(self, descriptor: api.VaultDescriptor, identity: Signer) -> api.StepInput:
         """Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it."""

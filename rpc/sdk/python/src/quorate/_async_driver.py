@@ -19,10 +19,10 @@ from .errors import InvalidInput
 class AsyncDriver:
     """Runs operations on one instance of the core. Any number of tasks of one event loop can use it at once."""
 
-    def __init__(self, core: Core, nodes: Sequence[Node], *, is_vault: bool = False) -> None:
+    def __init__(self, core: Core, nodes: Sequence[Node]) -> None:
         self._is_closed = False
         self._core, self._nodes = core, nodes
-        self._proxies = [proxy_for(core, node, is_vault=is_vault) for node in nodes]
+        self._proxies = [proxy_for(core, node) for node in nodes]
         #: The session of each process. A forked process neither uses nor closes its parent's, which shares its sockets.
         self._sessions: dict[int, aiohttp.ClientSession] = {}
 

@@ -137,7 +137,7 @@ class Client:
         node, settings = Node(url, token, tls), {"url": url, "timeout_ms": round(timeout * 1000)}
         check_token(node)
         self._core.run("private_connect", vault=settings)
-        return Vault(self._vault_drivers.setdefault(node, Driver(self._core, [node], is_vault=True)), settings)
+        return Vault(self._vault_drivers.setdefault(node, Driver(self._core, [node])), settings)
 
     def sign_vaults(self, descriptor: api.VaultDescriptor, identity: Signer) -> api.StepInput:
         """Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it."""

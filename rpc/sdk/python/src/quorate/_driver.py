@@ -19,10 +19,10 @@ def signer_of(request: dict[str, Any], signers: Sequence[Signer]) -> tuple[Signe
 class Driver:
     """Runs operations on one instance of the core. Any number of threads can use it at once."""
 
-    def __init__(self, core: Core, nodes: Sequence[Node], *, is_vault: bool = False) -> None:
+    def __init__(self, core: Core, nodes: Sequence[Node]) -> None:
         self._is_closed = False
         self._core = core
-        self._connections = [Connections(node, proxy_for(core, node, is_vault=is_vault)) for node in nodes]
+        self._connections = [Connections(node, proxy_for(core, node)) for node in nodes]
 
     def run(self, operation: str, arguments: dict[str, Any], signers: Sequence[Signer] = ()) -> Any:
         """Runs an operation to its end, and returns its result."""

@@ -69,10 +69,10 @@ class Proxy:
         return {"Proxy-Authorization": self.authorization} if self.authorization else {}
 
 
-def proxy_for(core: Core, node: Node, *, is_vault: bool) -> Proxy | None:
-    """Returns the proxy that the environment sets for a node. Private records pass a proxy only inside TLS."""
+def proxy_for(core: Core, node: Node) -> Proxy | None:
+    """Returns the proxy that the environment sets for a node."""
     variables = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}
-    if all(name.lower() == "no_proxy" for name in variables) or (is_vault and not node.url.startswith("https://")):
+    if all(name.lower() == "no_proxy" for name in variables):
         return None
     found = core.run("proxy", url=node.url, variables=variables | {"REQUEST_METHOD": os.environ.get("REQUEST_METHOD")})
     return Proxy(**found) if found else None

@@ -18,7 +18,6 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, RootCertStore};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use tokio::net::TcpStream;
 use tokio::sync::oneshot;
@@ -79,7 +78,6 @@ struct Node {
 struct Connections {
     direct: Pool<HttpConnector>,
     nodes: Vec<Node>,
-    bypasses_plain_proxy: AtomicBool,
 }
 
 pub(super) struct TokioHost {
@@ -161,7 +159,7 @@ impl TokioHost {
             nodes.push(Node { url: url.trim_end_matches('/').to_owned(), authorization, route });
         }
         let direct = pool(&config, tcp());
-        let connections = Connections { direct, nodes, bypasses_plain_proxy: AtomicBool::new(false) };
+        let connections = Connections { direct, nodes };
         Ok(Self { connections: Arc::new(connections), started: Instant::now() })
     }
 }
@@ -177,10 +175,8 @@ impl Connections {
         let post = post.body(Full::from(request.body))?;
         let response = match route {
             Route::Tunnel(pool) => pool.request(post).await?,
-            Route::Forward(proxy) if !self.bypasses_plain_proxy.load(Ordering::SeqCst) => {
-                forward(proxy, post).await?
-            }
-            Route::Direct | Route::Forward(_) => self.direct.request(post).await?,
+            Route::Forward(proxy) => forward(proxy, post).await?,
+            Route::Direct => self.direct.request(post).await?,
         };
         let (head, body) = response.into_parts();
         Ok(Response::new(
@@ -236,10 +232,6 @@ impl Host for TokioHost {
     fn random(&self) -> u64 {
         getrandom::u64().unwrap_or_else(|_| RandomState::new().hash_one(SystemTime::now()))
     }
-
-    fn bypass_plain_proxy(&self) {
-        self.connections.bypasses_plain_proxy.store(true, Ordering::SeqCst);
-    }
 }
 
 #[cfg(test)]
@@ -279,12 +271,12 @@ mod tests {
     #[tokio::test]
     async fn http_is_forwarded_and_https_is_tunnelled_without_the_token() {
         for (url, start, has_token) in [
-            ("http://127.0.0.1:1/api", "post http://127.0.0.1:1/api/ http/1.1\r\n", true),
-            ("https://127.0.0.1:1/api", "connect 127.0.0.1:1 http/1.1\r\n", false),
+            ("http://node.invalid:1/api", "post http://node.invalid:1/api/ http/1.1\r\n", true),
+            ("https://node.invalid:1/api", "connect node.invalid:1 http/1.1\r\n", false),
         ] {
             let (proxy, client) = behind_proxy(url).await;
             let head = head_of(&proxy, client.chain_id()).await;
-            assert!(head.starts_with(start) && head.contains("host: 127.0.0.1:1\r\n"), "{head}");
+            assert!(head.starts_with(start) && head.contains("host: node.invalid:1\r\n"), "{head}");
             assert!(head.contains("proxy-authorization: basic yw5uonbhc3m="), "{head}");
             assert_eq!(head.contains("bearer token"), has_token, "{head}");
         }
@@ -309,11 +301,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_vault_without_tls_is_reached_directly() {
+    async fn a_node_on_loopback_is_reached_directly() {
         let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (_proxy, client) = behind_proxy(&format!("http://{}", node.local_addr().unwrap())).await;
-        let vault = client.vault(client.clone()).unwrap();
-        let head = head_of(&node, vault.status()).await;
+        let head = head_of(&node, client.chain_id()).await;
         assert!(head.starts_with("post / http/1.1") && !head.contains("proxy"), "{head}");
     }
 }

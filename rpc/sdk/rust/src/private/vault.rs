@@ -45,7 +45,6 @@ impl Client {
                 "cannot use the vault at {url}, because plain HTTP would expose the token and the records. Use https://"
             )));
         }
-        node.0.host.bypass_plain_proxy();
         Ok(Vault { client: self.clone(), node })
     }
 }

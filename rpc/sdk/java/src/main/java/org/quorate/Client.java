@@ -16,7 +16,7 @@ public final class Client implements AutoCloseable {
 
     Client(JsonObject settings, List<Node> nodes) {
         core.run("connect", settings);
-        driver = new Driver(core, nodes.stream().map(node -> new Connections(node, false, System.getenv())).toList());
+        driver = new Driver(core, nodes.stream().map(node -> new Connections(node, System.getenv())).toList());
         timeoutMs = settings.toMap().get("timeout_ms");
     }
 
@@ -166,7 +166,7 @@ public final class Client implements AutoCloseable {
     public synchronized PrivateCollection collection(Node vault, String id) {
         JsonObject settings = Json.of("vault", Json.of("url", vault.url(), "timeout_ms", timeoutMs));
         driver.run("private_connect", settings);
-        vaults.computeIfAbsent(vault, node -> new Driver(core, List.of(new Connections(node, true, System.getenv()))));
+        vaults.computeIfAbsent(vault, node -> new Driver(core, List.of(new Connections(node, System.getenv()))));
         return new PrivateCollection(vaults.get(vault), settings.with("collection", id, "min_height", 0));
     }
 

@@ -42,7 +42,7 @@ final class Connections {
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    Connections(Node node, boolean isVault, Map<String, String> environment) {
+    Connections(Node node, Map<String, String> environment) {
         if (node.token() != null && !node.token().strip().matches("[ -~]+")) {
             throw QuorateException.invalid("an API token is empty, or contains characters that HTTP does not allow");
         }
@@ -55,10 +55,8 @@ final class Connections {
         secure = "https".equalsIgnoreCase(url.getScheme());
         Map<String, String> variables = new HashMap<>(environment);
         variables.keySet().removeIf(name -> !name.toLowerCase(Locale.ROOT).endsWith("_proxy") && !name.equals("REQUEST_METHOD"));
-        // Private records pass a proxy only inside TLS.
-        boolean direct = variables.isEmpty() || isVault && !secure;
         JsonObject arguments = Json.of("url", node.url(), "variables", variables);
-        proxy = direct ? null : Core.offline("proxy", arguments).find("done", Proxy.class).orElse(null);
+        proxy = variables.isEmpty() ? null : Core.offline("proxy", arguments).find("done", Proxy.class).orElse(null);
         proxyHeader = proxy == null || proxy.authorization() == null ? "" : "Proxy-Authorization: " + proxy.authorization() + "\r\n";
     }
 
