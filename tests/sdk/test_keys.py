@@ -4,11 +4,9 @@ import errno
 import json
 import re
 import sys
-from types import SimpleNamespace
 
 import pytest
 from quorate import CallbackSigner, Signer, errors
-from quorate._signers import _only_token
 
 from key_files import CURVES, pay_from_everywhere
 from network import link_package, needs, run
@@ -121,15 +119,3 @@ def test_a_serial_number_selects_one_of_two_tokens_with_one_label(devnet, node_p
         path.write_text(json.dumps(key | {"pkcs11": key["pkcs11"] | {"token": serial}}))
         opened.append([run(*program, env=env, check=False).returncode == 0 for program in programs])
     assert sorted(opened) == [[False, False], [True, True]]
-
-
-def test_two_slots_show_one_token_only_with_the_same_label_and_serial_number():
-    def find(name, *slots):
-        tokens = [SimpleNamespace(slot=slot, label=label, serial=serial) for slot, (label, serial) in enumerate(slots)]
-        return _only_token(SimpleNamespace(get_tokens=lambda: tokens), name).slot
-
-    assert [find(name, ("other", b"6"), ("bank", b"7"), ("bank", b"7")) for name in ("bank", "serial=7")] == [1, 1]
-    with pytest.raises(ValueError, match="several tokens"):
-        find("bank", ("bank", b" "), ("bank", b" "))
-    with pytest.raises(ValueError, match="several tokens"):
-        find("serial=7", ("user PIN", b"7"), ("signature PIN", b"7"))

@@ -16,8 +16,6 @@ import { fromHex, randomBytes, toHex } from "./core.js";
 
 /** The COSE number of ECDSA on P-256 with SHA-256. */
 const ES256 = -7;
-/** The id of no chain, so that a test signature authorises nothing. */
-const NO_CHAIN = "00".repeat(32);
 
 /**
  * Runs a WebAuthn prompt.
@@ -57,7 +55,18 @@ async function assert(challenge, handle) {
 }
 
 /**
- * Creates a passkey, and verifies a test signature before anybody can add it to an account.
+ * Returns a key after verifying a test signature, so that nobody adds a key that cannot sign to an account.
+ *
+ * @param {Core} core
+ * @param {Identity} identity
+ */
+async function tested(core, identity) {
+  core.compute("check_test_signature", { signature: await sign(core, identity, core.compute("test_message", {})) });
+  return identity;
+}
+
+/**
+ * Creates a passkey, and tests it.
  *
  * @param {Core} core
  * @param {string} name The passkey's label in the user's password manager.
@@ -77,13 +86,8 @@ export async function createPasskey(core, name) {
   const credential = await askAuthenticator((all) => all.create({ publicKey }));
   const point = /** @type {AuthenticatorAttestationResponse} */ (credential.response).getPublicKey();
   if (!point) throw new Error("The browser did not return the passkey's public key.");
-  /** @type {Identity} */
-  const identity = { kind: "passkey", key: core.compute("key_name", { public: toHex(point), kind: "passkey" }), handle: toHex(credential.rawId) };
-  const step = { type: "require_height_below", height: 0 };
-  /** @type {{ body: string, signing_bytes: string }} */
-  const test = core.compute("encode", { chain_id: NO_CHAIN, account: identity.key, nonce: 0, steps: [step] });
-  core.compute("assemble", { chain_id: NO_CHAIN, body: test.body, signatures: [await sign(core, identity, test.signing_bytes)] });
-  return identity;
+  const key = core.compute("key_name", { public: toHex(point), kind: "passkey" });
+  return tested(core, { kind: "passkey", key, handle: toHex(credential.rawId) });
 }
 
 /**

@@ -8,7 +8,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -16,9 +15,6 @@ import (
 )
 
 const nilSigner = "a signer is nil. Check the error of the call that loaded its key"
-
-// noChain is the id of no chain, so that a test signature authorises nothing.
-const noChain = "0000000000000000000000000000000000000000000000000000000000000000"
 
 // KeyKind is the kind of a key.
 type KeyKind string
@@ -96,16 +92,15 @@ func NewCallbackSigner(public []byte, kind KeyKind, sign SignFunc) (*Signer, err
 
 // test verifies a test signature, so that nobody gets the address of a key that could never spend its money.
 func (s *Signer) test() error {
-	step := json.RawMessage(`{"type":"require_height_below","height":0}`)
-	encoded, err := Encode(noChain, s.address, 0, []Step{step})
+	message, err := offline[string]("test_message", object{})
 	if err != nil {
 		return err
 	}
-	signatures, err := s.signAll(context.Background(), []string{encoded.SigningBytes})
+	signatures, err := s.signAll(context.Background(), []string{message})
 	if err != nil {
 		return err
 	}
-	_, err = Assemble(noChain, encoded.Body, signatures...)
+	_, err = offline[bool]("check_test_signature", object{"signature": signatures[0]})
 	return err
 }
 

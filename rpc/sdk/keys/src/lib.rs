@@ -22,6 +22,7 @@ mod pkcs11_session;
 mod secret;
 #[cfg(feature = "native")]
 mod secrets;
+mod token_choice;
 
 pub use encryption::{ENCRYPTION_RANDOM_BYTES, EncryptedKey};
 pub use file::{AccountKeyFile, KeySource, Pkcs11Key};
@@ -31,6 +32,10 @@ pub use open_key::OpenKey;
 pub use secret::AccountSecret;
 #[cfg(feature = "native")]
 pub use secrets::SecretSource;
+pub use token_choice::choose_token;
+
+/// The message of a test signature. It starts with no signing tag, so the signature authorises nothing.
+pub const TEST_MESSAGE: &[u8] = b"This signature only tests a key of Quorate.";
 
 /// The reason why a key cannot be read or used. The message never contains a secret.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

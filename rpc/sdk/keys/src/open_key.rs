@@ -1,11 +1,11 @@
 //! Loads an account key file of any kind, and signs with its key.
 
-use crate::KeyError;
 use crate::command::{self, COMMAND_TIMEOUT};
 use crate::file::{AccountKeyFile, KeySource, Pkcs11Key};
-use crate::pkcs11::{TEST_MESSAGE, Token};
+use crate::pkcs11::Token;
 use crate::secret::AccountSecret;
 use crate::secrets::SecretSource;
+use crate::{KeyError, TEST_MESSAGE};
 use quorate_input::FileKind;
 use quorate_rpc_types::key_signature::{kind_label, plain_signature, signing_input, witness_of};
 use quorate_types::crypto::{KeyKind, SecretKey};

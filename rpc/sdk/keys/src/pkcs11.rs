@@ -1,11 +1,11 @@
 //! Finds, generates and destroys key pairs in a PKCS#11 token, and signs with them.
 
-use crate::KeyError;
 use crate::der::{OCTET_STRING, kind_of_parameters, take};
 use crate::file::Pkcs11Key;
 use crate::import::name_of_point;
 use crate::pkcs11_session::{Cause, Connection, Login};
 use crate::secrets::SecretSource;
+use crate::{KeyError, TEST_MESSAGE};
 use cryptoki::mechanism::Mechanism;
 use cryptoki::mechanism::eddsa::{EddsaParams, EddsaSignatureScheme};
 use cryptoki::object::{Attribute, AttributeType, KeyType, ObjectClass, ObjectHandle};
@@ -15,8 +15,6 @@ use quorate_types::PublicKey;
 use quorate_types::crypto::KeyKind;
 use std::hash::{BuildHasher, RandomState};
 
-/// The message of a test signature. It starts with no signing tag, so the signature authorises nothing.
-pub(crate) const TEST_MESSAGE: &[u8] = b"This signature only tests a key of Quorate.";
 /// The two DER encodings of Ed25519's `CKA_EC_PARAMS`: the curve's name, and its object identifier.
 const ED25519_PARAMETERS: [&[u8]; 2] = [b"\x13\x0cedwards25519", &[0x06, 0x03, 0x2b, 0x65, 0x70]];
 

@@ -7,6 +7,7 @@
 use crate::KeyError;
 use crate::file::Pkcs11Key;
 use crate::secrets::SecretSource;
+use crate::token_choice::choose_token;
 use cryptoki::context::{CInitializeArgs, CInitializeFlags, Pkcs11};
 use cryptoki::error::{Error, RvError};
 use cryptoki::object::ObjectHandle;
@@ -160,31 +161,14 @@ fn failed(location: &Pkcs11Key, Cause(cause): Cause) -> KeyError {
     KeyError(format!("cannot use the key {key} in the PKCS#11 token {token:?} of {module}: {cause}"))
 }
 
-/// Checks whether two slots, each given by its label and serial number, show one token. The labels must match too, because a
-/// smart card has a slot for each of its PINs.
-fn is_same_token([one, other]: [(&str, &str); 2]) -> bool {
-    let (_label, serial) = one;
-    one == other && !serial.is_empty()
-}
-
-/// Finds the only token with a label, or with the serial number in `serial=NUMBER`. Labels need not be unique, and a PIN that
-/// goes to the wrong token counts towards locking it.
+/// Finds the token that a key file names.
 fn find_token(functions: &Pkcs11, name: &str) -> Result<(Slot, TokenInfo), Cause> {
-    let serial = |info: &TokenInfo| format!("serial={}", info.serial_number());
     let slots = functions.get_slots_with_token()?.into_iter();
-    let tokens = slots.filter_map(|slot| Some((slot, functions.get_token_info(slot).ok()?)));
-    let mut found: Vec<_> = tokens.filter(|(_, info)| info.label() == name || serial(info) == name).collect();
-    found.dedup_by(|(_, one), (_, other)| {
-        is_same_token([one, other].map(|info| (info.label(), info.serial_number())))
-    });
-    if found.len() > 1 {
-        let serials: Vec<_> = found.iter().map(|(_, info)| serial(info)).collect();
-        return Err(Cause(format!(
-            "several tokens have this label, so the PIN was not tried. In place of the label, use {}",
-            serials.join(" or ")
-        )));
-    }
-    found.pop().ok_or_else(|| "there is no token with this label or serial number".into())
+    let mut tokens: Vec<_> =
+        slots.filter_map(|slot| Some((slot, functions.get_token_info(slot).ok()?))).collect();
+    let names: Vec<_> = tokens.iter().map(|(_, info)| (info.label(), info.serial_number())).collect();
+    let index = choose_token(name, &names).map_err(|error| Cause(error.0))?;
+    Ok(tokens.swap_remove(index))
 }
 
 impl Connection {
@@ -275,18 +259,5 @@ impl Connection {
         } else {
             Ok(pin)
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn two_slots_show_one_token_only_with_the_same_label_and_serial_number() {
-        assert!(is_same_token([("bank", "7"), ("bank", "7")]));
-        assert!(!is_same_token([("bank", "7"), ("bank", "8")]));
-        assert!(!is_same_token([("bank", ""), ("bank", "")]));
-        assert!(!is_same_token([("user PIN", "7"), ("signature PIN", "7")]));
     }
 }

@@ -1,16 +1,13 @@
 /** Signers: keys in memory, in WebCrypto, in an HSM or behind an external command. */
 import { fromHex, randomBytes, toBytes, toHex } from "./bytes.js";
 import { Core, shared } from "./core.js";
-import { assemble, encode } from "./encoding.js";
 import { SignerFailed } from "./errors.js";
 import { checkNames } from "./options.js";
 import { type Pkcs11Key, type Sign, files, keys } from "./platform.js";
-import { type KeyKind, keyName, signingInput } from "./signatures.js";
+import { type KeyKind, keyName, keySignature, signingInput } from "./signatures.js";
 import { Address } from "./values.js";
 
 const KEY_FILE_BYTES = 4096;
-/** The id of no chain, so that a test signature authorises nothing. */
-const NO_CHAIN = "00".repeat(32);
 
 interface KeyFile {
   public: string;
@@ -33,10 +30,9 @@ function imported(content: string | Uint8Array, expected?: KeyKind): LocalSigner
 
 /** Returns a signer after verifying a test signature, so that nobody gets the address of a key that could never spend its money. */
 export async function tested<Tested extends Signer>(signer: Tested): Promise<Tested> {
-  const step = { type: "require_height_below", height: 0 } as const;
-  const { body, signing_bytes: message } = encode({ chainId: NO_CHAIN, account: signer.address, nonce: 0, steps: [step] });
   try {
-    assemble(body, { [signer.publicKey]: await signer.sign(fromHex(message)) }, NO_CHAIN);
+    const signature = await signer.sign(fromHex(shared().run("test_message", {}) as string));
+    shared().run("check_test_signature", { signature: keySignature(signer.publicKey, signature) });
   } catch (error) {
     throw new SignerFailed(`the key failed its test signature: ${error instanceof Error ? error.message : String(error)}`);
   }

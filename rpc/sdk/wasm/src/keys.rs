@@ -2,6 +2,7 @@
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
 use quorate_sdk::Error;
+use quorate_sdk::api::building::KeySignature;
 use quorate_sdk::api::key_signature::{plain_signature, possible_passkeys, signing_input};
 use quorate_sdk::keys::{self, AccountKeyFile, AccountSecret, EncryptedKey, KeySource};
 use quorate_sdk::types::crypto::KeyKind;
@@ -31,6 +32,17 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
             let (data, client) = (bytes(arguments, "authenticator_data")?, bytes(arguments, "client_data")?);
             let keys = possible_passkeys(&bytes(arguments, "signature")?, &data, &client);
             Ok(json!(keys.map_err(Error::invalid)?))
+        },
+        "test_message" => |_| Ok(json!(hex::encode(keys::TEST_MESSAGE))),
+        "check_test_signature" => |arguments| {
+            let signature: KeySignature = argument(arguments, "signature")?;
+            signature.to_witness(keys::TEST_MESSAGE).map(|_| json!(true)).map_err(Error::invalid)
+        },
+        "choose_token" => |arguments| {
+            let slots: Vec<[String; 2]> = argument(arguments, "slots")?;
+            let slots: Vec<_> =
+                slots.iter().map(|[label, serial]| (label.trim_end(), serial.trim_end())).collect();
+            Ok(json!(keys::choose_token(&argument::<String>(arguments, "name")?, &slots)?))
         },
         "read_key_file" => read_key_file,
         "write_key_file" => write_key_file,

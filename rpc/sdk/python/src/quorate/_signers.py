@@ -19,8 +19,6 @@ from .errors import InvalidInput, SignerFailed
 
 KEY_FILE_BYTES = 4096
 COMMAND_SECONDS = 120
-#: The id of no chain, so that a test signature authorises nothing.
-NO_CHAIN = "00" * 32
 
 
 class Signer(ABC):
@@ -94,11 +92,9 @@ class Signer(ABC):
 
 def _test(signer: Signer) -> None:
     """Verifies a test signature, so that nobody gets the address of a key that could never spend its money."""
-    step = {"type": "require_height_below", "height": 0}
-    encoded = shared().run("encode", chain_id=NO_CHAIN, account=signer.address, nonce=0, steps=[step])
     try:
-        signature = key_signature(signer.public_key, signer.sign(bytes.fromhex(encoded["signing_bytes"])))
-        shared().run("assemble", chain_id=NO_CHAIN, body=encoded["body"], signatures=[signature])
+        signature = signer.sign(bytes.fromhex(shared().run("test_message")))
+        shared().run("check_test_signature", signature=key_signature(signer.public_key, signature))
     except Exception as error:
         raise SignerFailed(f"the key failed its test signature: {error}") from error
 
@@ -192,20 +188,6 @@ class CommandSigner(Signer):
         return bytes.fromhex(shared().run("decode_signature", printed=printed[:1024].hex()))
 
 
-def _only_token(library: Any, name: str) -> Any:
-    """Finds a token by its label or by `serial=NUMBER`. A PIN that goes to the wrong token counts towards locking it."""
-    tokens = [(f"serial={token.serial.decode().rstrip()}", token) for token in library.get_tokens()]
-    found = [(serial, token) for serial, token in tokens if name in {serial, token.label}]
-    if not found:
-        raise ValueError("there is no token with this label or serial number")
-    # One token can appear in several slots. The labels must match too, because a smart card has a slot for each of its PINs.
-    is_one_token = found[0][0] != "serial=" and len({(serial, token.label) for serial, token in found}) == 1
-    if len(found) > 1 and not is_one_token:
-        serials = " or ".join(serial for serial, _ in found)
-        raise ValueError(f"several tokens have this label, so the PIN was not tried. In place of the label, use {serials}")
-    return found[0][1]
-
-
 class Pkcs11Signer(Signer):
     """A key that stays in a PKCS#11 token. It needs the extra `quorate[pkcs11]`."""
 
@@ -224,7 +206,8 @@ class Pkcs11Signer(Signer):
         self._mechanism = pkcs11.Mechanism.EDDSA if self.kind == "ed25519" else pkcs11.Mechanism.ECDSA
         key_type = pkcs11.KeyType.EC_EDWARDS if self.kind == "ed25519" else pkcs11.KeyType.EC
         try:
-            found = _only_token(pkcs11.lib(module), token)
+            tokens = list(pkcs11.lib(module).get_tokens())
+            found = tokens[shared().run("choose_token", name=token, slots=[[one.label, one.serial.decode()] for one in tokens])]
             try:
                 self._session = found.open(user_pin=pin or _secret(f"PIN of the token {token!r}", "QUORATE_PIN"))
             except pkcs11.UserAlreadyLoggedIn:

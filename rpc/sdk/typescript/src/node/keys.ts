@@ -87,21 +87,11 @@ function once(call: () => void): void {
   }
 }
 
-/** Finds a token by its label or by `serial=NUMBER`. A PIN that goes to the wrong token counts towards locking it. */
-function onlySlot(library: Library, name: string): Buffer {
-  const tokens = library.C_GetSlotList(true).map((slot) => {
-    const { label, serialNumber } = library.C_GetTokenInfo(slot);
-    return { slot, label: label.trimEnd(), serial: `serial=${serialNumber.trimEnd()}` };
-  });
-  const found = tokens.filter(({ label, serial }) => name === label || name === serial);
-  if (found.length === 0) throw new Error("there is no token with this label or serial number");
-  // One token can appear in several slots. The labels must match too, because a smart card has a slot for each of its PINs.
-  const isOneToken = found.every(({ label, serial }) => serial !== "serial=" && serial === found[0].serial && label === found[0].label);
-  if (found.length > 1 && !isOneToken) {
-    const serials = found.map(({ serial }) => serial).join(" or ");
-    throw new Error(`several tokens have this label, so the PIN was not tried. In place of the label, use ${serials}`);
-  }
-  return found[0].slot;
+/** Finds the token that a key file names. */
+function findSlot(library: Library, name: string): Buffer {
+  const slots = library.C_GetSlotList(true);
+  const names = slots.map((slot) => library.C_GetTokenInfo(slot)).map(({ label, serialNumber }) => [label, serialNumber]);
+  return slots[shared().run("choose_token", { name, slots: names }) as number];
 }
 
 async function pkcs11({ module, token, label, id, pin_file: pinFile }: Pkcs11Key, isEcdsa: boolean, pin?: string): Promise<Sign> {
@@ -119,7 +109,7 @@ async function pkcs11({ module, token, label, id, pin_file: pinFile }: Pkcs11Key
   try {
     library.load(module);
     once(() => library.C_Initialize());
-    const session = library.C_OpenSession(onlySlot(library, token), CKF_SERIAL_SESSION);
+    const session = library.C_OpenSession(findSlot(library, token), CKF_SERIAL_SESSION);
     const given = (pinFile === undefined ? pin : firstLine(pinFile)) ?? (await secret(`PIN of the token ${JSON.stringify(token)}`, "QUORATE_PIN"));
     once(() => library.C_Login(session, CKU_USER, given));
     library.C_FindObjectsInit(session, [

@@ -7,9 +7,6 @@ import java.util.function.UnaryOperator;
 
 /** A key that signs transactions. Several threads may use it at once. Extend it for a passkey, or to sign many messages at once. */
 public abstract class Signer {
-    /** The id of no chain, so that a test signature authorises nothing. */
-    private static final String NO_CHAIN = "00".repeat(32);
-
     private final Address address;
 
     /** Creates a signer for the key with this {@link Encoding#keyName}. */
@@ -64,9 +61,9 @@ public abstract class Signer {
 
     /** Verifies a test signature, so that nobody gets the address of a key that could never spend its money. */
     private static Signer tested(Signer signer) {
-        Api.EncodedTxView encoded = Encoding.encode(NO_CHAIN, signer.address, 0, Payment.of(Steps.requireHeightBelow(0)));
+        byte[] message = Core.offline(byte[].class, "test_message", Json.of());
         try {
-            Encoding.assemble(NO_CHAIN, encoded.body(), signer.sign(List.of(encoded.get("signing_bytes", byte[].class))));
+            Core.offline("check_test_signature", Json.of("signature", signer.sign(List.of(message)).getFirst()));
         } catch (RuntimeException e) {
             throw new QuorateException(QuorateException.Kind.SIGNER, "the key failed its test signature: " + e.getMessage());
         }
