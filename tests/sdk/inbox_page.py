@@ -18,7 +18,7 @@ window.wallet = { signed: [], prompts: 0, rejected: 0, statuses: [] };
 window.ethereum = {
   async request({ method, params }) {
     if (method === "eth_requestAccounts") return [account.address.toLowerCase()];
-    wallet.statuses.push(document.querySelector("dialog form [role=status]").textContent);
+    wallet.statuses.push(document.querySelector("dialog form [role=status]")?.textContent);
     if (method !== "personal_sign" || ++wallet.prompts === wallet.rejected) throw { code: 4001, message: "User rejected the request." };
     wallet.signed.push(ethers.toUtf8String(params[0]));
     return account.signMessage(ethers.getBytes(params[0]));

@@ -87,6 +87,8 @@ def use_wallet(page, ethers):
     page.click("Your passkey")
     page.click("Use another key")
     assert page.choose_key("Connect a wallet") == address
+    assert page.browser.run("return wallet.prompts") == 1, "the wallet makes a test signature"
+    page.browser.run("Object.assign(wallet, { signed: [], prompts: 0, statuses: [] })")
 
 
 def approve_by_command(office, request, *options, key=0):

@@ -81,6 +81,8 @@ def test_a_multisig_account_collects_one_signature_of_each_kind(devnet, client, 
 def test_the_api_assembles_each_kind_and_a_node_rejects_a_p256_signature_as_a_passkeys(devnet, client, tmp_path):
     pem, public = openssl_key(tmp_path, "p256")
     plain = devnet.fund(Signer.from_pkcs8(pem.read_text()))
+    with pytest.raises(errors.SignerFailed, match="test signature"):
+        CallbackSigner(public.read_text(), lambda _: assertion_by(pem, bytes(32)), kind="passkey")
     passkey = CallbackSigner(public.read_text(), lambda challenge: assertion_by(pem, challenge), kind="passkey")
     client.account(devnet.admin).transfer(passkey, client.native(100))
     client.account(passkey).transfer(devnet.other, client.native(1))

@@ -91,7 +91,7 @@ export async function createPasskey(core, name) {
 }
 
 /**
- * Finds the name of an existing passkey. One signature fits two keys, so the passkey signs two random challenges.
+ * Finds the name of an existing passkey. One signature fits two keys, so the passkey signs twice, the second time as its test.
  *
  * @param {Core} core
  * @returns {Promise<Identity>}
@@ -100,10 +100,12 @@ export async function findPasskey(core) {
   const { handle, assertion } = await assert(randomBytes());
   /** @type {string[]} */
   const first = core.compute("possible_passkeys", assertion);
+  const test = await sign(core, { kind: "passkey", key: "", handle }, core.compute("test_message", {}));
   /** @type {string[]} */
-  const second = core.compute("possible_passkeys", (await assert(randomBytes(), handle)).assertion);
+  const second = core.compute("possible_passkeys", test);
   const key = first.find((name) => second.includes(name));
   if (!key) throw new Error("This passkey does not use the algorithm ES256. Create a new passkey here.");
+  core.compute("check_test_signature", { signature: { ...test, key } });
   return { kind: "passkey", key, handle };
 }
 
@@ -118,6 +120,8 @@ function askWallet(method, params) {
 }
 
 /**
+ * Connects the wallet, and tests its selected account.
+ *
  * @param {Core} core
  * @returns {Promise<Identity>}
  */
@@ -125,7 +129,7 @@ export async function connectWallet(core) {
   const accounts = await askWallet("eth_requestAccounts", []);
   const handle = Array.isArray(accounts) ? accounts[0] : undefined;
   if (typeof handle !== "string") throw new Error("The wallet has no account. Unlock it first.");
-  return { kind: "wallet", key: core.compute("key_name", { public: toHex(handle), kind: "secp256k1" }), handle };
+  return tested(core, { kind: "wallet", key: core.compute("key_name", { public: toHex(handle), kind: "secp256k1" }), handle });
 }
 
 /**

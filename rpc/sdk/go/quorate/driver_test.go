@@ -2,6 +2,7 @@ package quorate
 
 import (
 	"context"
+	"crypto/ecdh"
 	"encoding/json"
 	"errors"
 	"testing"
@@ -54,7 +55,26 @@ func TestAKeyThatFailsItsTestSignatureGetsNoAddress(t *testing.T) {
 	key, other := Must(GenerateKey(Ed25519)), Must(GenerateKey(Ed25519))
 	_, err := NewCallbackSigner([]byte(key.Address().Hex()), "", other.Sign)
 	expectError(t, err, ErrSigner)
+	point := Must(ecdh.P256().GenerateKey(nil))
+	_, err = NewCallbackSigner(point.PublicKey().Bytes(), Passkey, other.Sign)
+	expectError(t, err, ErrSigner)
 	expectEqual(t, Must(NewCallbackSigner([]byte(key.Address().Hex()), "", key.Sign)).Address(), key.Address())
+}
+
+func TestAStoredPasskeyIsAskedOnlyForItsTransactions(t *testing.T) {
+	address := Must(KeyName(Must(ecdh.P256().GenerateKey(nil)).PublicKey().Bytes(), Passkey))
+	var challenges [][]byte
+	prompt := func(_ context.Context, challenge []byte) (api.KeySignature, error) {
+		challenges = append(challenges, challenge)
+		return api.KeySignature{}, nil
+	}
+	signer := Must(NewPasskeySigner(address, prompt))
+	expectEqual(t, signer.Address(), address)
+	Must(signer.Sign(t.Context(), []byte("message")))
+	expectEqual(t, len(challenges), 1)
+	expectEqual(t, string(challenges[0]), string(Must(SigningInput(Passkey, []byte("message")))))
+	_, err := NewPasskeySigner(Must(GenerateKey(P256)).Address(), prompt)
+	expectError(t, err, ErrInvalidInput)
 }
 
 func TestZeroValuesAndInvalidTextAreRejected(t *testing.T) {

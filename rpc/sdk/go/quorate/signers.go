@@ -65,7 +65,8 @@ func NewSigner(key crypto.Signer) (*Signer, error) {
 }
 
 // NewCallbackSigner uses a key of any kind behind a function. The public key and the kind are those of [KeyName].
-// Any key except a passkey makes a test signature first, with a context that is never cancelled.
+// The key makes a test signature first, with a context that is never cancelled. For a passkey, that shows a prompt, so
+// store the signer's address and use [NewPasskeySigner] afterwards.
 func NewCallbackSigner(public []byte, kind KeyKind, sign SignFunc) (*Signer, error) {
 	address, err := KeyName(public, kind)
 	if err != nil {
@@ -75,19 +76,33 @@ func NewCallbackSigner(public []byte, kind KeyKind, sign SignFunc) (*Signer, err
 	if err != nil {
 		return nil, err
 	}
-	signer := &Signer{address: address, sign: func(ctx context.Context, message []byte) (api.KeySignature, error) {
-		input, err := SigningInput(key.Kind, message)
+	signer := callbackSigner(address, key.Kind, sign)
+	if err := signer.test(); err != nil {
+		return nil, newError(ErrSigner, "the key failed its test signature: %w", err)
+	}
+	return signer, nil
+}
+
+// NewPasskeySigner uses a passkey whose address you have stored after [NewCallbackSigner] tested it. It shows no prompt.
+func NewPasskeySigner(address Address, sign SignFunc) (*Signer, error) {
+	key, err := offline[struct{ Kind KeyKind }]("address", object{"address": address})
+	if err != nil {
+		return nil, err
+	}
+	if key.Kind != Passkey {
+		return nil, newError(ErrInvalidInput, "%s is not the address of a passkey. Use NewCallbackSigner", address.Hex())
+	}
+	return callbackSigner(address, Passkey, sign), nil
+}
+
+func callbackSigner(address Address, kind KeyKind, sign SignFunc) *Signer {
+	return &Signer{address: address, sign: func(ctx context.Context, message []byte) (api.KeySignature, error) {
+		input, err := SigningInput(kind, message)
 		if err != nil {
 			return api.KeySignature{}, err
 		}
 		return sign(ctx, input)
 	}}
-	if key.Kind != Passkey {
-		if err := signer.test(); err != nil {
-			return nil, newError(ErrSigner, "the key failed its test signature: %w", err)
-		}
-	}
-	return signer, nil
 }
 
 // test verifies a test signature, so that nobody gets the address of a key that could never spend its money.

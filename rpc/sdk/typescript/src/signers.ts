@@ -84,12 +84,12 @@ export class Signer {
   /**
    * Uses a key behind a function, such as a call to a key service. `publicKey` has any form that `encoding.keyName` takes.
    *
-   * For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`. Any key
-   * except a passkey makes a test signature first.
+   * For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`. The key
+   * makes a test signature first.
    */
   static async fromCallback(publicKey: string | Uint8Array, sign: Sign, kind?: KeyKind): Promise<Signer> {
     const signer: Signer = new Signer(keyName(publicKey, kind), (message) => sign(signingInput(signer.kind, message)));
-    return signer.kind === "passkey" ? signer : tested(signer);
+    return tested(signer);
   }
 
   /**

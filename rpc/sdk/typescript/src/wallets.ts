@@ -36,7 +36,7 @@ async function assert({ credentialId, rpId }: Passkey, message: Uint8Array): Pro
 
 /** A passkey, which asks its user to confirm each signature. Its prompt does not show the transaction. */
 export class PasskeySigner extends Signer {
-  /** Uses an existing passkey. */
+  /** Uses a passkey that `create` has returned before. */
   constructor(
     /** The facts that identify the passkey. Store them to use it again. */
     readonly passkey: Passkey,
@@ -94,15 +94,15 @@ async function personalSign(provider: Eip1193Provider, address: string, message:
 
 /** An account of an Ethereum wallet, which signs with `personal_sign`. Its prompt shows only a hash of the transaction. */
 export class WalletSigner extends Signer {
-  /** Uses the account with this Ethereum address. */
+  /** Uses an account that `connect` has returned before, by its Ethereum address. */
   constructor(provider: Eip1193Provider, address: string) {
     super(keyName(address, "secp256k1"), (message) => personalSign(provider, this.address.evm, message));
   }
 
-  /** Asks the user to connect the wallet, and uses its selected account. */
+  /** Asks the user to connect the wallet, and for a test signature of its selected account. Store the result's `address.evm`. */
   static async connect(provider: Eip1193Provider): Promise<WalletSigner> {
     const accounts = await ask(provider, "eth_requestAccounts", []);
     if (!Array.isArray(accounts) || typeof accounts[0] !== "string") throw new SignerFailed("the wallet has no account. Unlock it first");
-    return new WalletSigner(provider, accounts[0]);
+    return tested(new WalletSigner(provider, accounts[0]));
   }
 }

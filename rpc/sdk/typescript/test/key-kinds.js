@@ -13,9 +13,14 @@ const provider = {
   request: async ({ method, params }) => (method === "eth_requestAccounts" ? [wallet.address] : wallet.signMessage(getBytes(params[0]))),
 };
 assert.equal(Signer.fromEthereumKey(wallet.privateKey).address.evm, wallet.address);
+const { publicKey } = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]);
+const passkeyPoint = new Uint8Array(await crypto.subtle.exportKey("spki", publicKey));
 const [one, other] = await Promise.all([1, 2].map(() => crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"])));
 await assert.rejects(Signer.fromCryptoKeyPair({ publicKey: one.publicKey, privateKey: other.privateKey }), /test signature/);
 await assert.rejects(Signer.fromCallback(Signer.generate().publicKey, Signer.generate().sign), /test signature/);
+const stranger = { request: (call) => (call.method === "eth_requestAccounts" ? [Wallet.createRandom().address] : provider.request(call)) };
+await assert.rejects(WalletSigner.connect(stranger), /test signature/);
+await assert.rejects(Signer.fromCallback(encoding.keyName(passkeyPoint, "passkey"), Signer.generate("p256").sign), /test signature/);
 const signers = [
   await WalletSigner.connect(provider),
   await Signer.fromCryptoKeyPair(await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"])),

@@ -157,12 +157,11 @@ class CallbackSigner(Signer):
         """Creates a signer for a public key in any form that `encoding.key_name` takes.
 
         For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`. For
-        a passkey, it gets the challenge and must return an `Assertion`. Any other key makes a test signature at once.
+        a passkey, it gets the challenge and must return an `Assertion`. The key makes a test signature at once.
         """
         super().__init__(key_name(public_key, kind))
         self._sign = sign
-        if self.kind != "passkey":
-            _test(self)
+        _test(self)
 
     def sign(self, message: bytes) -> bytes:
         """Calls the function once."""

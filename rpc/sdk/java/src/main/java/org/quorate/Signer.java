@@ -3,9 +3,10 @@ package org.quorate;
 import java.nio.file.Path;
 import java.security.*;
 import java.util.*;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A key that signs transactions. Several threads may use it at once. Extend it for a passkey, or to sign many messages at once. */
+/** A key that signs transactions. Several threads may use it at once. Extend it to sign many messages at once. */
 public abstract class Signer {
     private final Address address;
 
@@ -50,20 +51,28 @@ public abstract class Signer {
      * message. For ECDSA, it gets a 32-byte digest, and can return DER. The key makes a test signature first.
      */
     public static Signer callback(Address key, UnaryOperator<byte[]> sign) {
-        return tested(new Signer(key) {
-            @Override
-            public List<Api.KeySignature> sign(List<byte[]> messages) {
-                return messages.stream().map(message -> sign.apply(Encoding.signingInput(key.kind(), message)))
-                        .map(signature -> new Api.KeySignature(key, HexFormat.of().formatHex(signature))).toList();
-            }
-        });
+        return tested(key, input -> new Api.KeySignature(key, HexFormat.of().formatHex(sign.apply(input))));
+    }
+
+    /**
+     * Uses the passkey with this {@link Encoding#keyName}. The function gets the challenge, and returns the assertion with its
+     * authenticator data and client data. The passkey makes a test signature first.
+     */
+    public static Signer passkey(Address key, Function<byte[], Api.KeySignature> sign) {
+        return tested(key, sign);
     }
 
     /** Verifies a test signature, so that nobody gets the address of a key that could never spend its money. */
-    private static Signer tested(Signer signer) {
+    private static Signer tested(Address key, Function<byte[], Api.KeySignature> sign) {
+        Signer signer = new Signer(key) {
+            @Override
+            public List<Api.KeySignature> sign(List<byte[]> messages) {
+                return messages.stream().map(message -> sign.apply(Encoding.signingInput(key.kind(), message))).toList();
+            }
+        };
         byte[] message = Core.offline(byte[].class, "test_message", Json.of());
         try {
-            Core.offline("check_test_signature", Json.of("signature", signer.sign(List.of(message)).getFirst()));
+            Core.offline("check_test_signature", Json.of("signature", signer.sign(List.of(message)).getFirst().with("key", key)));
         } catch (RuntimeException e) {
             throw new QuorateException(QuorateException.Kind.SIGNER, "the key failed its test signature: " + e.getMessage());
         }

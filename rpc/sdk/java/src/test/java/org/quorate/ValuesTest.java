@@ -8,6 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
+import java.security.Signature;
 import java.time.Instant;
 import java.util.*;
 import java.util.stream.IntStream;
@@ -132,6 +134,31 @@ class ValuesTest {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
         KeyPair mixed = new KeyPair(generator.generateKeyPair().getPublic(), generator.generateKeyPair().getPrivate());
         assertEquals(QuorateException.Kind.SIGNER, assertThrows(QuorateException.class, () -> Signer.of(mixed)).kind());
+    }
+
+    @Test
+    void aPasskeyGetsAnAddressOnlyWithAValidAssertion() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(256);
+        KeyPair pair = generator.generateKeyPair();
+        Address name = Encoding.keyName(KeyKind.PASSKEY, pair.getPublic().getEncoded());
+        assertEquals(name, Signer.passkey(name, challenge -> assertDoesNotThrow(() -> assertion(pair, name, challenge))).address());
+        Api.KeySignature stale = assertion(pair, name, new byte[32]);
+        assertEquals(QuorateException.Kind.SIGNER, assertThrows(QuorateException.class, () -> Signer.passkey(name, _ -> stale)).kind());
+    }
+
+    private static Api.KeySignature assertion(KeyPair pair, Address name, byte[] challenge) throws GeneralSecurityException {
+        HexFormat hex = HexFormat.of();
+        // The flags say that the user is present and verified.
+        String data = "00".repeat(32) + "05" + "00".repeat(4);
+        String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(challenge);
+        byte[] client = Encoding.utf8("{\"type\":\"webauthn.get\",\"challenge\":\"" + encoded + "\",\"origin\":\"https://bank.example\"}");
+        Signature signature = Signature.getInstance("SHA256withECDSA");
+        signature.initSign(pair.getPrivate());
+        signature.update(hex.parseHex(data));
+        signature.update(MessageDigest.getInstance("SHA-256").digest(client));
+        return new Api.KeySignature(name, hex.formatHex(signature.sign()))
+                .withAuthenticatorData(data).withClientData(hex.formatHex(client));
     }
 
     @Test
