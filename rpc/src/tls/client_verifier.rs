@@ -1,4 +1,4 @@
-//! Adds the lookup in the revocation lists to rustls's verification of a client's certificate.
+//! Verifies a client's certificate chain, and looks it up in the revocation lists.
 
 use super::revocation::RevocationLists;
 use rustls::client::danger::HandshakeSignatureValid;
@@ -7,7 +7,7 @@ use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::server::{VerifierBuilderError, WebPkiClientVerifier};
 use rustls::{
-    CertRevocationListError, CertificateError, DigitallySignedStruct, DistinguishedName, Error,
+    CertRevocationListError, CertificateError, DigitallySignedStruct, DistinguishedName, Error, OtherError,
     RootCertStore, SignatureScheme,
 };
 use std::sync::Arc;
@@ -16,6 +16,7 @@ use webpki::{EndEntityCert, KeyUsage, VerifiedPath};
 /// A verifier that refuses every chain in which a certificate is revoked or lacks a current list.
 #[derive(Debug)]
 pub(super) struct ClientVerifier {
+    /// rustls's verifier, which checks the handshake's signatures.
     without_lists: Arc<dyn ClientCertVerifier>,
     roots: Arc<RootCertStore>,
     lists: Arc<RevocationLists>,
@@ -34,14 +35,23 @@ impl ClientVerifier {
     }
 }
 
+/// Converts the errors that the audit log or a TLS alert tells apart. rustls's own conversion is private.
 fn refusal(error: webpki::Error) -> Error {
     match error {
+        webpki::Error::UnknownIssuer => CertificateError::UnknownIssuer.into(),
+        webpki::Error::CertExpired { time, not_after } => {
+            CertificateError::ExpiredContext { time, not_after }.into()
+        }
+        webpki::Error::CertNotValidYet { time, not_before } => {
+            CertificateError::NotValidYetContext { time, not_before }.into()
+        }
         webpki::Error::CertRevoked => CertificateError::Revoked.into(),
         webpki::Error::CrlExpired { time, next_update } => {
             CertificateError::ExpiredRevocationListContext { time, next_update }.into()
         }
         webpki::Error::InvalidCrlSignatureForPublicKey => CertRevocationListError::BadSignature.into(),
-        _ => CertificateError::UnknownRevocationStatus.into(),
+        webpki::Error::UnknownRevocationStatus => CertificateError::UnknownRevocationStatus.into(),
+        other => CertificateError::Other(OtherError(Arc::new(other))).into(),
     }
 }
 
@@ -52,15 +62,14 @@ impl ClientCertVerifier for ClientVerifier {
         issuers: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        let verified = self.without_lists.verify_client_cert(own, issuers, now)?;
-        // rustls does not reveal the chain that it has found, so webpki searches for one that also passes the lists.
+        // rustls does not reveal the chain that it has found, so call webpki as rustls does, with the lists as a further check.
         let own = EndEntityCert::try_from(own).map_err(refusal)?;
         let algorithms = aws_lc_rs::default_provider().signature_verification_algorithms.all;
         let check = |path: &VerifiedPath<'_>| self.lists.check(path, &self.roots.roots, now);
         let usage = KeyUsage::client_auth();
         own.verify_for_usage(algorithms, &self.roots.roots, issuers, now, usage, None, Some(&check))
             .map_err(refusal)?;
-        Ok(verified)
+        Ok(ClientCertVerified::assertion())
     }
 
     fn root_hint_subjects(&self) -> &[DistinguishedName] {

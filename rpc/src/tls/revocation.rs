@@ -55,6 +55,14 @@ fn full_names(point: Option<&DistributionPointName>) -> &[GeneralName] {
     if let Some(DistributionPointName::FullName(names)) = point { names } else { &[] }
 }
 
+/// Returns the names of a certificate's distribution points for complete lists, or `None` if it lacks that extension.
+fn distribution_points(certificate: &Cert<'_>) -> der::Result<Option<Vec<GeneralName>>> {
+    let extension = Certificate::from_der(&certificate.der())?.tbs_certificate.get()?;
+    let Some((_critical, CrlDistributionPoints(points))) = extension else { return Ok(None) };
+    let complete = points.iter().filter(|point| point.reasons.is_none() && point.crl_issuer.is_none());
+    Ok(Some(complete.flat_map(|point| full_names(point.distribution_point.as_ref())).cloned().collect()))
+}
+
 impl List {
     fn parse(bytes: &[u8]) -> Result<Self, String> {
         let damaged = |_: der::Error| "a revocation list is damaged or is not of version 2. With `openssl ca`, set `crlnumber` in its configuration";
@@ -93,24 +101,14 @@ impl List {
         *self.entries.issuer() == *authority.subject && self.is_signed_by(&spki_for_anchor(authority))
     }
 
-    /// Checks whether this list is responsible for a certificate of its issuer. One that names no distribution point may be in
-    /// any partition.
-    fn covers(&self, certificate: &Cert<'_>, is_authority: bool) -> bool {
+    /// Checks whether this list is responsible for a certificate of its issuer with these [`distribution_points`]. One that names
+    /// none may be in any partition.
+    fn covers(&self, points: Option<&[GeneralName]>, is_authority: bool) -> bool {
         let Some(partition) = &self.partition else { return true };
         let is_for_others =
             if is_authority { partition.only_contains_user_certs } else { partition.only_contains_ca_certs };
-        if is_for_others {
-            return false;
-        }
-        let parsed = Certificate::from_der(&certificate.der());
-        let Ok(points) = parsed.and_then(|parsed| parsed.tbs_certificate.get::<CrlDistributionPoints>())
-        else {
-            return false;
-        };
-        let Some((_critical, CrlDistributionPoints(points))) = points else { return true };
-        let complete = points.iter().filter(|point| point.reasons.is_none() && point.crl_issuer.is_none());
-        let mut names = complete.flat_map(|point| full_names(point.distribution_point.as_ref()));
-        names.any(|name| full_names(partition.distribution_point.as_ref()).contains(name))
+        let names = full_names(partition.distribution_point.as_ref());
+        !is_for_others && points.is_none_or(|points| points.iter().any(|point| names.contains(point)))
     }
 
     fn overdue(&self) -> SystemTime {
@@ -195,8 +193,11 @@ impl RevocationLists {
         let issuer_keys = path.intermediate_certificates().map(Cert::subject_public_key_info);
         let issuer_keys = issuer_keys.chain(once(spki_for_anchor(path.anchor())));
         for ((certificate, is_authority), issuer_key) in certificates.zip(issuer_keys) {
+            // A certificate that cannot be parsed is in no partition.
+            let points = distribution_points(certificate).unwrap_or(Some(Vec::new()));
             let named = self.lists.iter().filter(|list| list.entries.issuer() == certificate.issuer());
-            let mut lists: Vec<_> = named.filter(|list| list.covers(certificate, is_authority)).collect();
+            let mut lists: Vec<_> =
+                named.filter(|list| list.covers(points.as_deref(), is_authority)).collect();
             if lists.is_empty() {
                 return Err(Error::UnknownRevocationStatus);
             }
