@@ -45,16 +45,15 @@ impl Action {
     /// Returns the actions that logs report, in order. Logs name Ethereum addresses, so add the ids with [`Self::identify`].
     #[must_use]
     pub fn of_logs(logs: &[Log]) -> Vec<Self> {
-        Self::with_sources(logs).into_iter().map(|(action, _)| action).collect()
+        Self::with_sources(logs).map(|(action, _)| action).collect()
     }
 
-    /// Returns the actions of [`Self::of_logs`], each with the positions of the logs from which it is decoded.
-    #[must_use]
-    pub fn with_sources(logs: &[Log]) -> Vec<(Self, Vec<usize>)> {
-        let mut actions = Vec::new();
+    /// Returns the actions of [`Self::of_logs`], each with the positions of the logs from which it is decoded. The two are
+    /// equal, except for a forced transfer out of a hold.
+    pub fn with_sources(logs: &[Log]) -> impl Iterator<Item = (Self, [usize; 2])> {
         // The escrow names the parties of a hold before the token reports a forced transfer out of it.
         let mut seized = None;
-        for (index, log) in logs.iter().enumerate() {
+        logs.iter().enumerate().filter_map(move |(index, log)| {
             let action = match (log.address, &log.topics[..]) {
                 (ESCROW, &[topic, _, payer, beneficiary]) if is(topic, SEIZED) => {
                     seized = Some((index, (payer, beneficiary)));
@@ -64,13 +63,11 @@ impl Action {
                 (REGISTRY, &[topic, account, _, Word::ZERO]) if is(topic, MOVED) => Some(departure(account)),
                 (token, _) if token.is_asset() => of_token(log, seized.map(|(_, parties)| parties)),
                 _ => None,
-            };
-            let Some(action) = action else { continue };
+            }?;
             let is_seizure = action.kind == ActionKind::ForcedTransfer && action.hold.is_some();
-            let seizure = seized.filter(|_| is_seizure).map(|(index, _)| index);
-            actions.push((action, seizure.into_iter().chain([index]).collect()));
-        }
-        actions
+            let first = seized.filter(|_| is_seizure).map_or(index, |(index, _)| index);
+            Some((action, [first, index]))
+        })
     }
 }
 
