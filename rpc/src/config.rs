@@ -131,6 +131,18 @@ impl ServerConfig {
         }
     }
 
+    /// Returns whether clients must present a token, which is a node's own or one of single sign-on.
+    #[must_use]
+    pub fn requires_tokens(&self) -> bool {
+        self.tokens.are_wanted() || self.sso.is_some()
+    }
+
+    /// Returns whether clients must present a token or a TLS certificate.
+    #[must_use]
+    pub fn requires_credentials(&self) -> bool {
+        self.requires_tokens() || self.requires_certificates()
+    }
+
     /// Returns whether clients must present a TLS certificate.
     #[must_use]
     pub fn requires_certificates(&self) -> bool {

@@ -166,10 +166,7 @@ fn of_credentials(config: &NodeConfig, settings: &ConfigFile, findings: &mut Fin
             Some(closure) => {
                 findings.add(true, "api_closed", format!("On {}, {}.", server.listen, closure.reason()))
             }
-            None => {
-                serves_anyone |=
-                    !server.tokens.are_wanted() && server.sso.is_none() && !server.requires_certificates()
-            }
+            None => serves_anyone |= !server.requires_credentials(),
         }
     }
     findings.add(
