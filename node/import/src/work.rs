@@ -23,7 +23,8 @@ const SCHEMA: &str = "
     );
     CREATE TABLE IF NOT EXISTS codes (hash BLOB PRIMARY KEY, code BLOB);
     CREATE TABLE IF NOT EXISTS slots (account INTEGER, hash BLOB, key BLOB, value BLOB);
-    CREATE TABLE IF NOT EXISTS traced_keys (address BLOB, key BLOB, PRIMARY KEY (address, key)) WITHOUT ROWID;";
+    CREATE TABLE IF NOT EXISTS traced_keys (address BLOB, key BLOB, PRIMARY KEY (address, key)) WITHOUT ROWID;
+    CREATE TEMP TABLE besu_nonces (id INTEGER PRIMARY KEY, nonce BLOB);";
 
 /// The row of an account in the work file.
 pub(crate) type AccountRow = i64;

@@ -7,11 +7,8 @@ use crate::error::Result;
 use crate::work::{AccountRow, Work};
 use rusqlite::params;
 
-const TABLE: &str = "CREATE TEMP TABLE IF NOT EXISTS besu_nonces (id INTEGER PRIMARY KEY, nonce BLOB)";
-
 /// Records the nonce that Besu gives an account.
 pub(super) fn record(work: &Work, account: AccountRow, nonce: u64) -> Result<()> {
-    work.database.prepare_cached(TABLE)?.execute([])?;
     let mut insert = work.database.prepare_cached("REPLACE INTO besu_nonces VALUES (?, ?)")?;
     Ok(insert.execute(params![account, nonce.to_be_bytes()]).map(drop)?)
 }
@@ -20,6 +17,5 @@ pub(super) fn record(work: &Work, account: AccountRow, nonce: u64) -> Result<()>
 pub(super) fn apply(work: &Work) -> Result<()> {
     let update =
         "UPDATE accounts SET nonce = besu.nonce FROM besu_nonces AS besu WHERE besu.id = accounts.id";
-    work.database.execute(TABLE, [])?;
     Ok(work.database.execute(update, []).map(drop)?)
 }
