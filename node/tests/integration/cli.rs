@@ -217,7 +217,8 @@ fn a_set_that_survives_no_fault_is_warned_of() {
 fn blocks_that_are_slow_for_the_time_out_are_warned_of() {
     let dir = tempfile::tempdir().unwrap();
     member(dir.path(), "bank");
-    let (card, chosen) = (dir.path().join("card.json"), dir.path().join("parameters.json"));
+    let card = dir.path().join("card.json");
+    let chosen = dir.path().join("parameters.json");
     for (work, warns) in [(125_000, false), (125_001, true)] {
         std::fs::write(&chosen, format!(r#"{{"timeout_base_ms": 500, "block_work_max": {work}}}"#)).unwrap();
         let out = dir.path().join(format!("{work}.json"));
@@ -235,7 +236,8 @@ fn blocks_that_are_slow_for_the_time_out_are_warned_of() {
 fn a_new_chain_has_idle_blocks_unless_its_parameters_turn_them_off() {
     let dir = tempfile::tempdir().unwrap();
     member(dir.path(), "bank");
-    let (card, chosen) = (dir.path().join("card.json"), dir.path().join("parameters.json"));
+    let card = dir.path().join("card.json");
+    let chosen = dir.path().join("parameters.json");
     for (parameters, idle_ms) in [(r#"{"window": 4}"#, 300_000), (r#"{"max_idle_ms": 0}"#, 0)] {
         std::fs::write(&chosen, parameters).unwrap();
         let out = dir.path().join(format!("{idle_ms}.json"));

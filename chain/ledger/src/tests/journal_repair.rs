@@ -328,7 +328,8 @@ fn damage_that_only_further_indexes_meet_costs_no_store() {
 
 #[test]
 fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
-    let (mut node, peer) = (pruned(), Node::new(3, false));
+    let mut node = pruned();
+    let peer = Node::new(3, false);
     let (first, snapshot) =
         (node.opened.reader.first_block(), node.opened.reader.shelf().good()[0].id.height);
     assert!(Height(1) < first && first <= snapshot, "{first} {snapshot}");
@@ -349,12 +350,14 @@ fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
 
 #[test]
 fn r70_a_pruned_ledger_takes_an_old_commit_from_enough_validators_that_agree() {
-    let (mut node, peer) = (pruned(), Node::new(3, false));
+    let mut node = pruned();
+    let peer = Node::new(3, false);
     let height = node.opened.reader.first_block();
     flip(node.data.path(), node.place(height.0).commit);
     node.scrub();
     let block = peer.opened.reader.block_with_changes(height).unwrap().unwrap();
-    let (result, receipts) = (&block.committed.result, &block.committed.receipts);
+    let result = &block.committed.result;
+    let receipts = &block.committed.receipts;
     let encoded = |receipts: &[_], changes| {
         OutcomePart::of(&quorate_types::codec::encode(&(result, receipts, changes)), 0)
     };

@@ -51,7 +51,8 @@ impl Keeper {
             return Err(VaultError::Frozen);
         }
         replaces.map(|commitment| self.check_replaceable(id, commitment)).transpose()?;
-        let (now, latest) = (self.serving_time(), self.latest_deadline());
+        let now = self.serving_time();
+        let latest = self.latest_deadline();
         let until_ms = until_ms.unwrap_or(TimestampMs(now.0.saturating_add(DEFAULT_DEADLINE_MS)).min(latest));
         if until_ms <= now || until_ms > latest {
             let (from, to) = (now.utc(), latest.utc());

@@ -25,7 +25,8 @@ async fn create_and_write(server: &Server, directory: &SecretHandle) -> SecretHa
 async fn new_names_do_not_wait_and_a_commit_covers_them() {
     let store = empty();
     let (own, release, sent) = held_back(&store);
-    let (server, other) = (server(own.with_write_behind(true)), relay(&store));
+    let server = server(own.with_write_behind(true));
+    let other = relay(&store);
     let (directory, _) = server.mkdir(&server.root_dir(), &file_name("d")).await.unwrap();
     let file = create_and_write(&server, &directory).await;
     assert_eq!(other.list(ROOT).unwrap(), []);
@@ -38,7 +39,8 @@ async fn new_names_do_not_wait_and_a_commit_covers_them() {
 #[tokio::test]
 async fn an_exclusive_create_and_a_rename_still_wait() {
     let store = empty();
-    let (server, other) = (server(relay(&store).with_write_behind(true)), relay(&store));
+    let server = server(relay(&store).with_write_behind(true));
+    let other = relay(&store);
     let root = server.root_dir();
     server.create_exclusive(&root, &file_name("lock"), createverf3([0; 8])).await.unwrap();
     assert_eq!(get(&other, ROOT, "lock").unwrap(), b"");
@@ -50,7 +52,8 @@ async fn an_exclusive_create_and_a_rename_still_wait() {
 async fn a_new_file_that_loses_its_name_is_kept_as_a_copy_and_its_commit_fails() {
     let store = empty();
     let (own, release, _) = held_back(&store);
-    let (server, other) = (server(own.with_write_behind(true)), relay(&store));
+    let server = server(own.with_write_behind(true));
+    let other = relay(&store);
     let file = create_and_write(&server, &server.root_dir()).await;
     put(&other, ROOT, "f", b"theirs").unwrap();
     drop(release);
@@ -77,7 +80,8 @@ async fn only_the_secret_path_mounts_the_folder_and_only_once() {
 #[tokio::test]
 async fn a_handle_without_the_servers_secret_neither_reads_nor_writes() {
     let store = empty();
-    let (own, foreign) = (server(relay(&store)), server(relay(&store)).root_dir());
+    let own = server(relay(&store));
+    let foreign = server(relay(&store)).root_dir();
     let file = file_name("f");
     create_and_write(&own, &own.root_dir()).await;
     let errors = [

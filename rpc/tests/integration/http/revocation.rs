@@ -234,7 +234,8 @@ fn an_authority_without_a_current_list_has_no_clients() {
 #[test]
 fn each_key_of_a_renewed_authority_needs_a_list_and_revokes_for_both() {
     let files = Files::new();
-    let (old, new) = (&files.bank, &authority("bank"));
+    let old = &files.bank;
+    let new = &authority("bank");
     files.replace("clients.pem", &[old.pem(), new.pem()]);
     files.replace("crl.pem", &[list(new, &[], 4000)]);
     assert!(files.tls().check().unwrap().unwrap().contains("no revocation list of CN=bank"));

@@ -36,7 +36,8 @@ impl Bank {
     }
 
     fn with_discovery(is_provider_up: bool, discovery: &Value) -> Self {
-        let (provider, key) = (Provider::start(discovery), SigningKey::new("first"));
+        let provider = Provider::start(discovery);
+        let key = SigningKey::new("first");
         if is_provider_up {
             provider.publish(&[&key]);
         }

@@ -23,7 +23,8 @@ pub(super) fn try_gas(world: &World) {
     let simulate = |token: &str, method: &str, gas: u64| {
         [Address([9; 20]), Address([8; 20])].map(|receiver| {
             let data = hex::encode_prefixed(transfer(receiver, 1));
-            let (from, to) = (world.own.wallet, asset_address(world.asset));
+            let from = world.own.wallet;
+            let to = asset_address(world.asset);
             let call = json!({ "from": from, "to": to, "data": data, "gas": format!("{gas:#x}") });
             Request::rpc(&world.ethereum_url, method, &json!([call])).send(token).json["result"].take()
         })
@@ -39,7 +40,8 @@ pub(super) fn try_gas(world: &World) {
 
 /// Lets the customer pay a shop's contract, which passes the amount on to a seller.
 pub(super) fn try_a_shop(world: &World) {
-    let (customer, seller) = (world.own.account, "a1".repeat(20));
+    let customer = world.own.account;
+    let seller = "a1".repeat(20);
     let code = format!("5f5f5f5f3473{seller}5af15000");
     let creation = format!("60{:02x}8060095f395ff3{code}", code.len() / 2);
     fs::write(world.shell.0.beside("shop.bin"), creation).unwrap();
@@ -53,7 +55,8 @@ pub(super) fn try_a_shop(world: &World) {
         let page = ask(world, token, "list_transactions", &search);
         page["items"][0]["id"] == paid["id"]
     };
-    let (token, address) = (&world.narrow[0], format!("0x{seller}"));
+    let token = &world.narrow[0];
+    let address = format!("0x{seller}");
     assert!(paid_to(&world.full, &address) && paid_to(token, shop) && !paid_to(token, &address));
     for (method, params) in [
         ("tx", json!({ "id": paid["id"] })),
@@ -71,7 +74,9 @@ pub(super) fn try_a_shop(world: &World) {
 
 /// Causes actions whose logs have the customer in no topic, or only in the topic of another log.
 pub(super) fn try_actions(world: &World) {
-    let (customer, stranger, token) = (world.own.account, world.other.account, &world.narrow[0]);
+    let customer = world.own.account;
+    let stranger = world.other.account;
+    let token = &world.narrow[0];
     let created = send(world, "root", "create-asset --symbol BOND --decimals 0 --supply 100 --freezable");
     let asset = created["receipt"]["events"][0]["asset"].as_str().unwrap();
     send(world, "root", &format!("link-address --asset {asset}"));

@@ -79,7 +79,8 @@ mod tests {
 
     #[test]
     fn a_store_behind_a_link_stays_on_its_disk_and_leaves_other_files_alone() {
-        let (data, disk) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let data = tempfile::tempdir().unwrap();
+        let disk = tempfile::tempdir().unwrap();
         let directory = data.path().join("state");
         std::os::unix::fs::symlink(disk.path(), &directory).unwrap();
         fs::create_dir(disk.path().join("lost+found")).unwrap();

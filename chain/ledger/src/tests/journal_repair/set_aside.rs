@@ -92,8 +92,10 @@ fn r61_a_checkpoint_without_new_blocks_puts_a_deleted_journal_back() {
 #[test]
 fn r43_a_lost_body_is_reported_until_the_next_commit() {
     let mut node = Node::new(3, false);
-    let (ledger, reader) = (&mut node.opened.ledger, &node.opened.reader);
-    let (block, lost) = (next_block(ledger), quorate_types::BlockHash([9; 32]));
+    let ledger = &mut node.opened.ledger;
+    let reader = &node.opened.reader;
+    let block = next_block(ledger);
+    let lost = quorate_types::BlockHash([9; 32]);
     ledger.append_body(&block).unwrap();
     ledger.expect_body(block.header.height, block.hash());
     ledger.expect_body(Height(TIP), lost);

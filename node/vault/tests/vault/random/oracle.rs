@@ -135,7 +135,8 @@ impl Run {
     /// Returns each pair of a vault's index and the index of a record that this vault must end up with.
     async fn required_copies(&mut self) -> Vec<(usize, usize)> {
         tokio::time::sleep(Duration::from_millis(100)).await;
-        let (mut required, now) = (Vec::new(), self.world.chain.now());
+        let mut required = Vec::new();
+        let now = self.world.chain.now();
         for (index, record) in self.records.clone().iter().enumerate() {
             let Some(entry) = self.entry(record).filter(|entry| !entry.erased && !entry.is_expired(now))
             else {
