@@ -38,7 +38,8 @@ struct Route {
     attempts: u32,
     /// The start of the current or last connection.
     connected_at: Instant,
-    is_relayed: bool,
+    /// The relay of the current or last connection, unless it is direct.
+    connected_through: Option<NetworkKey>,
     slow_since: Option<Instant>,
     patience: Duration,
 }
@@ -46,6 +47,11 @@ struct Route {
 impl Route {
     const fn pause(&self) -> Duration {
         if self.attempts < QUICK_ATTEMPTS { QUICK_PAUSE } else { SLOW_PAUSE }
+    }
+
+    /// Continues the search after the relay of a failing circuit. If the peer has chosen that relay, it could otherwise be next.
+    fn end_turn(&mut self) {
+        self.relay = self.connected_through.unwrap_or(self.relay);
     }
 }
 
@@ -77,7 +83,7 @@ impl Routes {
                 due: now + DIRECT_FIRST + self.head_start(peer.key),
                 attempts: 0,
                 connected_at: now,
-                is_relayed: false,
+                connected_through: None,
                 slow_since: None,
                 patience: FIRST_PATIENCE,
             });
@@ -117,7 +123,9 @@ impl Routes {
             if route.attempts == 0 {
                 route.relay = relay.unwrap_or(route.relay);
             }
-            (route.connected_at, route.is_relayed, route.slow_since) = (now, relay.is_some(), None);
+            route.connected_at = now;
+            route.connected_through = relay;
+            route.slow_since = None;
         }
     }
 
@@ -128,7 +136,9 @@ impl Routes {
             if now >= route.connected_at + SILENT_AFTER {
                 route.attempts = 0;
             }
-            route.due = now + head_start + if route.is_relayed { route.pause() } else { DIRECT_FIRST };
+            route.due = now
+                + head_start
+                + if route.connected_through.is_some() { route.pause() } else { DIRECT_FIRST };
         }
     }
 
@@ -136,9 +146,19 @@ impl Routes {
     pub(crate) fn should_leave(&mut self, now: Instant, peer: NetworkKey, link: Option<Link>) -> bool {
         let Some(route) = self.by_peer.get_mut(&peer) else { return false };
         let age = now.saturating_duration_since(route.connected_at);
-        let Some(link) = link else { return age >= SILENT_AFTER };
+        let Some(link) = link else {
+            let is_silent = age >= SILENT_AFTER;
+            if is_silent {
+                route.end_turn();
+            }
+            return is_silent;
+        };
         let is_throttled = link.is_saturated && link.sent_per_second < SLOW_BYTES_PER_SECOND;
         let is_slow = is_throttled || link.round_trip > SLOW_ROUND_TRIP;
+        // The peer may leave the circuit first, so do not wait for the end of this node's patience.
+        if is_slow || link.is_stalled {
+            route.end_turn();
+        }
         route.slow_since = is_slow.then(|| route.slow_since.unwrap_or(now));
         if route.slow_since.is_some_and(|since| now >= since + route.patience) {
             route.patience = (2 * route.patience).min(PATIENCE_MAX);
@@ -203,6 +223,24 @@ mod tests {
         routes.connected(now, LARGE, Some(sound));
         routes.disconnected(now, LARGE);
         assert_eq!(routes.attempt(now, LARGE, &[faulty, sound]), Some(sound));
+    }
+
+    #[test]
+    fn a_failing_relay_that_the_peer_has_chosen_does_not_get_the_next_attempt() {
+        let now = Instant::now();
+        let [failing, sound, _] = RELAYS;
+        let slow = Link { round_trip: 2 * SLOW_ROUND_TRIP, ..Link::default() };
+        let stalled = Link { is_stalled: true, ..Link::default() };
+        for link in [Some(slow), Some(stalled), None] {
+            let mut routes = routes(SMALL, LARGE, now);
+            // The two dials cross, and the peer's wins.
+            assert_eq!(routes.attempt(now, LARGE, &[sound]), Some(sound));
+            routes.connected(now, LARGE, Some(failing));
+            // The peer may leave the circuit before this node does.
+            routes.should_leave(now + SILENT_AFTER, LARGE, link);
+            routes.disconnected(now + SILENT_AFTER, LARGE);
+            assert_eq!(routes.attempt(now, LARGE, &[failing, sound]), Some(sound), "{link:?}");
+        }
     }
 
     #[test]
