@@ -77,18 +77,14 @@ impl NodeConfig {
 
 /// Returns the closure of a port. `apply` is the last sentence of its reason.
 fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) -> Option<Closure> {
-    let has_certificates = server.requires_certificates();
-    if !has_certificates && Requirement::ClientCertificates.is_recorded(records) {
+    if !server.requires_certificates() && Requirement::ClientCertificates.is_recorded(records) {
         return Some(Closure::ToAll(format!(
             "the API is closed, because this node has required client certificates, and `tls_client_ca` is no longer set. \
              Its operator must restore that setting. To do without certificates, delete \
              data/requires-client-certificates. {apply}"
         )));
     }
-    if server.tokens.are_wanted() || server.sso.is_some() {
-        return None;
-    }
-    if Requirement::Tokens.is_recorded(records) {
+    if !server.requires_tokens() && Requirement::Tokens.is_recorded(records) {
         return Some(Closure::ToAnonymous(format!(
             "the API is closed, because this node has required tokens or single sign-on, and now has neither. Its operator \
              must restore tokens.toml or the [sso] table, or run `quorate token add`. To serve every client, delete \
@@ -96,7 +92,7 @@ fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) ->
         )));
     }
     let is_exposed = !server.listen.ip().to_canonical().is_loopback();
-    (is_exposed && !has_certificates && !is_open).then(|| {
+    (is_exposed && !server.requires_credentials() && !is_open).then(|| {
         Closure::ToAnonymous(format!(
             "the API is closed, because this port is not on a loopback address, and the node has no credentials for its \
              clients. Its operator must run `quorate token add`. To serve every client, set `rpc_open = true` or \
