@@ -292,13 +292,18 @@ pub(super) fn front<T: BorshDeserialize>(mut payload: &[u8], position: Position)
 
 /// Returns whether the journal's first commit belongs to a block above `height`.
 pub(super) fn starts_above(journal: &journal::Reader, height: Height) -> Result<bool, LedgerError> {
+    Ok(first_commit(journal)? > Some(height))
+}
+
+/// Returns the height of the journal's first commit.
+pub(super) fn first_commit(journal: &journal::Reader) -> Result<Option<Height>, LedgerError> {
     for entry in journal.scan(journal.first()) {
         let entry = entry?;
         if is_commit(entry.kind) {
-            return Ok(front::<Height>(&entry.payload, entry.position)? > height);
+            return front(&entry.payload, entry.position).map(Some);
         }
     }
-    Ok(false)
+    Ok(None)
 }
 
 /// Reads the commit at a journal position, without any changes that are stored in other records.

@@ -31,6 +31,7 @@
 //! | `tail.rs` | commits that are not in the store yet |
 //! | `snapshot/` | [`Shelf`]: verifiable state snapshots |
 //! | `replay.rs` | updates or rebuilds the store from the journal |
+//! | `fetched_blocks/` | adds blocks below the first one to the journal, when the ledger is opened |
 //! | | |
 //! | `shared/` | the recent states, tail and caches that readers and the writer share |
 //! | `executor.rs` | [`BlockExecutor`]: the interface that validates and executes blocks |
@@ -40,7 +41,7 @@
 //! | `writer/` | [`Ledger`], the single writer, which executes and commits blocks |
 //! | | |
 //! | `snapshots_and_pruning/` | [`Upkeep`]: creates state snapshots and prunes blocks |
-//! | `journal_repair/` | [`JournalRepair`]: repairs the journal with blocks from peers |
+//! | `journal_repair/` | [`JournalRepair`]: repairs the journal with blocks from peers. [`Backfill`] fetches earlier ones |
 //! | `state_sync/` | downloads a state snapshot from peers |
 //! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
 //! | `tools/` | offline operations such as verification, repair, archives and statistics |
@@ -55,6 +56,7 @@ mod consumers;
 mod data_directory;
 mod error;
 mod executor;
+mod fetched_blocks;
 mod file_errors;
 pub mod fixture;
 mod index_runs;
@@ -90,7 +92,7 @@ pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 pub use index_runs::fuzzing::decode_store_files;
 #[cfg(any(test, debug_assertions))]
 pub use index_runs::legacy::move_runs_to_table;
-pub use journal_repair::{JournalRepair, OutcomePart, UnverifiedBlock};
+pub use journal_repair::{Backfill, BackfillStep, JournalRepair, OutcomePart, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;

@@ -11,7 +11,7 @@ use quorate_genesis::{Genesis, HotKeys};
 use quorate_governance::GovernanceError;
 use quorate_governance::check_trust;
 use quorate_journal::{Disk, FsDisk};
-use quorate_ledger::tools::{ToolError, VerifyOptions};
+use quorate_ledger::tools::{ToolError, VerifyOptions, complete_replacement};
 use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore, NativeExecutor, SledStore};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
@@ -108,6 +108,7 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
     if !journal.is_dir() {
         return Ok(());
     }
+    complete_replacement(data, genesis)?;
     let mut go_on = |_, _, _| ControlFlow::Continue(());
     let options = VerifyOptions::default().with_executor(Arc::new(NativeExecutor));
     match options.verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &mut go_on) {

@@ -8,7 +8,7 @@ use crate::snapshot::{Pace, rest};
 use quorate_types::block::{Block, Header, transactions_root};
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
 use quorate_types::codec::List;
-use quorate_types::ids::{Height, ResultHash};
+use quorate_types::ids::{BlockHash, Height, ResultHash};
 use std::collections::VecDeque;
 
 /// The headers that lead from a block to a certified descendant (R22).
@@ -32,6 +32,17 @@ impl Proven {
     /// Returns the hash of the result that the validators have certified for the block.
     pub(super) fn certified_result(&self) -> ResultHash {
         self.path.first().map_or(self.certificate.result_hash, |child| child.parent_result)
+    }
+
+    /// Checks that a peer has sent the block with this hash, with a certificate of its epoch's validators.
+    pub(super) fn is_valid(&self, hash: BlockHash, reader: &Reader) -> Result<bool, LedgerError> {
+        let Self { block, path, certificate } = self;
+        if block.hash() != hash || block.header.transactions_root != transactions_root(&block.transactions) {
+            return Ok(false);
+        }
+        let validators = reader.validators_of(block.header.epoch)?;
+        Ok(check_path(&block.header, self.certified_result(), path, certificate).is_ok()
+            && validators.is_some_and(|validators| certificate.verify(&validators, reader.chain()).is_ok()))
     }
 }
 
@@ -73,25 +84,11 @@ impl<'a> Downloads<'a> {
             *asked += 1;
             if let Some((block, path, certificate)) = self.received.pop_front() {
                 let copy = Proven { block, path, certificate };
-                if self.is_valid(&copy, missing)? {
+                if copy.is_valid(missing.place.hash, self.reader)? {
                     return Ok(Some(copy));
                 }
             }
         }
         Ok(None)
-    }
-
-    /// Checks that a peer has sent the block that the index names, with a certificate of its epoch's validators.
-    fn is_valid(&self, copy: &Proven, missing: &Missing) -> Result<bool, LedgerError> {
-        let Proven { block, path, certificate } = copy;
-        if block.hash() != missing.place.hash
-            || block.header.transactions_root != transactions_root(&block.transactions)
-        {
-            return Ok(false);
-        }
-        let validators = self.reader.validators_of(block.header.epoch)?;
-        Ok(check_path(&block.header, copy.certified_result(), path, certificate).is_ok()
-            && validators
-                .is_some_and(|validators| certificate.verify(&validators, self.reader.chain()).is_ok()))
     }
 }

@@ -17,7 +17,9 @@
 //! | `past_state.rs` | restores the state before a block in a temporary store, and executes the block |
 //! | `commit_layout.rs` | encodes a commit so that it fits where the damaged one was |
 //! | `set_aside.rs` | reads the blocks in the segments that opening has set aside |
+//! | `backfill.rs` | fetches the retained blocks below the ledger's first one |
 
+mod backfill;
 mod commit_layout;
 mod downloads;
 mod missing;
@@ -26,6 +28,7 @@ mod outcomes;
 mod past_state;
 mod set_aside;
 
+pub use backfill::{Backfill, BackfillStep};
 pub use downloads::UnverifiedBlock;
 pub use outcomes::OutcomePart;
 pub(crate) use outcomes::OutcomeUpload;

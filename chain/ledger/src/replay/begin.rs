@@ -39,7 +39,7 @@ pub(super) fn begin(
     // Any intact snapshot that remains lies above the journal's end. It is the only source of a state, so
     // complete its interrupted transfer now.
     let above = sources.shelf.good().pop().ok_or_else(|| sources.shelf.no_snapshot())?;
-    sources.shelf.keep_from(above.id.height.next())?;
+    sources.shelf.skip_to(above.id.height.next())?;
     at_snapshot(sources, &above, store, level, watch)?.ok_or_else(|| sources.shelf.no_snapshot())
 }
 

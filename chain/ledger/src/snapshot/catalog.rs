@@ -260,14 +260,9 @@ impl Shelf {
             }
         }
         if self.is_pruned() && !self.directory.list(Kind::First)?.contains(&self.first().0) {
-            self.write_first(self.first())?;
+            self.directory.mark(Kind::First, self.first().0)?;
         }
         Ok(())
-    }
-
-    fn write_first(&self, first: Height) -> Result<(), LedgerError> {
-        self.directory.create(Kind::First, first.0, 0)?.sync()?;
-        self.directory.sync()
     }
 
     /// Adds a snapshot to the catalog. It counts only once it is durable and has been read back, together
@@ -351,11 +346,27 @@ impl Shelf {
         if first <= self.first() {
             return Ok(());
         }
-        self.write_first(first)?;
+        self.directory.mark(Kind::First, first.0)?;
         self.first.store(first.0, Ordering::SeqCst);
         let mut lower = self.directory.list(Kind::First)?.into_iter().filter(|height| *height < first.0);
         lower.try_for_each(|height| self.directory.remove(Kind::First, height))?;
         self.remove_below(first.previous())
+    }
+
+    /// Durably records that the ledger continues from the snapshot below `first`, and lacks the earlier blocks (R77).
+    pub(crate) fn skip_to(&self, first: Height) -> Result<(), LedgerError> {
+        if first > self.first() {
+            self.directory.mark(Kind::Gap, 0)?;
+        }
+        self.keep_from(first)
+    }
+
+    /// Durably records that the blocks from `first` on are kept, after earlier ones were added to a ledger that is not open.
+    pub(crate) fn lower_first(&self, first: Height) -> Result<(), LedgerError> {
+        self.directory.mark(Kind::First, first.0)?;
+        let mut others = self.directory.list(Kind::First)?.into_iter().filter(|height| *height != first.0);
+        others.try_for_each(|height| self.directory.remove(Kind::First, height))?;
+        self.directory.sync()
     }
 
     /// Returns the state snapshots and the work that is in progress on them.
@@ -374,6 +385,10 @@ impl Shelf {
             tracing::warn!(why, "work on state snapshots is delayed");
         }
         shown.waits = why;
+    }
+
+    pub(crate) fn report_missing_blocks(&self, report: Option<String>) {
+        self.shown.lock().missing_blocks = report;
     }
 
     pub(crate) fn blame(&self, blamed: BTreeMap<String, String>) {

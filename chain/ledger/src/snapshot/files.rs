@@ -17,6 +17,8 @@ use std::sync::Arc;
 const SLICE_BYTES: usize = 2 * 1024 * 1024;
 /// Maximum number of bytes read from a small file, even if a damaged file system reports a greater length.
 const SMALL_BYTES: u64 = 1024 * 1024;
+/// Maximum number of bytes read from a file of fetched blocks, whose last block may have very large state changes.
+const BLOCKS_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 
 /// A callback that long-running work calls every few milliseconds. It may sleep, or cancel the work with
 /// [`LedgerError::Interrupted`].
@@ -40,6 +42,15 @@ pub(crate) enum Kind {
     End,
     /// An empty marker file, whose number is the lowest height with a kept block.
     First,
+    /// Blocks below the first kept one that have been fetched from peers. The number is the lowest of their heights.
+    Blocks,
+    /// A marker file with the number 0. It records that the blocks below the first kept one are missing, although they
+    /// had not expired and the operator has not given them up.
+    Gap,
+    /// A marker file that lets the next opening add the fetched blocks to the journal. The number is the first kept height.
+    Ready,
+    /// A marker file with the number 0. It records that an attempt to add the fetched blocks has begun and not succeeded.
+    Attempt,
 }
 
 impl Kind {
@@ -50,7 +61,16 @@ impl Kind {
             Self::Sort => "sort",
             Self::End => "end",
             Self::First => "first",
+            Self::Blocks => "blocks",
+            Self::Gap => "gap",
+            Self::Ready => "ready",
+            Self::Attempt => "attempt",
         }
+    }
+
+    /// Returns the maximum number of bytes that are read from a file with a checksum.
+    const fn read_bytes(self) -> u64 {
+        if matches!(self, Self::Blocks) { BLOCKS_BYTES } else { SMALL_BYTES }
     }
 }
 
@@ -75,7 +95,7 @@ impl SnapshotDirectory {
     }
 
     /// Returns the numbers of the files of one kind, in ascending order.
-    pub(super) fn list(&self, kind: Kind) -> Result<Vec<u64>, LedgerError> {
+    pub(crate) fn list(&self, kind: Kind) -> Result<Vec<u64>, LedgerError> {
         let names = found(self.disk.list(&self.path)).map_err(failed(&self.path))?.unwrap_or_default();
         let number = |name: &String| name.strip_suffix(kind.extension())?.strip_suffix('.')?.parse().ok();
         let mut numbers: Vec<_> = names.iter().filter_map(number).collect();
@@ -115,8 +135,24 @@ impl SnapshotDirectory {
         found(self.disk.remove(&path)).map(drop).map_err(failed(&path))
     }
 
+    /// Removes all files of one kind, in ascending order.
+    pub(crate) fn remove_all(&self, kind: Kind) -> Result<(), LedgerError> {
+        self.list(kind)?.into_iter().try_for_each(|number| self.remove(kind, number))
+    }
+
+    /// Durably creates an empty marker file.
+    pub(crate) fn mark(&self, kind: Kind, number: u64) -> Result<(), LedgerError> {
+        self.create(kind, number, 0)?.sync()?;
+        self.sync()
+    }
+
+    /// Checks whether there is a file of one kind.
+    pub(crate) fn has(&self, kind: Kind) -> Result<bool, LedgerError> {
+        Ok(!self.list(kind)?.is_empty())
+    }
+
     /// Syncs the directory, so that created and removed file names are durable.
-    pub(super) fn sync(&self) -> Result<(), LedgerError> {
+    pub(crate) fn sync(&self) -> Result<(), LedgerError> {
         self.disk.sync_dir(&self.path).map_err(failed(&self.path))
     }
 
@@ -127,13 +163,13 @@ impl SnapshotDirectory {
     }
 
     /// Reads and decodes a small file. Returns `None` if it is missing or damaged.
-    pub(super) fn read<T: BorshDeserialize>(
+    pub(crate) fn read<T: BorshDeserialize>(
         &self,
         kind: Kind,
         number: u64,
     ) -> Result<Option<T>, LedgerError> {
         let Some(file) = self.open(kind, number)? else { return Ok(None) };
-        let bytes = match file.read(0, file.len()?.min(SMALL_BYTES) as usize) {
+        let bytes = match file.read(0, file.len()?.min(kind.read_bytes()) as usize) {
             Err(error) if error.lack().is_none() => return Ok(None),
             read => read?,
         };
@@ -144,7 +180,7 @@ impl SnapshotDirectory {
 
     /// Writes a small file with a checksum, and syncs it. An intact existing file is kept, because a crash
     /// during its replacement would leave none.
-    pub(super) fn keep<T>(&self, kind: Kind, number: u64, value: &T) -> Result<(), LedgerError>
+    pub(crate) fn keep<T>(&self, kind: Kind, number: u64, value: &T) -> Result<(), LedgerError>
     where
         T: BorshSerialize + BorshDeserialize,
     {

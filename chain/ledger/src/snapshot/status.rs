@@ -72,6 +72,8 @@ pub struct BaseStatus {
     pub work: Option<Work>,
     /// The reason why due work on the state snapshots is delayed, if it is.
     pub waits: Option<String>,
+    /// A report on the retained blocks that the ledger lacks below its first one, if there are any.
+    pub missing_blocks: Option<String>,
     /// The peers that misbehaved or failed during the last state sync, each with the reason.
     pub blamed: BTreeMap<String, String>,
 }

@@ -291,7 +291,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         }
         // Reading the snapshot back can take minutes, so the decision comes after it.
         if confirm(&header) {
-            return self.shelf.keep_from(height.next()).map(Ok);
+            return self.shelf.skip_to(height.next()).map(Ok);
         }
         self.shelf.remove(height)?;
         Ok(Err(format!("the state snapshot at height {height} is no longer needed")))

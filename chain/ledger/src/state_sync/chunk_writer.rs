@@ -87,6 +87,6 @@ impl<'a> ChunkWriter<'a> {
     pub(crate) fn finish(mut self, leaps: bool, pace: Pace<'_>) -> Result<(), LedgerError> {
         self.file.close(&self.rows)?;
         self.shelf.add(&self.file, self.note, &self.ends, pace)?;
-        if leaps { self.shelf.keep_from(self.file.id.height.next()) } else { Ok(()) }
+        if leaps { self.shelf.skip_to(self.file.id.height.next()) } else { Ok(()) }
     }
 }

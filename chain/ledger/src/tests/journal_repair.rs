@@ -1,5 +1,6 @@
 //! Tests of finding damage in the journal, and of repairing it with the blocks of peers.
 
+mod backfill;
 mod reports;
 mod set_aside;
 

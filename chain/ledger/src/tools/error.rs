@@ -18,6 +18,12 @@ pub enum ToolError {
          before"
     )]
     NoLedger(PathBuf),
+    /// The node is replacing its journal with one that has earlier blocks, or was stopped during that.
+    #[error(
+        "the node has not finished adding fetched blocks to the journal in {0}. Start the node if it is stopped, \
+         wait until it serves clients, and try again"
+    )]
+    Replacing(PathBuf),
     /// The [`Progress`](super::Progress) callback cancelled the ledger operation.
     #[error("the command was interrupted before it finished. No data was damaged")]
     Interrupted,

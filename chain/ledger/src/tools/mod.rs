@@ -45,6 +45,7 @@ pub use verify::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict
 
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
+use crate::fetched_blocks;
 use crate::store::Applied;
 use quorate_journal::{self as journal, Disk, FsDisk, Owner, Survey};
 use quorate_types::genesis::GenesisState;
@@ -61,6 +62,24 @@ const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
     let journal = Survey::open(Arc::new(FsDisk), &journal_directory(data), Owner::Chain(chain));
     matches!(journal, Err(journal::Error::Locked { .. }))
+}
+
+/// Completes an interrupted replacement of the journal by one with earlier blocks, as opening the ledger does. Other tools
+/// return [`ToolError::Replacing`] until then.
+///
+/// # Errors
+/// Fails if the ledger is in use, or if its files cannot be read or written.
+pub fn complete_replacement(data: &Path, genesis: &GenesisState) -> Result<(), LedgerError> {
+    fetched_blocks::replace_journal(data, genesis)
+}
+
+/// Fails if the journal in `directory` is being replaced.
+fn refuse_replacement(directory: &Path) -> Result<(), ToolError> {
+    if fetched_blocks::is_replacing(directory) {
+        Err(ToolError::Replacing(directory.to_owned()))
+    } else {
+        Ok(())
+    }
 }
 
 /// The stage of the work of a ledger tool (such as verification or export), which also determines the unit of
@@ -128,7 +147,10 @@ fn survey(data: &Path, genesis: &GenesisState) -> Result<Survey, ToolError> {
     if !data_directory::is_of(data, chain)? || !directory.is_dir() {
         return Err(ToolError::NoLedger(data.to_path_buf()));
     }
-    survey_on(Arc::new(FsDisk), &directory, chain)
+    let survey = survey_on(Arc::new(FsDisk), &directory, chain);
+    // With the lock held, no replacement can begin after this check.
+    refuse_replacement(&directory)?;
+    survey
 }
 
 fn survey_on(disk: Arc<dyn Disk>, directory: &Path, chain: ChainId) -> Result<Survey, ToolError> {

@@ -8,6 +8,7 @@ use crate::consumers::{self, CloseOnDrop, Registry};
 use crate::data_directory::{self, journal_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
+use crate::fetched_blocks;
 use crate::index_runs::legacy;
 use crate::journal_records::{read_body, starts_above};
 use crate::options::{IndexLevel, LedgerOptions};
@@ -174,12 +175,17 @@ pub(super) fn open_directory(
     let open_journal = if on_damage == OnDamage::Repair { Journal::open_damaged } else { Journal::open };
     let directory = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
+    fetched_blocks::replace_journal(data, genesis)?;
     // The journal's lock comes first: it guards the store too.
     let (journal, recovered) =
         open_journal(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
     data_directory::claim(data, genesis.chain)?;
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;
+    if fetched_blocks::merge(&journal_directory(data), &journal.reader(), &shelf, options.segments)? {
+        drop(journal);
+        return open_directory(data, genesis, setup, watch, on_damage);
+    }
     expect_first_block(&journal, shelf.first());
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;

@@ -13,7 +13,7 @@ use crate::snapshot::{Shelf, Snapshot};
 use crate::state_sync::SnapshotVerifier;
 use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
-use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, tell};
+use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, refuse_replacement, tell};
 use quorate_journal::{self as journal, Entry, Owner, Position, Survey};
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
@@ -43,6 +43,7 @@ pub fn create_backup(
     if !data_directory::is_of(data, chain)? || !directory.is_dir() {
         return Err(ToolError::NoLedger(data.to_owned()).into());
     }
+    refuse_replacement(&directory)?;
     let shelf = Shelf::open(data, genesis)?;
     let snapshot = shelf.snapshots().pop();
     let mut tip = match &snapshot {
@@ -55,6 +56,11 @@ pub fn create_backup(
     let journal = look(&directory, chain).map_err(LedgerError::from)?;
     let start = start_of(&journal, after.next())?;
     open_early_bodies(&journal, start, after);
+    // The node may have begun or even completed a replacement of its journal while the segments were opened.
+    refuse_replacement(&directory)?;
+    if Shelf::open(data, genesis)?.first() < shelf.first() {
+        return Err(ToolError::Replacing(directory).into());
+    }
     let head = encode(&(MAGIC, chain, [encode(&id), requirement_lines(data)?.into_bytes()].concat()));
     match &snapshot {
         Some(snapshot) => write_snapshot(&shelf, snapshot, head, &mut sink, progress)?,

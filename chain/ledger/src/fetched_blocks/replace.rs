@@ -1,0 +1,147 @@
+//! Verifies a complete new journal, and puts it in the place of the old one. Its directory's name records the step, which
+//! can be repeated.
+
+use super::{MERGED, MOVING, abandon, discard};
+use crate::data_directory::journal_directory;
+use crate::error::LedgerError;
+use crate::file_errors::{failed, remove_directory};
+use crate::journal_records::{first_commit, front, is_commit, starts_above};
+use crate::replay::damaged;
+use crate::snapshot::{Kind, Shelf};
+use crate::store::SledStore;
+use quorate_journal::{Disk, FsDisk, Owner, Position, Reader, Survey};
+use quorate_types::genesis::GenesisState;
+use quorate_types::{BlockHash, Height};
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::sync::Arc;
+
+/// The height and the hash of a committed block.
+type Commit = (Height, BlockHash);
+
+/// Checks whether the replacement of the journal in `directory` has begun and not ended. Its segments may then be incomplete.
+pub(crate) fn is_replacing(directory: &Path) -> bool {
+    is_directory(&directory.join(MERGED)) || is_directory(&directory.join(MOVING))
+}
+
+/// Replaces the journal of a data directory if [`merge`](super::merge) has completed its successor, and removes the store, which
+/// holds positions in the old journal. A successor that fails verification is discarded. The ledger must not be open.
+pub(crate) fn replace_journal(data: &Path, genesis: &GenesisState) -> Result<(), LedgerError> {
+    let directory = journal_directory(data);
+    if !is_replacing(&directory) {
+        return Ok(());
+    }
+    let _lock = FsDisk.lock(&directory.join("lock")).map_err(|error| match error.kind() {
+        ErrorKind::WouldBlock => LedgerError::Locked(directory.clone()),
+        _ => failed(&directory)(error),
+    })?;
+    let shelf = Shelf::open_with(Arc::new(FsDisk), &directory, genesis)?;
+    let merged = directory.join(MERGED);
+    let moving = directory.join(MOVING);
+    if is_directory(&merged) {
+        if let Some(error) = objection(&directory, &merged, &shelf)? {
+            return abandon(&merged, &error);
+        }
+        let store = data.join("state");
+        SledStore::delete(&store).map_err(failed(&store))?;
+        // The journal may be on another file system.
+        FsDisk.sync_dir(data).map_err(failed(data))?;
+        remove_segments(&directory, &merged, &moving).map_err(failed(&directory))?;
+    }
+    move_segments(&moving, &directory).map_err(failed(&moving))?;
+    // If the new journal's start is unreadable by now, the fetched blocks count as pruned, and are fetched again.
+    if let Some(journal) = read(&directory, &shelf)?
+        && let Ok(first) = fetched_start(&journal, &shelf)
+    {
+        shelf.lower_first(first)?;
+    }
+    discard(&shelf)?;
+    remove_directory(&moving)?;
+    FsDisk.sync_dir(&directory).map_err(failed(&directory))
+}
+
+/// Returns the reason why the old journal in `directory` must stay, if there is one. Fails if the old journal is unreadable.
+fn objection(directory: &Path, merged: &Path, shelf: &Shelf) -> Result<Option<LedgerError>, LedgerError> {
+    let Some(old) = read(directory, shelf)? else { return Ok(None) };
+    let Err(error) = verify(merged, last_commit(&old)?, shelf) else { return Ok(None) };
+    // After a crash during the removal of the old segments, even a damaged successor has more blocks.
+    let has_segments = !segment_names(merged).map_err(failed(merged))?.is_empty();
+    let is_too_late = has_segments && starts_above(&old, shelf.first())?;
+    Ok((!is_too_late).then_some(error))
+}
+
+/// Reads the whole successor, and checks that it reaches the old journal's last commit and that a store can be rebuilt.
+fn verify(merged: &Path, old_last: Option<Commit>, shelf: &Shelf) -> Result<(), LedgerError> {
+    let incomplete = || damaged(shelf.first(), "the new journal lacks blocks of the old one");
+    let successor = read(merged, shelf)?.ok_or_else(incomplete)?;
+    fetched_start(&successor, shelf)?;
+    let last = last_commit_from(&successor, successor.first())?.ok_or_else(incomplete)?;
+    // The old journal ends earlier if no block has followed a state sync.
+    if last.0.next() < shelf.first() || old_last.is_some_and(|old| old != last && old.0 >= last.0) {
+        return Err(incomplete());
+    }
+    shelf.check(&mut || ControlFlow::Continue(()))?;
+    if shelf.is_bare() { Err(shelf.no_snapshot()) } else { Ok(()) }
+}
+
+/// Opens a journal without changing it. Returns `None` if it has no segments.
+fn read(directory: &Path, shelf: &Shelf) -> Result<Option<Reader>, LedgerError> {
+    if segment_names(directory).map_err(failed(directory))?.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(Survey::beside_writer(Arc::new(FsDisk), directory, Owner::Chain(shelf.chain()))?))
+}
+
+/// Returns the height of the lowest fetched block. Fails unless the journal starts with it.
+fn fetched_start(journal: &Reader, shelf: &Shelf) -> Result<Height, LedgerError> {
+    let lowest = shelf.directory.list(Kind::Blocks)?.first().copied().map(Height);
+    first_commit(journal)?
+        .filter(|first| Some(*first) == lowest)
+        .ok_or_else(|| damaged(shelf.first(), "the new journal does not start with the fetched blocks"))
+}
+
+/// Returns a journal's last commit, and reads as few segments as possible.
+fn last_commit(journal: &Reader) -> Result<Option<Commit>, LedgerError> {
+    let segments = (journal.first().segment..=journal.end().segment).rev();
+    segments.map(Position::start_of).find_map(|from| last_commit_from(journal, from).transpose()).transpose()
+}
+
+/// Reads all records from a position on, and returns the last commit among them.
+fn last_commit_from(journal: &Reader, from: Position) -> Result<Option<Commit>, LedgerError> {
+    let mut last = None;
+    for entry in journal.scan(from) {
+        let entry = entry?;
+        if is_commit(entry.kind) {
+            last = Some(front(&entry.payload, entry.position)?);
+        }
+    }
+    Ok(last)
+}
+
+/// Checks for a directory without following a link, which an intruder may have planted.
+fn is_directory(path: &Path) -> bool {
+    path.symlink_metadata().is_ok_and(|found| found.is_dir())
+}
+
+/// Returns the names of the segments in a directory, in ascending order.
+fn segment_names(directory: &Path) -> io::Result<Vec<String>> {
+    let mut names = FsDisk.list(directory)?;
+    names.retain(|name| name.ends_with(".journal"));
+    names.sort_unstable();
+    Ok(names)
+}
+
+/// Durably removes the old segments, and then records that by renaming `merged` to `moving`.
+fn remove_segments(directory: &Path, merged: &Path, moving: &Path) -> io::Result<()> {
+    segment_names(directory)?.into_iter().try_for_each(|name| fs::remove_file(directory.join(name)))?;
+    FsDisk.sync_dir(directory)?;
+    fs::rename(merged, moving)?;
+    FsDisk.sync_dir(directory)
+}
+
+fn move_segments(from: &Path, to: &Path) -> io::Result<()> {
+    segment_names(from)?.into_iter().try_for_each(|name| fs::rename(from.join(&name), to.join(&name)))?;
+    FsDisk.sync_dir(to)
+}

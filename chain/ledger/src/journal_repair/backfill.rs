@@ -1,0 +1,342 @@
+//! Fetches the blocks below the ledger's first one that the retention settings cover, from the newest to the oldest (R77).
+//!
+//! Each block has the hashes of its parent and of the parent's result, so the ledger's own first block authenticates all earlier
+//! ones. The work can therefore end at any height, and needs no peer's word on which blocks exist.
+
+use super::downloads::{Fetch, Proven};
+use super::outcomes::{FetchOutcome, Outcome, Witnesses};
+use crate::error::LedgerError;
+use crate::fetched_blocks::{self, Batch, FetchedBlock};
+use crate::journal_records::length;
+use crate::reader::Reader;
+use crate::shared::JournalDamage;
+use crate::snapshot::{Kind, Pace, Shelf, rest};
+use crate::snapshots_and_pruning::UpkeepOptions;
+use quorate_types::block::Header;
+use quorate_types::execution::Executed;
+use quorate_types::ids::{BlockHash, Height, ResultHash, TimestampMs};
+
+/// The size at which the fetched blocks in memory are written to a file, in bytes.
+const BATCH_BYTES: u64 = 8 * 1024 * 1024;
+
+/// The result of one [`Backfill::step`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BackfillStep {
+    /// One more block has been fetched.
+    Fetched,
+    /// The next block cannot be fetched now. The blocks so far are durable.
+    Blocked,
+    /// All blocks that the retention settings cover are fetched and durable.
+    Complete,
+    /// The retention settings no longer cover any block that the ledger lacks.
+    Expired,
+}
+
+/// A block that the ledger lacks, as its child describes it.
+#[derive(Clone, Copy, Debug)]
+struct Lacking {
+    height: Height,
+    block: BlockHash,
+    result: ResultHash,
+    /// An upper bound for the block's time.
+    time: TimestampMs,
+}
+
+impl Lacking {
+    fn parent_of(child: &Header) -> Self {
+        Self {
+            height: child.height.previous(),
+            block: child.parent,
+            result: child.parent_result,
+            time: child.timestamp_ms,
+        }
+    }
+
+    /// Describes the block before the ledger's first one.
+    fn newest(reader: &Reader) -> Result<Self, LedgerError> {
+        let tip = reader.tip();
+        let first = reader.first_block();
+        if tip.height < first {
+            let result = tip.result.hash();
+            return Ok(Self { height: tip.height, block: tip.block, result, time: tip.timestamp_ms });
+        }
+        let mut newest = Self::parent_of(&reader.header(first)?.ok_or_else(|| reader.lacks(first))?);
+        match reader.header(newest.height)? {
+            Some(header) => newest.time = header.timestamp_ms,
+            // Without a recorded gap, the block was pruned because it had expired.
+            None if !reader.shelf().directory.has(Kind::Gap)? => newest.time = TimestampMs(0),
+            None => {}
+        }
+        Ok(newest)
+    }
+}
+
+/// Fetches the retained blocks that a ledger lacks below its first one, as after a state sync. They become part of the
+/// ledger at the first opening after [`Self::prepare`].
+/// [`BaseStatus::missing_blocks`](crate::BaseStatus::missing_blocks) reports the progress.
+pub struct Backfill {
+    reader: Reader,
+    options: UpkeepOptions,
+    /// The block before the ledger's first one.
+    newest: Lacking,
+    /// The block that is fetched next.
+    next: Lacking,
+    /// The files of an earlier run that have not been checked yet, in ascending order.
+    stored: Vec<u64>,
+    batch: Batch,
+    batch_bytes: u64,
+    /// The size of all blocks that have been fetched, in bytes.
+    fetched_bytes: u64,
+    /// Whether an attempt to add the fetched blocks to the journal has failed or was interrupted.
+    has_failed: bool,
+    /// Whether the next opening adds the fetched blocks.
+    is_ready: bool,
+    /// The report's sentence about fetching.
+    progress: String,
+    /// The report's sentences about adding the fetched blocks, each after a space.
+    outlook: String,
+}
+
+impl std::fmt::Debug for Backfill {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Backfill").field("next", &self.next).finish_non_exhaustive()
+    }
+}
+
+impl Backfill {
+    /// Starts or resumes the backfill of a ledger that has just been opened. Returns `None` if it has all blocks that `options`
+    /// retain. Without retention settings, only a recorded loss counts, because the operator may have chosen a short ledger.
+    /// Only the thread that writes state snapshots may use the result.
+    ///
+    /// # Errors
+    /// Fails if the ledger's first block cannot be read, or if the disk cannot be written.
+    pub fn start(reader: &Reader, options: UpkeepOptions) -> Result<Option<Self>, LedgerError> {
+        let shelf = reader.shelf();
+        if !shelf.is_pruned() || (options.is_archive() && !shelf.directory.has(Kind::Gap)?) {
+            return Self::give_up(shelf).map(|()| None);
+        }
+        let newest = Lacking::newest(reader)?;
+        let mut backfill = Self {
+            reader: reader.clone(),
+            options,
+            newest,
+            next: newest,
+            stored: shelf.directory.list(Kind::Blocks)?,
+            batch: Batch::new(),
+            batch_bytes: 0,
+            fetched_bytes: 0,
+            has_failed: shelf.directory.has(Kind::Attempt)?,
+            is_ready: false,
+            progress: String::new(),
+            outlook: String::new(),
+        };
+        if !backfill.is_retained(newest) {
+            return Self::give_up(shelf).map(|()| None);
+        }
+        shelf.directory.mark(Kind::Gap, 0)?;
+        backfill.report("It fetches them from the validators once it has caught up");
+        Ok(Some(backfill))
+    }
+
+    /// Accepts that a ledger lacks its earlier blocks, and removes those that have been fetched.
+    ///
+    /// # Errors
+    /// Fails if the disk cannot be written.
+    pub fn give_up(shelf: &Shelf) -> Result<(), LedgerError> {
+        fetched_blocks::discard(shelf)?;
+        shelf.directory.remove_all(Kind::Gap)?;
+        shelf.report_missing_blocks(None);
+        Ok(())
+    }
+
+    /// Lets the next opening add the fetched blocks, unless the ledger is damaged or a disk lacks space. `store_free_bytes` is
+    /// the free space for the state store. Returns whether the node may restart itself, which it may not after a failed attempt.
+    ///
+    /// # Errors
+    /// Fails if the disk fails or `pace` cancels.
+    pub fn prepare(&mut self, store_free_bytes: u64, pace: Pace<'_>) -> Result<bool, LedgerError> {
+        let shelf = self.reader.shelf();
+        if !self.is_ready {
+            shelf.check(pace)?;
+        }
+        let index_bytes = self.fetched_bytes.saturating_add(self.options.reserve_bytes.saturating_mul(2));
+        let needed = self.disk_bytes_needed();
+        let obstacle = if shelf.is_bare() || self.reader.journal_damage() != JournalDamage::default() {
+            Some("must repair its ledger".to_owned())
+        } else if shelf.directory.free_bytes()? < needed || store_free_bytes < index_bytes {
+            Some(format!("needs {} MiB of free disk space", needed.div_ceil(1 << 20)))
+        } else {
+            None
+        };
+        if obstacle.is_some() {
+            self.is_ready = false;
+            shelf.directory.remove_all(Kind::Ready)?;
+        } else if !self.is_ready {
+            shelf.directory.mark(Kind::Ready, self.newest.height.next().0)?;
+            self.is_ready = true;
+        }
+        self.outlook = match obstacle {
+            Some(obstacle) => format!(" It {obstacle} before it can serve the fetched blocks."),
+            None if self.has_failed => {
+                " Adding the fetched blocks failed or was interrupted. Check the log, and restart the node to try again.".to_owned()
+            }
+            None => " It serves the fetched blocks after a restart, and restarts itself if the validators can spare it.".to_owned(),
+        };
+        self.publish();
+        Ok(self.is_ready && !self.has_failed)
+    }
+
+    /// Returns the number of blocks that have been fetched.
+    #[must_use]
+    pub const fn fetched_blocks(&self) -> u64 {
+        self.newest.height.0 - self.next.height.0
+    }
+
+    /// Tries to fetch one block. It asks the peers in the order of their indexes, and the callbacks are those of
+    /// [`JournalRepair::repair`](crate::JournalRepair::repair).
+    ///
+    /// # Errors
+    /// Fails if the disk fails or `pace` cancels. No error harms the ledger, and the next call tries again.
+    pub fn step(
+        &mut self,
+        peers: usize,
+        fetch: Fetch<'_>,
+        outcome: FetchOutcome<'_>,
+        pace: Pace<'_>,
+    ) -> Result<BackfillStep, LedgerError> {
+        let enough = self.reader.tip().validators.quorum().one_honest();
+        let step = self.advance(Witnesses { peers, enough, fetch: outcome }, fetch, pace);
+        if step.is_err() {
+            self.report_obstacle("its own disk or ledger has failed, and its log gives the cause");
+        }
+        step
+    }
+
+    fn advance(
+        &mut self,
+        mut witnesses: Witnesses<'_>,
+        fetch: Fetch<'_>,
+        pace: Pace<'_>,
+    ) -> Result<BackfillStep, LedgerError> {
+        if !self.is_retained(self.newest) {
+            return Self::give_up(self.reader.shelf()).map(|()| BackfillStep::Expired);
+        }
+        if let Some(lowest) = self.stored.last().copied() {
+            self.resume(lowest)?;
+            self.stored.pop();
+            return Ok(BackfillStep::Fetched);
+        }
+        if !self.is_retained(self.next) {
+            self.save()?;
+            self.report("It has fetched them");
+            return Ok(BackfillStep::Complete);
+        }
+        if self.batch_bytes >= BATCH_BYTES {
+            self.save()?;
+        }
+        let needed = self.disk_bytes_needed();
+        if self.batch.is_empty() && self.reader.shelf().directory.free_bytes()? < needed {
+            return self.block(&format!("that needs {} MiB of free disk space", needed.div_ceil(1 << 20)));
+        }
+        let Some(fetched) = self.download(&mut witnesses, fetch, pace)? else {
+            return self.block(&format!(
+                "fewer than {} other validators supply it. They may be unreachable, have pruned it or run release 0.6.0",
+                witnesses.enough
+            ));
+        };
+        self.report(&format!("It is fetching them, and has reached block {}", self.next.height));
+        self.next = Lacking::parent_of(&fetched.block.header);
+        self.batch_bytes += length(&fetched);
+        self.batch.push(fetched);
+        Ok(BackfillStep::Fetched)
+    }
+
+    /// Takes over a file of an earlier run if it is intact and starts with the next block, and removes it otherwise.
+    fn resume(&mut self, lowest: u64) -> Result<(), LedgerError> {
+        let directory = &self.reader.shelf().directory;
+        let batch: Batch = directory.read(Kind::Blocks, lowest)?.unwrap_or_default();
+        match batch.first().zip(batch.last()) {
+            Some((newest, oldest)) if newest.block.hash() == self.next.block => {
+                self.next = Lacking::parent_of(&oldest.block.header);
+                self.fetched_bytes += length(&batch);
+                Ok(())
+            }
+            _ => directory.remove(Kind::Blocks, lowest),
+        }
+    }
+
+    /// Checks whether the retention settings cover a block.
+    fn is_retained(&self, block: Lacking) -> bool {
+        let tip = self.reader.tip();
+        let age_ms = u128::from(tip.timestamp_ms.0.saturating_sub(block.time.0));
+        let by_count =
+            self.options.retain_blocks.is_some_and(|blocks| tip.height.0 - block.height.0 < blocks);
+        let by_time = self.options.retain_time.is_some_and(|time| age_ms <= time.as_millis());
+        block.height > Height::ZERO && (self.options.is_archive() || by_count || by_time)
+    }
+
+    /// Returns the free space for a further batch, and for the new journal's copy of the fetched blocks and the ledger's own.
+    /// The indexes of the fetched blocks later take the place of their files.
+    fn disk_bytes_needed(&self) -> u64 {
+        let own_bytes = self.reader.journal_size().uncompressed_bytes;
+        (2 * BATCH_BYTES + self.fetched_bytes + own_bytes)
+            .saturating_add(self.options.reserve_bytes.saturating_mul(2))
+    }
+
+    fn download(
+        &self,
+        witnesses: &mut Witnesses<'_>,
+        fetch: Fetch<'_>,
+        pace: Pace<'_>,
+    ) -> Result<Option<FetchedBlock>, LedgerError> {
+        let Some(Outcome { executed, result }) =
+            witnesses.outcome(self.next.height, self.next.result, pace)?
+        else {
+            return Ok(None);
+        };
+        for peer in 0..witnesses.peers {
+            rest(pace)?;
+            let Some((block, path, certificate)) = fetch(peer, self.next.height).into_iter().next() else {
+                continue;
+            };
+            let copy = Proven { block, path, certificate };
+            if copy.certified_result() == self.next.result && copy.is_valid(self.next.block, &self.reader)? {
+                let Proven { block, path, certificate } = copy;
+                let Executed { receipts, changes } = executed;
+                return Ok(Some(FetchedBlock { block, path, certificate, result, receipts, changes }));
+            }
+        }
+        Ok(None)
+    }
+
+    fn save(&mut self) -> Result<(), LedgerError> {
+        fetched_blocks::save(self.reader.shelf(), &self.batch)?;
+        self.batch.clear();
+        self.fetched_bytes += std::mem::take(&mut self.batch_bytes);
+        Ok(())
+    }
+
+    fn block(&mut self, obstacle: &str) -> Result<BackfillStep, LedgerError> {
+        self.save()?;
+        self.report_obstacle(obstacle);
+        Ok(BackfillStep::Blocked)
+    }
+
+    fn report_obstacle(&mut self, obstacle: &str) {
+        self.report(&format!("It cannot fetch block {}: {obstacle}", self.next.height));
+    }
+
+    fn report(&mut self, progress: &str) {
+        progress.clone_into(&mut self.progress);
+        self.publish();
+    }
+
+    fn publish(&self) {
+        let Self { progress, outlook, .. } = self;
+        let first = self.newest.height.next();
+        let report = format!(
+            "This node lacks blocks below {first} that its retention settings cover. {progress}.{outlook}"
+        );
+        self.reader.shelf().report_missing_blocks(Some(report));
+    }
+}
