@@ -40,6 +40,7 @@ impl Api {
                 .collect(),
             work: status.work.map(work),
             waits: status.waits,
+            missing_blocks: status.missing_blocks,
             blamed: status.blamed,
             trust: Trust::Node,
         }

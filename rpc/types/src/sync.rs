@@ -36,6 +36,9 @@ pub struct SyncView {
     /// The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is
     /// blocked.
     pub waits: Option<String>,
+    /// A report on the blocks below `first_block` that the node lacks although its retention settings cover them, or
+    /// `null` if it lacks none. It gives the progress of fetching them, or the reason why that is impossible.
+    pub missing_blocks: Option<String>,
     /// The peers that failed during the last snapshot download since the node started, as a map from network key to
     /// cause.
     pub blamed: BTreeMap<String, String>,
@@ -106,6 +109,7 @@ impl SyncView {
                 if first.0 > 1 { format!("kept from height {first} on") } else { "all are kept".to_owned() },
             ),
         ];
+        rows.extend(self.missing_blocks.clone().map(|report| ("Missing", report)));
         for BaseView { height, bytes, damaged } in &self.bases {
             rows.push((
                 "Snapshot",

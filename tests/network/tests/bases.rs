@@ -164,6 +164,41 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     devnet.pay();
 }
 
+#[test]
+fn r77_a_validator_that_lost_its_ledger_regains_the_blocks_that_it_retains() {
+    let mut devnet = Devnet::start_with(program(), 4, "--protocol-version 3");
+    devnet.configure("retain_blocks = 30\nbase_distance_bytes = 10000\njournal_segment_bytes = 4096\n");
+    devnet.start_again();
+    (0..45).for_each(|_| devnet.pay());
+    let oldest = Height(devnet.sync(0).height.0 - 25);
+    let transactions = devnet.node(0).block(Some(oldest)).unwrap().transactions;
+    wait_until("the peers have pruned, and their snapshots are above the oldest retained block", || {
+        (0..3)
+            .map(|index| devnet.sync(index))
+            .all(|sync| sync.first_block > Height(1) && sync.bases[0].height > oldest)
+    });
+    devnet.kill(3);
+    for part in ["data/journal/chain", "data/state"] {
+        fs::remove_dir_all(devnet.home(3).join(part)).unwrap();
+    }
+    let _node = Node::start(&devnet.home(3));
+    wait_until("it reports the missing blocks", || {
+        devnet.node(3).health().is_ok_and(|health| health.notes.concat().contains("lacks blocks below"))
+    });
+    wait_until("it has the retained blocks", || {
+        let sync = devnet.node(3).ask(&SyncOf {});
+        sync.is_ok_and(|sync| {
+            sync.height > oldest && sync.first_block <= oldest && sync.missing_blocks.is_none()
+        })
+    });
+    assert_says(&devnet.log(3), &["loading a state snapshot", "adding the fetched earlier blocks"]);
+    assert_eq!(devnet.node(3).block(Some(oldest)).unwrap().transactions, transactions);
+    let id = transactions[0].id;
+    assert_eq!(devnet.node(3).tx(id).unwrap(), devnet.node(0).tx(id).unwrap());
+    devnet.kill(2);
+    devnet.pay();
+}
+
 /// Checks that a running node repairs damage that only the background integrity check (scrub) can find,
 /// because opening the ledger does not read old blocks.
 #[test]

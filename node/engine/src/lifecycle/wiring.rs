@@ -43,7 +43,7 @@ use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
 use crate::runtime::shortage::FolderDisk;
 use crate::sync::block_sync::Fetcher;
-use crate::sync::snapshot_thread::{SnapshotService, SnapshotThread};
+use crate::sync::snapshot_thread::{RestartTurn, SnapshotService, SnapshotThread};
 use crate::sync::startup_check::StartupCheck;
 use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::metrics::Metrics;
@@ -177,9 +177,11 @@ impl Tasks {
             neighbours.clone(),
         );
         let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
-        let snapshots = SnapshotService::new(upkeep, repair, reader.clone(), neighbours.clone(), &fetcher)
-            .start(config, fatal)?;
         let (report, reported) = watch::channel(None);
+        let turn = RestartTurn { report: reported.clone(), recoveries: recovery.heard.clone() };
+        let snapshots =
+            SnapshotService::new(upkeep, repair, reader.clone(), neighbours.clone(), turn, &fetcher)
+                .start(config, fatal)?;
         let server =
             Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);
         let server =

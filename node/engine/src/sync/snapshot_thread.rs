@@ -1,12 +1,16 @@
 //! The only thread that writes state snapshots (the `bases/` directory).
 //!
-//! It creates, scrubs and repairs snapshots, prunes old blocks, repairs the journal, and runs state transfer when the node
-//! is far behind. A failure in any of these does not stop the node.
+//! It creates, scrubs and repairs snapshots, prunes old blocks, repairs the journal, runs state transfer when the node
+//! is far behind, and fetches the retained blocks that this has skipped. A failure in any of these does not stop the node.
 
+mod backfill;
 mod catch_up;
 mod journal_repair;
 mod missing_block;
 mod pacing;
+mod restart_turn;
+
+pub(crate) use restart_turn::RestartTurn;
 
 use super::block_sync::Fetcher;
 use super::state_transfer::Sources;
@@ -15,6 +19,7 @@ use crate::messages::CoreStatus;
 use crate::network::peer_status::PeerStatuses;
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
+use backfill::Backfilling;
 use journal_repair::JournalRepairs;
 use missing_block::MissingBlock;
 use pacing::Pacer;
@@ -24,6 +29,7 @@ use quorate_ledger::{JournalRepair, LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_types::Height;
 use std::ops::ControlFlow;
+use std::path::PathBuf;
 use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -51,6 +57,7 @@ pub(crate) struct SnapshotService {
     network: Network,
     neighbours: watch::Receiver<PeerStatuses>,
     core: watch::Receiver<CoreStatus>,
+    turn: RestartTurn,
     /// Tells block sync to pause while a state snapshot is being downloaded.
     is_transferring: watch::Sender<bool>,
 }
@@ -79,6 +86,10 @@ struct Thread {
     /// The current tip, and the time since which it has not advanced although peers are ahead.
     behind: Option<(Height, Instant)>,
     missing: MissingBlock,
+    backfilling: Backfilling,
+    store_directory: PathBuf,
+    /// The earliest time for the next turn of the backfill.
+    backfill_at: Instant,
     /// The time since which enough peers have been connected to vouch for a snapshot.
     witnesses_since: Option<Instant>,
     /// The earliest time for the next attempt at state transfer. The following fields are the next times to
@@ -102,17 +113,18 @@ impl SnapshotService {
         repair: JournalRepair,
         reader: Reader,
         neighbours: watch::Receiver<PeerStatuses>,
+        turn: RestartTurn,
         blocks: &Fetcher,
     ) -> Self {
         let Fetcher { network, status: core, is_transferring, .. } = blocks.clone();
         let journal = JournalRepairs::new(repair, reader.clone(), blocks);
-        Self { upkeep, journal, reader, network, neighbours, core, is_transferring }
+        Self { upkeep, journal, reader, network, neighbours, core, turn, is_transferring }
     }
 
     pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
         let ((stop, rest), now, told) = (Rest::new(), Instant::now(), fatal.clone());
         let scrub_interval = config.ledger.scrub_interval;
-        let thread = Thread {
+        let mut thread = Thread {
             sources: Sources::new(self.network.clone(), config),
             told: (self.reader.tip().height, now),
             is_joining: self.reader.tip().height == Height::ZERO
@@ -125,6 +137,9 @@ impl SnapshotService {
             scrub_interval,
             behind: None,
             missing: MissingBlock::default(),
+            backfilling: Backfilling::default(),
+            store_directory: config.home.join("data/state"),
+            backfill_at: now,
             witnesses_since: None,
             transfer_at: now,
             files_at: now,
@@ -134,6 +149,8 @@ impl SnapshotService {
             stuck: None,
             failed: None,
         };
+        // The API and the index of lists and history read its report from their start on.
+        thread.start_backfill();
         Ok(SnapshotThread(stop, fatal.thread("snapshots", move || thread.run(&told))?))
     }
 }
@@ -181,6 +198,11 @@ impl Thread {
             if self.catch_up() {
                 return fatal.request_restart(
                     "state sync has downloaded a snapshot, which the node loads at startup",
+                );
+            }
+            if self.backfill() {
+                return fatal.request_restart(
+                    "the node has fetched earlier blocks, which it adds to its ledger at startup",
                 );
             }
             self.mend();

@@ -208,7 +208,7 @@ impl Thread {
     }
 
     /// Returns a height that an honest validator has reached. A node with too few validators among its peers knows none.
-    fn reached(&self, tip: &Tip) -> Option<Height> {
+    pub(super) fn reached(&self, tip: &Tip) -> Option<Height> {
         let (seats, neighbours) = (ValidatorKeys::of(&tip.validators), self.with.neighbours.borrow());
         let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
         peer_status::reached(validators.map(|(_, said)| said.height), seats.keys().len())

@@ -124,12 +124,27 @@ impl JournalRepairs {
 
     /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
     fn fetch(&self, peer: NetworkKey, from: Height, rest: &Rest) -> Option<Vec<UnverifiedBlock>> {
-        let blocks = self.request::<Blocks>(peer, &Request::Blocks(from), rest)?.into_inner().into_iter();
+        self.blocks(peer, &Request::Blocks(from), rest)
+    }
+
+    /// Sends a request for blocks. Returns `None` if the peer fails or the node stops.
+    pub(super) fn blocks(
+        &self,
+        peer: NetworkKey,
+        request: &Request,
+        rest: &Rest,
+    ) -> Option<Vec<UnverifiedBlock>> {
+        let blocks = self.request::<Blocks>(peer, request, rest)?.into_inner().into_iter();
         Some(blocks.map(|one| (one.block, one.path, one.certificate)).collect())
     }
 
     /// Sends a request and decodes the response. Returns `None` if the peer fails or the node stops.
-    fn request<T: BorshDeserialize>(&self, peer: NetworkKey, request: &Request, rest: &Rest) -> Option<T> {
+    pub(super) fn request<T: BorshDeserialize>(
+        &self,
+        peer: NetworkKey,
+        request: &Request,
+        rest: &Rest,
+    ) -> Option<T> {
         let (network, (answer, answered)) = (self.network.clone(), channel());
         let request = encode(request).into();
         self.runtime.spawn(async move {
