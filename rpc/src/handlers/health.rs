@@ -34,6 +34,7 @@ impl NodeView {
         let damage = damage::notes(&self.reader, &bases, is_index_damaged);
         let mut health = Facts { damage, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
+        health.notes.extend(bases.missing_blocks);
         health
     }
 
