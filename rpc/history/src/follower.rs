@@ -192,10 +192,21 @@ impl Worker {
             Some(_) if block.zip(self.block_hash(durable)?).is_some_and(|(own, other)| own != other) => {
                 "its last block differs from the ledger's"
             }
-            Some(_) if history && first == Height::ZERO && floor > first => "the ledger has earlier blocks",
+            Some(_) if history && self.could_start_below(floor) => "the ledger has earlier blocks",
             Some(_) => return Ok(store),
         };
         Err(damaged(problem))
+    }
+
+    /// Checks whether a rebuild would have history below `floor`, from genesis or from the previous index.
+    fn could_start_below(&self, floor: Height) -> bool {
+        let first_block = self.reader.first_block();
+        if first_block == Height(1) {
+            return floor > Height::ZERO;
+        }
+        let old = OldIndex::open(&self.options.directory, self.memory_limit(), first_block).ok().flatten();
+        let lowest = old.and_then(|old| old.first_height(self.reader.chain(), first_block));
+        lowest.is_some_and(|lowest| lowest < floor)
     }
 
     /// Sets the index aside, and returns the lowest height whose state can be taken from it and that lies at least `margin`

@@ -103,8 +103,11 @@ pub(crate) fn must_stay(directory: &Path, options: &Options, reader: &Reader) ->
         return !options.deletes_history && Store::has_history(directory) != Some(false);
     }
     // After the loss of a ledger, the index has blocks that the ledger lacks.
+    let is_backfilling = reader.shelf().status().missing_blocks.is_some();
     Store::recorded_coverage(directory).is_some_and(|coverage| {
-        coverage.history && coverage.chain == reader.chain() && coverage.durable > Some(reader.tip().height)
+        let is_ahead = coverage.durable > Some(reader.tip().height);
+        let starts_earlier = coverage.floor.next() < reader.first_block();
+        coverage.history && coverage.chain == reader.chain() && (is_ahead || is_backfilling && starts_earlier)
     })
 }
 

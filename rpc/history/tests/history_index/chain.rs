@@ -172,6 +172,18 @@ impl Chain {
         }
     }
 
+    /// Leaves the ledger as after a state sync: without the blocks below its snapshots, which it is about to fetch.
+    pub(crate) fn lose_old_blocks(&mut self) {
+        self.upkeep = None;
+        let mut options = UpkeepOptions::default();
+        options.retain_blocks = Some(1);
+        let mut upkeep = Upkeep::new(&self.ledger, Arc::new(genesis()), options);
+        upkeep.step(&mut || ControlFlow::Continue(())).unwrap();
+        let mut options = UpkeepOptions::default();
+        options.retain_blocks = Some(u64::MAX);
+        quorate_ledger::Backfill::start(&self.reader, options).unwrap().unwrap();
+    }
+
     pub(crate) fn index_directory(&self) -> PathBuf {
         self.directory.path().join("history")
     }

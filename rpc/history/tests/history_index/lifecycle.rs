@@ -452,6 +452,26 @@ fn the_history_survives_a_start_with_an_empty_ledger() {
 }
 
 #[test]
+fn the_history_returns_with_the_blocks_that_a_backfill_has_fetched() {
+    let mut chain = pruned_with_history(27);
+    let mut synced = pruned_with_history(27);
+    synced.lose_old_blocks();
+    assert!(synced.reader.first_block() > chain.reader.first_block());
+    fs::remove_dir_all(synced.index_directory()).unwrap();
+    fs::create_dir(synced.index_directory()).unwrap();
+    fs::rename(chain.index_directory(), synced.index_directory().join("old")).unwrap();
+    synced.start_index(true);
+    synced.query();
+    synced.stop_index();
+
+    fs::rename(synced.index_directory(), chain.index_directory()).unwrap();
+    chain.start_index(true);
+    let first = chain.reader.first_block().0;
+    assert_eq!(check_pruned(&chain), first);
+    check_states(&chain, first);
+}
+
+#[test]
 fn pruning_waits_for_held_blocks() {
     let mut chain = Chain::pruning(27);
     chain.reader.hold_blocks_from(Some(Height(1)));
