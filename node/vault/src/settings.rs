@@ -1,7 +1,7 @@
 //! The settings of a vault.
 
 use quorate_types::crypto::SecretKey;
-use quorate_types::{OrganisationId, PublicKey};
+use quorate_types::{ChainId, OrganisationId, PublicKey};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -15,6 +15,8 @@ pub struct Settings {
     pub organisation: OrganisationId,
     /// The vault key, which signs storage receipts and identifies the vault to its peers.
     pub key: SecretKey,
+    /// The chain that the node's chain has replaced in a disaster recovery. The default is none.
+    pub predecessor: Option<ChainId>,
     /// The longest time for which the vault agrees to hold a record that is not committed yet. The default is
     /// seven days.
     pub deadline_max: Duration,
@@ -39,6 +41,7 @@ impl Settings {
             directory: directory.into(),
             organisation,
             key,
+            predecessor: None,
             deadline_max: Duration::from_hours(7 * 24),
             writer_bytes_max: 16 << 30,
             pending_bytes_max: 1 << 30,

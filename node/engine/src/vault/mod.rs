@@ -58,6 +58,7 @@ async fn open(
 ) -> Result<RunningVault, VaultError> {
     let key = vault.load_key().map_err(|error| VaultError::Start(error.to_string()))?;
     let mut settings = Settings::new(&vault.directory, vault.organisation, key);
+    settings.predecessor = config.genesis.predecessor().map(|predecessor| predecessor.chain);
     settings.deadline_max = vault.deadline_max;
     settings.writer_bytes_max = vault.writer_bytes_max;
     settings.pending_bytes_max = vault.pending_bytes_max;

@@ -8,7 +8,7 @@ use crate::host::Change;
 use crate::store::{Erasure, Record};
 use quorate_types::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
 use quorate_types::state::{AccountStatus, PrivateReader};
-use quorate_types::{CollectionId, Commitment, Height, OrganisationId, TimestampMs};
+use quorate_types::{ChainId, CollectionId, Commitment, Height, OrganisationId, TimestampMs};
 
 /// Maximum number of blocks that the vault applies in one round of its main loop.
 const ROUND_BLOCKS_MAX: u64 = 1_024;
@@ -20,7 +20,8 @@ impl Keeper {
     /// Loads everything that the vault's main thread (the keeper) holds in memory from the database.
     pub(super) fn load(&mut self) -> Result<()> {
         self.store.prepare_totals()?;
-        (self.height, self.applied_ms) = self.store.bind(self.directory.own, self.chain, self.host.now())?;
+        (self.height, self.applied_ms) =
+            self.store.bind(self.directory.own, self.chain, |earlier| self.continues(earlier))?;
         self.store.prepare_keys()?;
         (self.is_level, self.scan) = (false, None);
         self.comparing.clear();
@@ -35,6 +36,18 @@ impl Keeper {
         }
         self.publish_peers();
         Ok(())
+    }
+
+    /// Returns whether the vault may take its records from the chain `earlier` to the node's chain (P14). A shared
+    /// collection shows a common ancestor, as after two disaster recoveries or after one that was repeated.
+    fn continues(&self, earlier: ChainId) -> Result<bool> {
+        let collections = self.store.collections()?;
+        for collection in &collections {
+            if self.host.collection_entry(collection.id)?.is_some() {
+                return Ok(true);
+            }
+        }
+        Ok(collections.is_empty() || self.settings.predecessor == Some(earlier))
     }
 
     /// Does a bounded part of the work of catching up with the chain. Returns whether work remains.

@@ -106,7 +106,10 @@ impl Keeper {
         if totals.bytes.saturating_add(bytes) > self.settings.writer_bytes_max {
             return Err(VaultError::StorageLimit(writer, "writer_bytes_max"));
         }
-        if is_pending && totals.pending_bytes.saturating_add(bytes) > self.settings.pending_bytes_max {
+        let excess =
+            totals.pending_bytes.saturating_add(bytes).saturating_sub(self.settings.pending_bytes_max);
+        // The records that a successor chain lacks have no deadline, and would otherwise hold the quota for ever.
+        if is_pending && excess > 0 && excess > self.store.orphaned_bytes(writer)? {
             return Err(VaultError::StorageLimit(writer, "pending_bytes_max"));
         }
         // The database's log holds a second copy for a while.

@@ -4,7 +4,7 @@
 use super::Keeper;
 use crate::error::Result;
 use crate::settings::millis;
-use crate::store::Erasure;
+use crate::store::{Erasure, Record};
 
 /// Maximum number of records that the vault deletes in one round of its main loop.
 const ROUND_DELETIONS_MAX: u64 = 256;
@@ -40,7 +40,17 @@ impl Keeper {
     /// Deletes erased and expired records, and uncommitted ones whose deadline has passed. Returns whether
     /// more are due.
     fn delete_due(&self) -> Result<bool> {
-        let mut due = self.store.due(self.settled_time(), ROUND_DELETIONS_MAX)?;
+        let time = self.settled_time();
+        let mut due = self.store.due(time, ROUND_DELETIONS_MAX)?;
+        let has_more = due.len() as u64 == ROUND_DELETIONS_MAX;
+        // Release 0.6.0 gave a deadline to the committed records that a successor chain lacks (P14).
+        let must_stay = |record: &mut Record| {
+            record.time_ms.is_some() && record.erasure != Erasure::Erased && !record.is_expired(time)
+        };
+        for mut record in due.extract_if(.., must_stay) {
+            record.due_ms = record.expiry();
+            self.store.save(&mut record)?;
+        }
         let deleted = self.store.destroy_contents(&mut due)?;
         self.signals.count(|figures| figures.deleted_total += deleted as u64);
         for record in &mut due {
@@ -51,7 +61,7 @@ impl Keeper {
                 self.store.save(record)?;
             }
         }
-        Ok(due.len() as u64 == ROUND_DELETIONS_MAX)
+        Ok(has_more)
     }
 
     /// Checks the next stored records for damage by decrypting them, which authenticates their contents.

@@ -15,18 +15,14 @@ pub(crate) struct StoredCollection {
     pub(crate) is_comparing: bool,
 }
 
-/// The time for which a vault keeps a record that is missing from the new chain after a disaster recovery, in
-/// milliseconds (30 days).
-const ORPHAN_MS: u64 = 30 * 86_400_000;
-
 impl Store {
     /// Binds the vault's database to an organisation and a chain. Returns the last height that was applied,
-    /// and the block time that was saved with it.
+    /// and the block time that was saved with it. It leaves its earlier chain only if `continues` accepts that one.
     pub(crate) fn bind(
         &self,
         organisation: OrganisationId,
         chain: ChainId,
-        now: TimestampMs,
+        continues: impl FnOnce(ChainId) -> Result<bool>,
     ) -> Result<(Option<Height>, TimestampMs)> {
         let read = |row: &rusqlite::Row<'_>| {
             let position = (number(row, 2)?.map(Height), TimestampMs(number(row, 3)?.unwrap_or(0)));
@@ -37,20 +33,26 @@ impl Store {
                 return Err(VaultError::Storage(format!("it belongs to the organisation {owner}")));
             }
             Some((_, stored, position)) if stored == chain => return Ok(position),
-            Some(_) => self.change_chain(chain, now)?,
+            Some((_, stored, _)) if continues(stored)? => self.change_chain(chain)?,
+            Some((_, stored, _)) => {
+                return Err(VaultError::Storage(format!(
+                    "it holds the records of the chain {stored}, which is unrelated to this node's chain. Check \
+                     genesis.json, or give this chain its own `directory` in the table [vault]"
+                )));
+            }
             None => self.execute("INSERT INTO vault VALUES (?, ?, NULL, 0)", [organisation.0, chain.0])?,
         }
         Ok((None, TimestampMs::ZERO))
     }
 
     /// Moves the store to a successor chain after disaster recovery. That chain may lack the last blocks of
-    /// its predecessor, so each record counts as pending until the new state confirms it (P14).
-    fn change_chain(&self, chain: ChainId, now: TimestampMs) -> Result<()> {
+    /// its predecessor, so each record counts as pending until the new state confirms it (P14). It stays due
+    /// at its expiry or erasure.
+    fn change_chain(&self, chain: ChainId) -> Result<()> {
         self.database.execute_batch(
             "DELETE FROM descriptors; DELETE FROM consents; UPDATE collections SET comparing = 1;",
         )?;
-        let sql = "UPDATE records SET number = NULL, wanted = 0, claim = NULL, due_ms = min(coalesce(due_ms, ?1), ?1)";
-        self.execute(sql, [integer(now.0.saturating_add(ORPHAN_MS))])?;
+        self.execute("UPDATE records SET number = NULL, wanted = 0, claim = NULL", [])?;
         self.execute("UPDATE vault SET chain = ?, height = NULL, time_ms = 0", [chain.0])
     }
 

@@ -10,3 +10,6 @@ CREATE TRIGGER tally INSTEAD OF INSERT ON tally BEGIN
         pending = pending + excluded.pending, pending_bytes = pending_bytes + excluded.pending_bytes,
         missing = missing + excluded.missing, retained = retained + excluded.retained;
 END;
+
+-- The records that were committed on an earlier chain, and that the vault has not found on this one.
+CREATE INDEX IF NOT EXISTS records_orphaned ON records (writer, bytes) WHERE number ISNULL AND time_ms NOTNULL;

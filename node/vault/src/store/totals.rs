@@ -19,8 +19,8 @@ pub(crate) struct Totals {
 const SUMS: &str = "SELECT sum(stored), sum(bytes), sum(pending), sum(pending_bytes), sum(missing), sum(retained) FROM totals";
 
 impl Store {
-    /// Installs the trigger that maintains the sums. It replaces that of an earlier release, which would count
-    /// damaged contents as stored.
+    /// Installs the index of orphaned records, and the trigger that maintains the sums. The trigger replaces that of an
+    /// earlier release, which would count damaged contents as stored.
     pub(crate) fn prepare_totals(&self) -> Result<()> {
         Ok(self.database.execute_batch(include_str!("tally.sql"))?)
     }
@@ -46,6 +46,13 @@ impl Store {
 
     pub(crate) fn totals_of_writer(&self, writer: OrganisationId) -> Result<Totals> {
         self.sums("WHERE writer = ?", [writer.0])
+    }
+
+    /// Returns the part of a writer's pending bytes that an earlier chain has committed (P14).
+    pub(crate) fn orphaned_bytes(&self, writer: OrganisationId) -> Result<u64> {
+        let sql = "SELECT sum(bytes) FROM records INDEXED BY records_orphaned
+                   WHERE writer = ? AND number ISNULL AND time_ms NOTNULL";
+        Ok(self.first(sql, [writer.0], |row| number(row, 0))?.flatten().unwrap_or(0))
     }
 
     pub(crate) fn totals_of_largest_writer(&self) -> Result<Totals> {

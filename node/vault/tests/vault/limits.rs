@@ -84,6 +84,23 @@ async fn pending_records_have_a_limit_of_their_own() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn p14_records_that_a_successor_lacks_do_not_use_up_the_limit_of_pending_records() {
+    let (mut world, id) = World::with_collection(1, 1, 1).await;
+    world.sites[0].reconfigure(|settings| settings.pending_bytes_max = record_bytes()).await;
+    let before = world.chain.height();
+    world.write(0, id, "1").await;
+    world.recover_from(before).await;
+    world.publish(0, &[world.key(0)]);
+    world.amend(id, |_| ());
+    settle().await;
+    world.put(0, id, "2").await.unwrap();
+    assert_eq!(
+        world.put(0, id, "3").await,
+        Err(VaultError::StorageLimit(organisation(0), "pending_bytes_max"))
+    );
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_vault_leaves_the_reserved_space_free_and_still_erases() {
     let (mut world, id) = World::with_collection(1, 1, 1).await;
     let record = world.write(0, id, "1").await;

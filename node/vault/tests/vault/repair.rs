@@ -1,12 +1,16 @@
 //! Tests of fetching missing records, of the background check for damaged ones, and of disaster recovery
 //! (P14, P20).
 
+use crate::world::chain::Chain;
 use crate::world::faults::Fault;
+use crate::world::node::Node;
 use crate::world::site::DiskImage;
 use crate::world::{World, fields, pass_seconds, settle, terms};
 use quorate_rpc_types::private::{PrivateErase, PrivateGet, RecordState};
+use quorate_types::Height;
 use quorate_vault::VaultError;
 use std::ffi::OsStr;
+use std::sync::Arc;
 use std::time::Duration;
 
 #[tokio::test(start_paused = true)]
@@ -168,12 +172,52 @@ async fn p14_a_successor_chain_may_lack_the_last_records_erasures_and_terms() {
     assert!(!world.serves(0, world.key(1), id, lost).await);
     world.erase(0, id, erased).await;
 
-    // One operator deletes the record that the chain has lost, and the other vault does after 30 days.
+    // One operator deletes the record that the chain has lost, and the other vault keeps it.
     world.vault(0).erase(PrivateErase::new(id, lost)).await.unwrap();
     settle().await;
     assert_eq!([0, 1].map(|site| world.vault(site).figures().stored), [1, 2]);
-    world.chain.skip(Duration::from_hours(30 * 24));
+    world.chain.skip(Duration::from_hours(400 * 24));
     settle().await;
-    assert_eq!([0, 1].map(|site| world.vault(site).figures().stored), [1, 1]);
+    assert_eq!([0, 1].map(|site| world.vault(site).figures().stored), [1, 2]);
+    assert_eq!(world.get(1, id, lost).await.fields, Some(fields("lost")));
     assert_eq!(world.state(1, id, new).await, RecordState::Available);
+}
+
+#[tokio::test(start_paused = true)]
+async fn p14_a_record_that_a_successor_lacks_stays_until_its_lifetime_ends() {
+    let mut world = World::new(2);
+    let before = world.chain.height();
+    let mut terms = terms(0..2, 2);
+    terms.lifetime_ms = 100 * 86_400_000;
+    let id = world.create(terms);
+    settle().await;
+    world.write(0, id, "lost").await;
+    world.recover_from(before).await;
+
+    // This vault has a deadline that release 0.6.0 has set.
+    world.sites[1].stop().await;
+    let database =
+        rusqlite::Connection::open(world.sites[1].settings.directory.join("records.sqlite")).unwrap();
+    assert_eq!(database.execute("UPDATE records SET due_ms = time_ms + 30 * 86400000", []), Ok(1));
+    drop(database);
+    world.sites[1].start();
+    for stored in [1, 0] {
+        world.chain.skip(Duration::from_hours(60 * 24));
+        settle().await;
+        assert_eq!([0, 1].map(|site| world.vault(site).figures().stored), [stored; 2]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn p14_a_vault_refuses_an_unrelated_chain_and_accepts_a_later_successor() {
+    let (mut world, id) = World::with_collection(2, 2, 2).await;
+    let record = world.write(0, id, "1").await;
+    world.sites[0].stop().await;
+    world.sites[0].node = Node::new(&Arc::new(Chain::new().successor(Height::ZERO)));
+    let error = world.sites[0].try_start().unwrap_err().to_string();
+    assert!(error.contains("unrelated"), "{error}");
+
+    world.chain = Arc::new(world.chain.successor(world.chain.height()));
+    world.recover_from(Height::ZERO).await;
+    assert_eq!(world.get(0, id, record).await.fields, Some(fields("1")));
 }

@@ -112,10 +112,12 @@ impl World {
     /// Moves all simulated vaults and their nodes to the chain that disaster recovery makes of the state at
     /// `height`.
     pub(crate) async fn recover_from(&mut self, height: Height) {
+        let predecessor = self.chain.id;
         self.chain = Arc::new(self.chain.successor(height));
         for site in &mut self.sites {
             site.stop().await;
             site.node = Node::new(&self.chain);
+            site.settings.predecessor = Some(predecessor);
             site.start();
         }
         settle().await;
