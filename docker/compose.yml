@@ -149,7 +149,10 @@ services:
     mem_limit: 1g
     healthcheck: { disable: true }
     depends_on: { observer: { condition: service_healthy }, postgres: { condition: service_healthy } }
-    environment: { QUORATE_RPC: "http://observer:26600", QUORATE_DATABASE: "postgres://indexer@postgres/quorate" }
+    environment:
+      QUORATE_RPC: "http://observer:26600"
+      # The connection stays on this machine, in the network of these containers.
+      QUORATE_DATABASE: "postgres://indexer@postgres/quorate?sslmode=disable"
     volumes: ["consortium:/consortium:ro", "postgres-passwords:/passwords:ro"]
     entrypoint: [sh, -ec]
     command:

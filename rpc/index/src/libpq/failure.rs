@@ -71,7 +71,8 @@ impl From<tokio_postgres::Error> for Failure {
                 false,
             ),
             (_, "server does not support TLS") => rejected(
-                "the server does not offer TLS, which sslmode requires. Enable `ssl` on the server",
+                "the server does not offer TLS, which sslmode requires. Enable `ssl` on the server, or accept \
+                 plain text with sslmode=disable",
                 true,
             ),
             ("authentication error", cause) => {

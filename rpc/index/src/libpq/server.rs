@@ -33,6 +33,14 @@ impl Host {
     pub(super) fn is_socket(&self) -> bool {
         self.name.starts_with('/')
     }
+
+    /// Returns whether a connection stays on this machine.
+    pub(super) fn is_local(&self) -> bool {
+        match self.address.or_else(|| self.name.parse().ok()) {
+            Some(address) => address.to_canonical().is_loopback(),
+            None => self.is_socket() || self.name.eq_ignore_ascii_case("localhost"),
+        }
+    }
 }
 
 /// A PostgreSQL database, and the way to connect to it. It is displayed without the password.
@@ -59,7 +67,7 @@ impl Server {
         }
         let mut config = session_config(&settings)?;
         configure_tcp(&settings, &mut config)?;
-        let mode = Mode::of(&settings)?;
+        let mode = Mode::of(&settings, &hosts)?;
         if config.get_ssl_negotiation() == SslNegotiation::Direct && mode < Mode::Require {
             return Err(
                 settings.invalid("sslnegotiation", "is direct, which needs sslmode=require or stronger")

@@ -49,19 +49,34 @@ fn both_forms_and_the_environment_give_the_same_settings() {
 #[test]
 fn the_connection_string_takes_precedence_over_the_environment() {
     for (text, variables, mode) in [
-        ("host=db", &[][..], Mode::Prefer),
+        ("host=localhost", &[][..], Mode::Prefer),
         ("host=db", &[("PGREQUIRESSL", "1")], Mode::Require),
         ("host=db", &[("PGREQUIRESSL", "1"), ("PGSSLMODE", "allow")], Mode::Allow),
         ("host=db sslmode=disable", &[("PGSSLMODE", "verify-full")], Mode::Disable),
-        ("host=db", &[("PGSSLROOTCERT", "system")], Mode::VerifyFull),
+        ("host=localhost", &[("PGSSLROOTCERT", "system")], Mode::VerifyFull),
         ("host=/run/postgresql", &[("PGSSLMODE", "verify-ca")], Mode::Disable),
         (
-            "host=db service='' gssencmode=disable client_encoding=LATIN1",
+            "host=localhost service='' gssencmode=disable client_encoding=LATIN1",
             &[("PGSERVICE", "other")],
             Mode::Prefer,
         ),
     ] {
         assert_eq!(parse(text, variables).unwrap().mode, mode, "{text} {variables:?}");
+    }
+}
+
+#[test]
+fn a_server_beyond_loopback_is_verified_unless_sslmode_is_set() {
+    for (text, mode) in [
+        ("host=db", Mode::VerifyFull),
+        ("host=localhost.example", Mode::VerifyFull),
+        ("host=localhost,192.0.2.1", Mode::VerifyFull),
+        ("host=localhost hostaddr=192.0.2.1", Mode::VerifyFull),
+        ("host=db sslmode=prefer", Mode::Prefer),
+        ("host=db hostaddr=127.0.0.1", Mode::Prefer),
+        ("host=/run/postgresql,127.0.0.2,::1,localhost", Mode::Prefer),
+    ] {
+        assert_eq!(parse(text, &[]).unwrap().mode, mode, "{text}");
     }
 }
 
@@ -100,7 +115,7 @@ fn a_rejected_setting_is_named_and_the_password_is_not() {
         ("postgres://ann:s3cret@db/books?sslrootcert=missing.pem", "sslrootcert file missing.pem"),
         ("host=db sslrootcert=system sslmode=require", "sslmode must be verify-full"),
         ("host=db sslmode=verify-full sslcrldir=lists", "sslcrldir supplies"),
-        ("host=db sslnegotiation=direct", "sslnegotiation is direct"),
+        ("host=localhost sslnegotiation=direct", "sslnegotiation is direct"),
         ("host=db ssl_max_protocol_version=TLSv1.1", "ssl_max_protocol_version must be"),
         ("host=db sslpassword=s3cret", "sslpassword is not supported"),
         ("host=db gssencmode=require", "gssencmode is not supported"),

@@ -1,5 +1,6 @@
 //! Turns libpq's `ssl…` settings and the files in `~/.postgresql` into a TLS connector.
 
+use super::server::Host;
 use super::settings::Settings;
 use crate::error::IndexError;
 use quorate_input::{FileKind, pem};
@@ -28,7 +29,8 @@ pub(super) enum Mode {
 }
 
 impl Mode {
-    pub(super) fn of(settings: &Settings) -> Result<Self, IndexError> {
+    /// Reads `sslmode`. Unlike in libpq, the default verifies the server unless all `hosts` are on this machine.
+    pub(super) fn of(settings: &Settings, hosts: &[Host]) -> Result<Self, IndexError> {
         let words = [
             ("disable", Self::Disable),
             ("allow", Self::Allow),
@@ -37,8 +39,8 @@ impl Mode {
             ("verify-ca", Self::VerifyCa),
             ("verify-full", Self::VerifyFull),
         ];
-        let default =
-            if settings.text("sslrootcert") == Some("system") { Self::VerifyFull } else { Self::Prefer };
+        let verifies = settings.text("sslrootcert") == Some("system") || !hosts.iter().all(Host::is_local);
+        let default = if verifies { Self::VerifyFull } else { Self::Prefer };
         Ok(settings.choice("sslmode", &words)?.unwrap_or(default))
     }
 }
