@@ -14,10 +14,9 @@ services:
     logging: { driver: json-file, options: { max-size: 10m, max-file: "3" } }
     restart: unless-stopped
     stop_grace_period: 30s
-    # Swap space and core dumps could keep the contents of erased records.
+    # Swap space could keep the contents of erased records.
     mem_limit: 2g
     memswap_limit: 2g
-    ulimits: { core: 0 }
     # The records have their own volume, so that you can encrypt it and exclude it from backups.
     volumes: ["home:/quorate", "private:/private"]
     # The other members' vaults dial port 26700. An observer needs no inbound peer port.

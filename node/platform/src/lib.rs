@@ -4,6 +4,7 @@
 
 pub mod certificate_expiry;
 pub mod clock;
+pub mod core_dumps;
 pub mod data_permissions;
 mod error;
 pub mod files;

@@ -204,6 +204,7 @@ fn end_when_stuck(is_node: bool, output: Output) {
 
 /// Parses the command line, runs the command and returns the exit code.
 pub fn run() -> ExitCode {
+    quorate_platform::core_dumps::prevent();
     let cli = match parse() {
         Ok(cli) => cli,
         Err(code) => return code,

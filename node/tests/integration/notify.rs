@@ -85,6 +85,19 @@ fn a_node_with_a_small_budget_returns_freed_memory_at_once() {
     }
 }
 
+/// Checks the one limit under which Linux neither writes a core file nor runs a handler for it.
+#[test]
+#[cfg(target_os = "linux")]
+fn a_node_allows_no_core_dump() {
+    let node = Managed::start(Stdio::null());
+    assert_eq!([node.hear(), node.hear()], ["STATUS=opening the ledger\n", "READY=1\n"]);
+    let limits = std::fs::read_to_string(format!("/proc/{}/limits", node.node.id())).unwrap();
+    let limit = limits.lines().find_map(|line| line.strip_prefix("Max core file size")).unwrap();
+    let limit: Vec<_> = limit.split_whitespace().collect();
+    assert!(matches!(limit[..], ["1", _, _] | ["0", "0", _]), "{limit:?}");
+    assert!(node.stop());
+}
+
 /// Checks that a node keeps working while its log output is blocked, as with a stopped terminal or an unread
 /// pipe.
 #[test]

@@ -268,10 +268,12 @@ impl Kernel {
 
     /// Handles `prctl`. Linux would send the signal for a parent's death behind the kernel's back.
     pub(super) fn control_process(&mut self, option: i32, value: i32) -> Handled {
-        if option != libc::PR_SET_PDEATHSIG {
-            return Ok(Outcome::Pass);
+        match option {
+            libc::PR_SET_PDEATHSIG => self.process().death_signal = Some(value).filter(|signal| *signal != 0),
+            // Only root could read the memory of a process that is not dumpable.
+            libc::PR_SET_DUMPABLE => {}
+            _ => return Ok(Outcome::Pass),
         }
-        self.process().death_signal = Some(value).filter(|signal| *signal != 0);
         OK
     }
 }
