@@ -41,8 +41,8 @@ pub(crate) struct ImportArgs {
     /// A saved response of eth_getBlockByNumber for the block of --state, in place of --source.
     #[arg(long, value_name = "FILE", conflicts_with = "source")]
     header: Option<PathBuf>,
-    /// The EVM chain id of the new chain. Give a rehearsal its own, so that its transactions are not valid on the real chain
-    /// [default: the source's].
+    /// The EVM chain id of the new chain. Transactions are valid on every chain with that id [default: the source's, or a new
+    /// one if the source has later blocks].
     #[arg(long, value_name = "ID", value_parser = chain_id_parser())]
     evm_chain_id: Option<u64>,
     /// A JSON file that changes or drops accounts, such as {"0x…": {"balance": "1000", "code": "0x"}, "0x…": null}. The names

@@ -21,6 +21,8 @@ use crate::values::Count;
 use crate::work::Work;
 use block::Block;
 use formats::Document;
+use quorate_genesis::evm_chain_id_for;
+use quorate_types::ChainId;
 use quorate_types::Word;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use serde_json::json;
@@ -39,7 +41,8 @@ pub struct Source {
     pub trace_from: Option<PathBuf>,
     /// The file in which the state that comes from a node is kept, so that the import can resume.
     pub work: PathBuf,
-    /// The EVM chain id of the new chain, if it is not the source's or the source does not state it.
+    /// The EVM chain id of the new chain, in place of the source's. By default, a source with later blocks gets one that is
+    /// derived from the block's hash.
     pub evm_chain_id: Option<u64>,
 }
 
@@ -70,12 +73,17 @@ impl Source {
             );
         }
         let source_chain_id = chain_id.or_else(|| document.chain_id());
-        let Some(evm_chain_id) = self.evm_chain_id.or(source_chain_id) else {
+        let has_later_blocks = latest > node.map(|(_, number)| number);
+        // A rehearsal checks the id that the cut-over will use, although it gets another one.
+        let Some(cut_over_id) = self.evm_chain_id.or(source_chain_id) else {
             return invalid("the source does not state its EVM chain id. Add --evm-chain-id");
         };
-        if let Err(error) = ContractSettings::new(ContractMode::Open, evm_chain_id).check() {
+        if let Err(error) = ContractSettings::new(ContractMode::Open, cut_over_id).check() {
             return invalid(format!("{error}. Choose another id with --evm-chain-id"));
         }
+        // A source that has gone on would accept the new chain's transactions under its own id.
+        let running = block.as_ref().filter(|_| has_later_blocks && self.evm_chain_id.is_none());
+        let evm_chain_id = running.map_or(cut_over_id, |block| evm_chain_id_for(ChainId(block.hash.0.0)));
         let verified = state_root::verify(&work, block.as_ref().map(|block| block.state_root.0), progress);
         if matches!(verified, Err(ImportError::Invalid(_))) {
             // The next run must read the state again.
@@ -90,7 +98,7 @@ impl Source {
             source_chain_id,
             gas_limit: block.as_ref().map_or(document.gas_limit, |block| block.gas_limit.0),
             timestamp: block.map_or(document.timestamp, |block| block.timestamp.0),
-            has_later_blocks: latest > node.map(|(_, number)| number),
+            has_later_blocks,
             has_private_state: is_quorum || document.setting("isQuorum") == Some(&json!(true)),
             work,
         })

@@ -125,7 +125,7 @@ impl Scripted {
 fn besus_keys_are_found_in_traces_and_a_later_block_traces_only_what_is_new() {
     let besu = Scripted::new(besu, true);
     let snapshot = besu.read(1_100).unwrap();
-    assert_eq!((snapshot.state_root.to_string(), snapshot.evm_chain_id), (ROOT.to_owned(), 4242));
+    assert_eq!(snapshot.state_root.to_string(), ROOT);
     assert!(!snapshot.has_private_state);
     drop(snapshot);
     assert_eq!(besu.read(LAST).unwrap().block, LAST);
@@ -177,6 +177,34 @@ fn a_block_that_is_not_the_last_is_noticed() {
         survey.notices.iter().any(|notice| notice.text.contains("later blocks"))
     };
     assert_eq!([LAST - 1, LAST].map(is_noticed), [true, false]);
+}
+
+#[test]
+fn a_copy_of_a_running_chain_has_another_evm_chain_id_unless_one_is_given() {
+    let mut node = Scripted::new(goquorum, false);
+    assert_eq!(node.read(LAST).unwrap().evm_chain_id, 4242);
+    assert_ne!(node.read(LAST - 1).unwrap().evm_chain_id, 4242);
+    node.source.evm_chain_id = Some(4242);
+    assert_eq!(node.read(LAST - 1).unwrap().evm_chain_id, 4242);
+}
+
+#[test]
+fn a_rehearsal_fails_like_the_cut_over_if_the_sources_evm_chain_id_is_unusable() {
+    let scripts: [Script; 3] = [
+        |method, params| if method == "eth_chainId" { Ok(Value::Null) } else { goquorum(method, params) },
+        |method, params| if method == "eth_chainId" { Ok(json!("0x0")) } else { goquorum(method, params) },
+        |method, params| {
+            if method == "eth_chainId" { Ok(json!("0x1000000000001")) } else { goquorum(method, params) }
+        },
+    ];
+    for script in scripts {
+        let mut node = Scripted::new(script, false);
+        for block in [LAST - 1, LAST] {
+            assert!(node.read(block).is_err_and(|error| error.to_string().contains("--evm-chain-id")));
+        }
+        node.source.evm_chain_id = Some(7);
+        assert_eq!(node.read(LAST).unwrap().evm_chain_id, 7);
+    }
 }
 
 #[test]
