@@ -245,7 +245,7 @@ pub struct ConfigFile {
     /// The disk space for the audit log in bytes, which is at least 16777216. The node removes the oldest entries
     /// to stay within it.
     ///
-    /// Default: 1073741824.
+    /// Default: none, so the node removes no entry.
     pub audit_bytes: Option<u64>,
     /// The vault, which stores an organisation's private data. Write it as a `[vault]` table at the end of the
     /// file. A change needs a restart. See `docs/operating/vaults.md`.

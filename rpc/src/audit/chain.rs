@@ -5,15 +5,12 @@
 
 use super::event::Event;
 use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, HEADS_STARTED, Head, Series, is_torn};
+use super::space::Space;
 use quorate_ledger::journal::{Disk, FsDisk, Lack, read_exact_at, write_all_at};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The number of full files that fit into a series' size limit.
-const FILES: u64 = 64;
-/// The least that a file counts towards the size limit, which therefore also limits the number of files.
-const BLOCK_BYTES: u64 = 4 * 1024;
 /// The part of a file's end in which its last entry is sought. It exceeds the largest single write.
 const TAIL_BYTES: u64 = 1024 * 1024;
 
@@ -57,7 +54,7 @@ struct Current {
 pub(super) struct Chain {
     disk: Arc<dyn Disk>,
     directory: PathBuf,
-    bytes_max: u64,
+    space: Space,
     /// The last entry, which may be pending.
     head: Head,
     /// The last entry that is on disk, or `None` until [`Self::resume`] has read the existing files.
@@ -71,11 +68,11 @@ pub(super) struct Chain {
 }
 
 impl Chain {
-    pub(super) fn new(disk: Arc<dyn Disk>, directory: PathBuf, series: Series, bytes_max: u64) -> Self {
+    pub(super) fn new(disk: Arc<dyn Disk>, directory: PathBuf, series: Series, space: Space) -> Self {
         Self {
             disk,
             directory,
-            bytes_max,
+            space,
             head: Head::empty(series),
             durable: None,
             number: 0,
@@ -111,7 +108,7 @@ impl Chain {
             self.current = None;
         }
         self.flush()?;
-        let has_room = self.current.as_ref().is_some_and(|current| current.bytes < self.bytes_max / FILES);
+        let has_room = self.current.as_ref().is_some_and(|current| current.bytes < self.space.file_bytes());
         if has_room { Ok(()) } else { self.start_file() }
     }
 
@@ -155,12 +152,13 @@ impl Chain {
         Ok(())
     }
 
-    /// Starts the next file, and removes the oldest ones to make room for it.
+    /// Starts the next file, and removes the oldest ones if its rule for space demands that.
     fn start_file(&mut self) -> io::Result<()> {
         let numbers = self.series().numbers(&list_or_create(self.disk.as_ref(), &self.directory)?);
         let number = numbers.last().map_or(self.number, |last| self.number.max(*last)).checked_add(1);
         let number = number.ok_or_else(|| io::Error::other("a file has the highest possible number"))?;
-        let (path, expired) = (self.path(number), &numbers[..self.count_expired(&numbers)]);
+        let expired = &numbers[..self.count_expired(&numbers)?];
+        let path = self.path(number);
         self.disk.create(&path, 0)?;
         (self.number, self.current) = (number, Some(Current { path, bytes: 0, pending: Vec::new() }));
 
@@ -177,16 +175,20 @@ impl Chain {
         Ok(())
     }
 
-    /// Returns how many of the oldest files must go, so that the others and one more full file fit into the limit.
-    fn count_expired(&self, numbers: &[u64]) -> usize {
-        let mut bytes = self.bytes_max / FILES;
-        let fits = |number: &&u64| {
-            let length = self.disk.open(&self.path(**number)).and_then(|file| file.len());
-            bytes = bytes.saturating_add(length.unwrap_or(0).max(BLOCK_BYTES));
-            bytes <= self.bytes_max
-        };
-        // The newest file stays in any case, because the next start may need its last entry.
-        numbers.len().saturating_sub(numbers.iter().rev().take_while(fits).count().max(1))
+    /// Returns how many of the oldest files must go before another one begins. Fails if there is no room for it.
+    fn count_expired(&self, numbers: &[u64]) -> io::Result<usize> {
+        self.space.make_room(self.series(), &self.lengths(numbers), || self.disk.free_bytes(&self.directory))
+    }
+
+    /// Returns whether the series will soon be unable to start a file, for lack of disk space.
+    pub(super) fn is_short_of_space(&self) -> io::Result<bool> {
+        let lengths = self.lengths(&self.series().numbers(&self.disk.list(&self.directory)?));
+        Ok(self.space.is_short(self.series(), &lengths, self.disk.free_bytes(&self.directory)?))
+    }
+
+    fn lengths(&self, numbers: &[u64]) -> Vec<u64> {
+        let length = |number: &u64| self.disk.open(&self.path(*number)).and_then(|file| file.len());
+        numbers.iter().map(|number| length(number).unwrap_or(0)).collect()
     }
 
     /// Continues the chain from the last entry that can be read. If the files end before the `recorded` head, it continues from

@@ -55,6 +55,16 @@ impl Series {
         }
     }
 
+    /// Describes what happens while this series cannot be written.
+    pub(super) const fn failure_effect(self) -> &'static str {
+        match self {
+            Self::Events => "the node serves no private records to its clients",
+            Self::Transfers => "the node serves no downloads to other vaults",
+            Self::Logins => "logins are not recorded",
+            Self::Refusals => "refused clients are not recorded",
+        }
+    }
+
     /// Returns this series' part of the log's size limit.
     pub(super) const fn share(self, bytes_max: u64) -> u64 {
         match self {

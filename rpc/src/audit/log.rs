@@ -2,6 +2,7 @@
 
 use super::event::{Actor, Event};
 use super::format::Series;
+use super::space::Space;
 use super::writer::{Shared, Writer};
 use quorate_ledger::journal::{Disk, FsDisk};
 use std::io;
@@ -24,11 +25,11 @@ pub struct AuditError;
 pub struct AuditLog(Option<Arc<Shared>>);
 
 impl AuditLog {
-    /// Creates a log whose files take up to `bytes_max` in `directory`. Events wait until [`Self::start`] is
+    /// Creates a log whose files are in `directory`. Events wait until [`Self::start`] is
     /// called, and no file is touched before that.
     #[must_use]
-    pub fn new(directory: PathBuf, bytes_max: u64) -> Self {
-        Self(Some(Arc::new(Shared::new(directory, bytes_max))))
+    pub fn new(directory: PathBuf, space: Space) -> Self {
+        Self(Some(Arc::new(Shared::new(directory, space))))
     }
 
     /// Starts the thread that writes the entries. Call it once. The state of the files never makes it fail.
@@ -59,7 +60,22 @@ impl AuditLog {
 
     /// Returns whether the last attempt to write has failed.
     pub(crate) fn is_failing(&self) -> bool {
-        self.0.as_ref().is_some_and(|shared| shared.queues().is_failing)
+        self.0.as_ref().is_some_and(|shared| shared.queues().failing.is_some())
+    }
+
+    /// Returns a note for the health report if the log cannot be written, or will soon lack the space.
+    #[must_use]
+    pub fn warning(&self) -> Option<String> {
+        let queues = self.0.as_ref()?.queues();
+        if let Some(series) = queues.failing {
+            let effect = series.failure_effect();
+            return Some(format!(
+                "The audit log cannot be written, so {effect}. The node's log gives the cause."
+            ));
+        }
+        let note = "The audit log will soon run out of disk space, and the node then refuses the private calls that it \
+                    cannot record. Enlarge the disk, archive the log, or set `audit_bytes`.";
+        queues.is_short_of_space.then(|| note.to_owned())
     }
 
     /// Returns whether damage that a power loss does not explain has been found since the start.

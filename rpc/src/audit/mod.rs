@@ -15,6 +15,7 @@ mod format;
 mod heads;
 mod log;
 mod queue;
+mod space;
 #[cfg(test)]
 mod tests;
 mod verification;
@@ -23,6 +24,7 @@ mod writer;
 pub use event::{Actor, Event};
 pub use format::Head;
 pub use log::{AuditError, AuditLog, AuditThread};
+pub use space::Space;
 pub use verification::{Finding, Report, verify};
 
 /// The name of the audit log's directory in a node directory.

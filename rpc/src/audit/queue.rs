@@ -83,8 +83,10 @@ pub(super) struct Queues {
     pub(super) has_news: bool,
     /// Whether the log accepts no more events.
     pub(super) is_closed: bool,
-    /// Whether the thread's last attempt to write has failed.
-    pub(super) is_failing: bool,
+    /// The first series whose last write has failed.
+    pub(super) failing: Option<Series>,
+    /// Whether a series will soon be unable to grow, for lack of disk space.
+    pub(super) is_short_of_space: bool,
     /// Whether the thread has found damage that a power loss does not explain.
     pub(super) is_damaged: bool,
 }

@@ -4,6 +4,7 @@ use super::chain::Chain;
 use super::event::{Actor, Event};
 use super::format::{Head, LINE_BYTES_MAX, Series};
 use super::log::{AuditError, AuditLog};
+use super::space::Space;
 use super::verification::{FINDINGS_MAX, Finding, Report, verify, verify_files};
 use quorate_ledger::journal::{Disk, MemDisk, PowerLoss};
 use std::collections::BTreeMap;
@@ -14,7 +15,8 @@ use std::{fs, io};
 
 const DIRECTORY: &str = "/audit";
 /// A size limit that gives files of 4 KiB.
-const SMALL: u64 = 256 * 1024;
+const SMALL_BYTES: u64 = 256 * 1024;
+const SMALL: Space = Space::Rotate { bytes_max: SMALL_BYTES };
 
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -124,7 +126,7 @@ fn rotation_keeps_the_limit_and_differs_from_a_deletion() {
     (0..500).for_each(|_| write(&mut chain, &label).unwrap());
     let mut kept = files(&disk);
     let bytes = kept.values().map(Vec::len).sum::<usize>() as u64;
-    assert!((SMALL * 3 / 4..SMALL + 2_000).contains(&bytes), "{bytes}");
+    assert!((SMALL_BYTES * 3 / 4..SMALL_BYTES + 2_000).contains(&bytes), "{bytes}");
     assert!(check(&kept, &[]).problems.is_empty() && !kept.contains_key(&name(1)));
     assert_eq!(kinds(&check(&kept, &[first]).problems), ["head_not_found"]);
     kept.pop_first();
@@ -245,7 +247,37 @@ async fn other_vaults_and_customers_cannot_push_out_the_reads_of_records() {
     thread.finish().await;
     let (report, text) = (check(&files(&disk), &[]), text(&disk));
     assert!(report.problems.is_empty() && report.heads.len() == 3, "{report:?}");
-    assert!(text.contains("private_read") && (text.len() as u64) < SMALL);
+    assert!(text.contains("private_read") && (text.len() as u64) < SMALL_BYTES);
+}
+
+#[tokio::test]
+async fn a_log_without_a_size_limit_removes_nothing_and_leaves_room_for_the_ledger() {
+    const MIB: u64 = 1024 * 1024;
+    let disk = MemDisk::new(1);
+    disk.set_capacity(100 * MIB);
+    let log = AuditLog::new(DIRECTORY.into(), Space::KeepAll { reserve_bytes: 70 * MIB });
+    let thread = log.start_on(Arc::new(disk.clone())).unwrap();
+    let transfer = Event::new("private_transfer").with("filler", "x".repeat(60_000));
+    let mut transfers = 0;
+    while log.record(transfer.clone()).await.is_ok() {
+        transfers += 1;
+    }
+    assert!((91 * MIB..92 * MIB).contains(&disk.free_bytes(Path::new(DIRECTORY)).unwrap()));
+    assert!(log.warning().unwrap().contains("no downloads to other vaults"));
+    // Another member's downloads do not stop the node's own clients, and continue on a larger disk.
+    log.record(Event::new("private_read")).await.unwrap();
+    disk.set_capacity(120 * MIB);
+    while log.record(transfer.clone()).await.is_err() {}
+    thread.finish().await;
+    let report = check(&files(&disk), &[]);
+    assert!(report.problems.is_empty() && report.entries == transfers + 2, "{report:?}");
+
+    for (capacity, is_short) in [(120 * MIB, true), (150 * MIB, false)] {
+        disk.set_capacity(capacity);
+        let log = AuditLog::new(DIRECTORY.into(), Space::KeepAll { reserve_bytes: 70 * MIB });
+        log.start_on(Arc::new(disk.clone())).unwrap().finish().await;
+        assert_eq!(log.warning().map(|note| note.contains("will soon")), is_short.then_some(true));
+    }
 }
 
 #[tokio::test]

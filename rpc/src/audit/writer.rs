@@ -4,6 +4,7 @@ use super::chain::{Chain, list_or_create};
 use super::format::{Head, Series};
 use super::heads;
 use super::queue::Queues;
+use super::space::Space;
 use quorate_ledger::journal::{Disk, DiskLock, Lack};
 use std::io;
 use std::path::PathBuf;
@@ -12,7 +13,7 @@ use std::time::{Duration, Instant};
 
 /// The longest pause of the thread, after which it repeats a failed write.
 const TICK: Duration = Duration::from_secs(1);
-/// The interval at which new heads are copied to the ordinary log.
+/// The interval at which new heads are copied to the ordinary log, and the free space is checked.
 const ANCHOR_EVERY: Duration = Duration::from_secs(10);
 /// The period to which the limits on refusals apply.
 const MINUTE: Duration = Duration::from_secs(60);
@@ -21,14 +22,14 @@ const MINUTE: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(super) struct Shared {
     directory: PathBuf,
-    bytes_max: u64,
+    space: Space,
     queues: Mutex<Queues>,
     news: Condvar,
 }
 
 impl Shared {
-    pub(super) fn new(directory: PathBuf, bytes_max: u64) -> Self {
-        Self { directory, bytes_max, queues: Mutex::default(), news: Condvar::new() }
+    pub(super) fn new(directory: PathBuf, space: Space) -> Self {
+        Self { directory, space, queues: Mutex::default(), news: Condvar::new() }
     }
 
     pub(super) fn queues(&self) -> MutexGuard<'_, Queues> {
@@ -72,8 +73,8 @@ pub(super) struct Writer {
 impl Writer {
     pub(super) fn new(shared: Arc<Shared>, disk: Arc<dyn Disk>) -> Self {
         let outputs = Series::ALL.map(|series| {
-            let bytes_max = series.share(shared.bytes_max);
-            let chain = Chain::new(Arc::clone(&disk), shared.directory.clone(), series, bytes_max);
+            let space = shared.space.share(series);
+            let chain = Chain::new(Arc::clone(&disk), shared.directory.clone(), series, space);
             Output { chain, anchored: None, is_failing: false }
         });
         Self { shared, disk, lock: None, outputs }
@@ -82,6 +83,7 @@ impl Writer {
     /// Writes events until the log is closed, and then those that are left.
     pub(super) fn run(mut self) {
         let (mut anchored, mut minute) = (Instant::now(), Instant::now());
+        self.check_space();
         while !self.shared.wait() {
             if minute.elapsed() >= MINUTE {
                 minute = Instant::now();
@@ -93,6 +95,7 @@ impl Writer {
             if anchored.elapsed() >= ANCHOR_EVERY {
                 anchored = Instant::now();
                 self.anchor();
+                self.check_space();
             }
         }
         self.shared.queues().end_minute();
@@ -159,21 +162,30 @@ impl Writer {
         Ok(())
     }
 
-    /// Logs when a series begins or ceases to fail, and publishes the state for the metrics.
+    /// Logs when a series begins or ceases to fail, and publishes the state for the metrics and the health report.
     fn report(&mut self, index: usize, error: Option<&io::Error>) {
         let was_failing = std::mem::replace(&mut self.outputs[index].is_failing, error.is_some());
+        let series = self.outputs[index].chain.series();
+        let effect = series.failure_effect();
         match error {
             Some(error) if !was_failing => tracing::error!(
                 directory = %self.shared.directory.display(), %error,
-                "cannot write the audit log, so the node serves no private records. It keeps running and trying. \
-                 Check the directory's permissions and free space"
+                "cannot write the audit log, so {effect}. The node keeps running and trying. Check the directory's \
+                 permissions and free space"
             ),
-            None if was_failing => tracing::info!("the audit log can be written again"),
+            None if was_failing => tracing::info!(kind = series.name(), "the audit log can be written again"),
             _ => {}
         }
         let mut queues = self.shared.queues();
-        queues.is_failing = self.outputs.iter().any(|output| output.is_failing);
+        queues.failing =
+            self.outputs.iter().find(|output| output.is_failing).map(|output| output.chain.series());
         queues.is_damaged = self.outputs.iter().any(|output| output.chain.is_damaged());
+    }
+
+    /// Publishes whether a series is short of space. A directory that cannot be read is reported by the next write.
+    fn check_space(&self) {
+        let is_short = self.outputs.iter().any(|output| output.chain.is_short_of_space().unwrap_or(false));
+        self.shared.queues().is_short_of_space = is_short;
     }
 
     /// Copies new heads to the ordinary log, which an intruder cannot rewrite once it has left the machine.
