@@ -85,7 +85,17 @@ fn retire_index(index: &Path) -> Result<(), SupervisorError> {
     };
     // The directory may be a mount point, whose lost+found belongs to root.
     let is_kept = |path: &PathBuf| path.ends_with("lost+found") || old.as_ref() == Some(path);
-    listed(index).iter().filter(|path| !is_kept(path)).try_for_each(|path| remove(path))
+    // After a failure, the damaged indexes may lack the marker that distrusts them.
+    let is_damaged_index = |path: &PathBuf| {
+        old.is_some()
+            && path.ends_with(quorate_history::DAMAGED_DIRECTORY)
+            && path.is_dir()
+            && !path.is_symlink()
+    };
+    listed(index)
+        .iter()
+        .filter(|path| !is_kept(path) && !is_damaged_index(path))
+        .try_for_each(|path| remove(path))
 }
 
 fn listed(folder: &Path) -> Vec<PathBuf> {
@@ -232,6 +242,12 @@ mod tests {
             assert_eq!(listed(&index), [index.join("old")]);
             assert_eq!(fs::read_to_string(index.join("old/manifest")).unwrap(), "first");
         }
+
+        let damaged = index.join(quorate_history::DAMAGED_DIRECTORY);
+        fs::create_dir_all(damaged.join("7")).unwrap();
+        std::os::unix::fs::symlink(home.path().join("keys"), damaged.join("8")).unwrap();
+        tidy(home.path(), home.path()).unwrap();
+        assert!(damaged.join("7/untrusted").exists() && !home.path().join("keys/untrusted").exists());
 
         fs::remove_dir_all(&index).unwrap();
         std::os::unix::fs::symlink(home.path().join("keys"), &index).unwrap();

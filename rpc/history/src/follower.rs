@@ -9,7 +9,7 @@ use crate::keys::damaged;
 use crate::memory::MemoryLimit;
 use crate::old_index::{self, OldIndex};
 use crate::store::{Coverage, Scrub, Store};
-use crate::{History, Indexed, Options};
+use crate::{History, Indexed, Options, damaged_index};
 use pass::Pass;
 use quorate_ledger::Reader;
 use quorate_types::{BlockHash, Height};
@@ -43,11 +43,18 @@ impl Follower {
         let stop = Arc::new(AtomicBool::new(false));
         let with_history = options.history;
         let is_damaged = Arc::new(AtomicBool::new(false));
-        let worker =
-            Worker { reader, options, indexed, stop: Arc::clone(&stop), is_damaged: Arc::clone(&is_damaged) };
+        let keeps_damaged = Arc::new(AtomicBool::new(false));
+        let worker = Worker {
+            reader,
+            options,
+            indexed,
+            stop: Arc::clone(&stop),
+            is_damaged: Arc::clone(&is_damaged),
+            keeps_damaged: Arc::clone(&keeps_damaged),
+        };
         let thread = thread::Builder::new().name("index".to_owned()).spawn(move || worker.run())?;
         let history =
-            History { indexed: receiver, with_history, is_damaged, thread: thread.thread().clone() };
+            History { indexed: receiver, with_history, is_damaged, keeps_damaged, thread: thread.thread().clone() };
         Ok(Self { history, stop, thread: Some(thread) })
     }
 
@@ -72,6 +79,7 @@ struct Worker {
     indexed: watch::Sender<Option<Indexed>>,
     stop: Arc<AtomicBool>,
     is_damaged: Arc<AtomicBool>,
+    keeps_damaged: Arc<AtomicBool>,
 }
 
 /// How the work on the index begins.
@@ -241,6 +249,7 @@ impl Worker {
             floor = self.first_height_of_old_index(start.margin())?.map_or(floor, |height| height.min(floor));
         }
         if floor == in_ledger {
+            damaged_index::keep(&self.options, &self.reader, floor)?;
             old_index::remove(&self.options, &self.reader);
         }
         let coverage = Coverage {
@@ -272,6 +281,8 @@ impl Worker {
         let merge = || {
             let mut scrub = Scrub::new(self.options.scrub_interval);
             while !is_done() {
+                let is_kept = damaged_index::review(&self.options, store.coverage(), self.reader.first_block());
+                self.keeps_damaged.store(is_kept, Ordering::Relaxed);
                 if !store.merge(self.reader.first_block().previous(), &is_done)? {
                     scrub.step(&store)?;
                     thread::park_timeout(scrub.pause().min(Duration::from_secs(1)));

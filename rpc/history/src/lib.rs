@@ -18,6 +18,7 @@
 //! | --- | --- |
 //! | `follower.rs` | [`Follower`], the threads that open, rebuild and update the index |
 //! | `old_index.rs` | the previous index, from which a pruned node takes its oldest state for a rebuild |
+//! | `damaged_index.rs` | a previous index that could not supply that state, and is kept for a repair |
 //! | `indexer.rs`, `past_tree.rs`, `terms.rs` | the entries that a block causes |
 //! | `logs.rs` | the logs of a transaction, including those derived from native transfers |
 //! | `legacy_form.rs` | a native transaction as a legacy Ethereum transaction, whose hash is a search term |
@@ -26,6 +27,7 @@
 //! | `store/` | the ordered key-value store |
 //! | `query/` | [`Query`], with one function for each API method |
 
+mod damaged_index;
 mod error;
 mod follower;
 mod indexer;
@@ -40,6 +42,7 @@ mod rows;
 mod store;
 mod terms;
 
+pub use damaged_index::DAMAGED_DIRECTORY;
 pub use error::HistoryError;
 pub use follower::Follower;
 pub use legacy_form::LegacyForm;
@@ -132,6 +135,7 @@ pub struct History {
     indexed: watch::Receiver<Option<Indexed>>,
     with_history: bool,
     is_damaged: Arc<AtomicBool>,
+    keeps_damaged: Arc<AtomicBool>,
     thread: Thread,
 }
 
@@ -154,6 +158,13 @@ impl History {
     #[must_use]
     pub fn is_damaged(&self) -> bool {
         self.is_damaged.load(Ordering::Relaxed)
+    }
+
+    /// Returns the height at which the history starts, if the earlier part is only in an index that a rebuild could not use.
+    #[must_use]
+    pub fn missing_before(&self) -> Option<Height> {
+        let coverage = self.indexed.borrow().as_ref()?.store.coverage();
+        (coverage.history && self.keeps_damaged.load(Ordering::Relaxed)).then_some(coverage.floor)
     }
 
     /// Returns the size of the index on disk, in bytes.

@@ -21,14 +21,23 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-const NAME: &str = "old";
+pub(crate) const NAME: &str = "old";
 /// The name of the old index's directory while files are moved into it.
 const UNFINISHED: &str = "old.new";
 /// The entry in the old index's directory which records that an intruder may have changed that index.
 const UNTRUSTED: &str = "untrusted";
 
-fn is_directory(path: &Path) -> bool {
+pub(crate) fn is_directory(path: &Path) -> bool {
     path.symlink_metadata().is_ok_and(|found| found.is_dir())
+}
+
+fn is_run(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "run")
+}
+
+/// Returns whether `directory` holds any sorted file of an index.
+pub(crate) fn has_runs(directory: &Path) -> bool {
+    fs::read_dir(directory).into_iter().flatten().flatten().any(|entry| is_run(&entry.path()))
 }
 
 /// Returns whether the index in `directory` has history, also if it is set aside for a rebuild. An index that cannot
@@ -41,7 +50,7 @@ pub fn has_history(directory: &Path) -> bool {
 
 /// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger and
 /// takes only certified state from it. The index must not be running. Returns the subdirectory that holds the old index, which a pruned ledger needs in order
-/// to keep its history.
+/// to keep its history. The indexes in [`DAMAGED_DIRECTORY`](crate::DAMAGED_DIRECTORY) are distrusted in the same way.
 ///
 /// If an earlier rebuild is unfinished, its old index stays in that subdirectory and nothing is moved. The caller must then
 /// remove the other files.
@@ -50,13 +59,28 @@ pub fn has_history(directory: &Path) -> bool {
 /// Fails if a file cannot be moved. Another call continues the work.
 pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
     let old = move_aside(directory)?;
+    distrust(&old)?;
+    // The operator may make a damaged index the old one again.
+    let damaged = directory.join(crate::DAMAGED_DIRECTORY);
+    if is_directory(&damaged) {
+        for entry in fs::read_dir(damaged)? {
+            let kept = entry?.path();
+            if is_directory(&kept) {
+                distrust(&kept)?;
+            }
+        }
+    }
+    Ok(old)
+}
+
+/// Durably records that an intruder may have changed the index in this directory.
+fn distrust(index: &Path) -> io::Result<()> {
     // Creating a directory never follows a planted link.
-    match fs::create_dir(old.join(UNTRUSTED)) {
+    match fs::create_dir(index.join(UNTRUSTED)) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
         created => created?,
     }
-    File::open(&old)?.sync_all()?;
-    Ok(old)
+    File::open(index)?.sync_all()
 }
 
 /// Moves the index as [`set_aside`] does, without distrusting it.
@@ -82,7 +106,7 @@ pub(crate) fn move_aside(directory: &Path) -> io::Result<PathBuf> {
         let entry = entry?;
         let (name, path) = (entry.file_name(), entry.path());
         // Other files stay, because the directory may be a mount point.
-        if path.extension().is_some_and(|extension| extension == "run") {
+        if is_run(&path) {
             fs::rename(path, unfinished.join(name))?;
         }
     }

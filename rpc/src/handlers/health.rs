@@ -8,6 +8,8 @@ mod damage;
 mod tests;
 mod topology;
 mod warnings;
+
+pub(super) use damage::IndexCondition;
 mod words;
 
 use super::now;
@@ -25,13 +27,17 @@ const STALLED_MS: u64 = 2_000;
 
 impl NodeView {
     /// Reports whether blocks can be committed, and what is missing if they cannot, with the causes and warnings in `diagnosis`.
-    /// `is_index_damaged` is the condition of the index of lists and history.
+    /// It leaves out the index of lists and history.
     #[must_use]
-    pub fn health(&self, diagnosis: &Diagnosis, is_index_damaged: bool) -> Health {
+    pub fn health(&self, diagnosis: &Diagnosis) -> Health {
+        self.health_with(diagnosis, IndexCondition::default())
+    }
+
+    pub(super) fn health_with(&self, diagnosis: &Diagnosis, index: IndexCondition) -> Health {
         let (mut node, tip) = self.seated();
         node.halted = node.halted.or_else(|| self.ledger_failure());
         let bases = self.reader.shelf().status();
-        let damage = damage::notes(&self.reader, &bases, is_index_damaged);
+        let damage = damage::notes(&self.reader, &bases, index);
         let mut health = Facts { damage, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
         health.notes.extend(bases.missing_blocks);

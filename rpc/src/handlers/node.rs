@@ -1,6 +1,7 @@
 //! The calls that report the node's own status, health, peers, mempool and consensus state.
 
 use super::Api;
+use super::health::IndexCondition;
 use crate::errors::ApiError;
 use crate::view::Question;
 use quorate_ledger::Tip;
@@ -50,9 +51,12 @@ impl Settled {
 
 impl Api {
     pub(crate) fn health(&self) -> Health {
-        let is_index_damaged =
-            self.sources.history.as_ref().is_some_and(quorate_history::History::is_damaged);
-        let health = self.view.health(&self.diagnosis(), is_index_damaged);
+        let history = self.sources.history.as_ref();
+        let index = IndexCondition {
+            is_damaged: history.is_some_and(quorate_history::History::is_damaged),
+            missing_before: history.and_then(quorate_history::History::missing_before),
+        };
+        let health = self.view.health_with(&self.diagnosis(), index);
         if let Some(vault) = &self.sources.vault {
             return Health { notes: [health.notes, vault.notes()].concat(), ..health };
         }

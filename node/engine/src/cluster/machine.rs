@@ -109,7 +109,7 @@ impl Machine {
     pub(super) fn health(&self) -> Option<Health> {
         let started = &self.running.as_ref()?.started;
         let diagnosis = started.node.diagnosis.borrow().clone();
-        Some(started.view.health(&diagnosis, false))
+        Some(started.view.health(&diagnosis))
     }
 
     /// Stops the node gracefully, as an operator does, and waits until all its threads have ended.

@@ -25,7 +25,7 @@ pub(crate) async fn keep_told(view: &NodeView, diagnosis: &watch::Receiver<Diagn
     loop {
         look.tick().await;
         let diagnosed = diagnosis.borrow().clone();
-        let health = view.health(&diagnosed, false);
+        let health = view.health(&diagnosed);
         let how = health.reason.as_deref().unwrap_or("All validators are voting.");
         let line = format!("height {}. {how}", health.height);
         if line != told {

@@ -11,7 +11,7 @@ use serde_json::json;
 use std::fs;
 use std::path::PathBuf;
 
-fn runs(chain: &Chain) -> Vec<PathBuf> {
+pub(crate) fn runs(chain: &Chain) -> Vec<PathBuf> {
     let files = fs::read_dir(chain.index_directory()).unwrap().map(|entry| entry.unwrap().path());
     files.filter(|path| path.extension().is_some_and(|extension| extension == "run")).collect()
 }
@@ -181,7 +181,7 @@ fn an_index_of_a_different_history_of_the_same_chain_is_replaced() {
 
 /// Checks that requests for pruned history fail, and returns the lowest readable height that their error
 /// reports.
-fn check_pruned(chain: &Chain) -> u64 {
+pub(crate) fn check_pruned(chain: &Chain) -> u64 {
     let query = chain.query();
     let Err(HistoryError::Pruned { first, .. }) = query.state_at(Height(1)) else {
         panic!("height 1 is kept")
@@ -309,7 +309,7 @@ fn lists_are_complete_when_the_index_starts_from_a_snapshot() {
 }
 
 /// Returns a pruned chain whose stopped index has history from well before the oldest state snapshot.
-fn pruned_with_history(seed: u64) -> Chain {
+pub(crate) fn pruned_with_history(seed: u64) -> Chain {
     let mut chain = Chain::pruning(seed);
     chain.start_index(true);
     for round in 0..7 {

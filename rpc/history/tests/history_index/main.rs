@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod chain;
+mod damaged;
 mod formats;
 mod lifecycle;
 mod limits;

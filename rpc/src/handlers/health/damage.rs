@@ -1,9 +1,18 @@
 //! Builds the health report's notes about damage in this node's data. Each makes the node's health `degraded`.
 
 use quorate_ledger::{BaseStatus, Reader};
+use quorate_types::Height;
+
+/// The condition of the index of lists and history.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct IndexCondition {
+    pub(crate) is_damaged: bool,
+    /// The height before which the history is only in an index that a rebuild could not use.
+    pub(crate) missing_before: Option<Height>,
+}
 
 /// Returns a note for each kind of damage that the node knows of.
-pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, is_history_damaged: bool) -> Vec<String> {
+pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, index: IndexCondition) -> Vec<String> {
     let (journal, mut notes) = (reader.journal_damage(), Vec::new());
     if journal.segments > 0 {
         let repair = match journal.obstacle {
@@ -32,12 +41,18 @@ pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, is_history_damaged:
             files(indexes)
         ));
     }
-    if is_history_damaged {
+    if index.is_damaged {
         notes.push(
             "This node's index of lists and history is damaged, so those queries may fail. It is rebuilding the index. \
              Check its disk."
                 .to_owned(),
         );
+    }
+    if let Some(height) = index.missing_before {
+        notes.push(format!(
+            "This node lacks its history before height {height}, because its previous index could not supply it. It keeps \
+             that index in data/history/damaged. Repair the index from a copy, or remove that directory to accept the loss."
+        ));
     }
     notes.extend(snapshot_notes(snapshots));
     notes
@@ -64,6 +79,7 @@ fn files(count: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use super::IndexCondition;
     use crate::test_chain::TestChain;
     use crate::view::{NodeStatus, NodeView, Presence};
     use crate::{ApiError, Diagnosis};
@@ -101,15 +117,20 @@ mod tests {
         let validators = vec![Presence { present: true, ..Presence::default() }; 4];
         let status = watch::channel(NodeStatus { validators, ..NodeStatus::default() }).1;
         let view = NodeView { status, ..chain.api.view.clone() };
-        assert_eq!(view.health(&Diagnosis::default(), false).status, HealthStatus::Ok);
-        let health = view.health(&Diagnosis::default(), true);
+        assert_eq!(view.health(&Diagnosis::default()).status, HealthStatus::Ok);
+        let index = IndexCondition { is_damaged: false, missing_before: Some(Height(7)) };
+        let health = view.health_with(&Diagnosis::default(), index);
+        assert_eq!(health.status, HealthStatus::Degraded);
+        assert!(health.reason.unwrap().contains("lacks its history before height 7"));
+        let health = view
+            .health_with(&Diagnosis::default(), IndexCondition { is_damaged: true, missing_before: None });
         assert_eq!(health.status, HealthStatus::Degraded);
         assert!(health.reason.unwrap().contains("index of lists and history is damaged"));
 
         let segment = chain.directory.path().join("journal/chain/0000000001.journal");
         std::fs::File::options().write(true).open(segment).unwrap().write_all_at(b"damage", 600).unwrap();
         let unread = (0..1_000).find_map(|_| chain.ledger.scrub().err()).unwrap();
-        let health = view.health(&Diagnosis::default(), false);
+        let health = view.health(&Diagnosis::default());
         assert_eq!(health.status, HealthStatus::Degraded);
         assert!(health.reason.unwrap().contains("journal is damaged in 1 file"));
         assert!(

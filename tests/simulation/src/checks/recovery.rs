@@ -163,6 +163,8 @@ fn require_health(world: &World, node: &Node, height: Height) -> Result {
     let is_gone = |name: &str| world.node(name).is_ok_and(|other| !other.is_in_service());
     let is_excused = health.absent.iter().all(|absent| is_gone(&absent.name))
         && (reports_lasting_damage(node, &health)
+            // The check of the history decides whether the node was allowed to lose it.
+            || health.notes.iter().any(|note| note.contains("lacks its history"))
             || !(health.absent.is_empty() || health.notes.iter().any(|note| note.contains("damaged"))));
     let is_healthy =
         health.status == HealthStatus::Ok || (health.status == HealthStatus::Degraded && is_excused);
