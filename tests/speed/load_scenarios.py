@@ -1,6 +1,7 @@
 """The scenarios of targets.py that measure the capacity with a state of any size, and loads below and above it."""
 
 import argparse
+import time
 from pathlib import Path
 
 import quorate_devnet
@@ -49,6 +50,26 @@ def overload(program: Path, options: argparse.Namespace) -> Figures:
             "committed_over_capacity": result["committed_per_s"] / peak,
             **{name: result[name] for name in ("p50_ms", "p99_ms", "max_ms", "committed", "rejected", "lost", "unsent")},
         }
+
+
+def burst(program: Path, options: argparse.Namespace) -> Figures:
+    """Offers all transfers within a second, and reports the longest time in which the first validator commits none."""
+    with Sandbox() as sandbox:
+        devnet = start(sandbox, program, options)
+        # Funding the accounts is a burst of its own, so it counts too.
+        bench = Bench(devnet, options.transfers, 1, "--accounts", options.accounts, "--mix", options.mix)
+        committed = devnet.committed()
+        progress_at = time.monotonic()
+        longest_pause = 0.0
+        while bench.is_running():
+            time.sleep(0.2)
+            now_committed = devnet.committed()
+            longest_pause = max(longest_pause, time.monotonic() - progress_at)
+            if now_committed > committed:
+                committed = now_committed
+                progress_at = time.monotonic()
+        result = bench.result()
+        return {"longest_pause_s": longest_pause, "views": devnet.metric("view"), "max_ms": result["max_ms"]}
 
 
 def blocks(program: Path, options: argparse.Namespace) -> Figures:

@@ -6,6 +6,7 @@
     controls    the peak with a controlled asset over the peak with an asset without controls, on protocol version 4
     capacity    the peak over a minute, or for as long as it takes until all --accounts have sent
     blocks      the CPU time and the bytes of a block at a tenth of the capacity
+    burst       the longest pause of 31 validators that are offered 2,000 transfers at once
     sustained   15 minutes at four fifths of the capacity, with the figures of `storage` and `years` for that run
     overload    five minutes in which twice the capacity is offered
     storage     the store over its live bytes and the journal over the transactions' bytes, for transfers and large values
@@ -51,6 +52,7 @@ SCENARIOS: dict[str, tuple[Scenario, Mapping[str, float]]] = {
     "controls": (cpu_scenarios.controls, {"seconds": 5}),
     "capacity": (load_scenarios.capacity, {**DEFAULT_BUDGET, "seconds": load_scenarios.CAPACITY_SECONDS}),
     "blocks": (load_scenarios.blocks, {**DEFAULT_BUDGET, "seconds": 20, "fraction": 0.1}),
+    "burst": (load_scenarios.burst, {"validators": 31, "transfers": 2000}),
     "sustained": (long_scenarios.sustained, {**DEFAULT_BUDGET, "seconds": 900, "fraction": 0.8, "retain_blocks": 1000}),
     "overload": (load_scenarios.overload, {**DEFAULT_BUDGET, "seconds": 300, "fraction": 2}),
     "storage": (long_scenarios.storage, {"validators": 1, "transfers": 2_000_000}),
@@ -95,7 +97,7 @@ def arguments(words: Sequence[str]) -> argparse.Namespace:
     add("--block", 1000, "the wanted transactions per block in `threads`")
     add("--in-flight", 8000, "transfers that are submitted and not yet committed")
     add("--ceiling", 30000, "transfers signed per second of a peak. `cores` signs twice as many per core")
-    add("--transfers", None, "transfers of `storage` and `years`, or operations of `service-restart`")
+    add("--transfers", None, "transfers of `burst`, `storage` and `years`, or operations of `service-restart`")
     add("--accounts", method.KEYS, "sending accounts")
     add("--workers", None, "the node setting `workers`")
     add("--memory-bytes", None, "the node setting `memory_bytes`")
