@@ -1,4 +1,7 @@
-//! Keeps a table for each validator's key, with which a signature is verified in less than half the time (R74).
+//! Verifies validators' signatures, with a table for each key that halves the time, and only once each (R74).
+//!
+//! Every ViewChange repeats the votes of two certificates, and all messages are resent while nothing commits. Verifying each copy
+//! would take the most time just when the validators are already too slow, and so keep a large network from recovering.
 
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
@@ -6,34 +9,65 @@ use quorate_types::crypto::key_table::KeyTable;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{PublicKey, Signature};
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The tables in the order of their creation.
-static KEYS: Mutex<VecDeque<(PublicKey, Arc<KeyTable>)>> = Mutex::new(VecDeque::new());
+/// The number of valid signatures that are remembered for each key.
+const REMEMBERED_SIGNATURES_MAX: usize = 64;
 
-/// Returns the table of a key, or `None` if the key is no point or has small order.
-fn table_of(key: PublicKey) -> Option<Arc<KeyTable>> {
-    let mut keys = KEYS.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some((_, table)) = keys.iter().find(|(other, _)| *other == key) {
-        return Some(Arc::clone(table));
+/// The keys in the order of their first use.
+static KEYS: Mutex<VecDeque<(PublicKey, Arc<KnownKey>)>> = Mutex::new(VecDeque::new());
+
+struct KnownKey {
+    table: KeyTable,
+    /// The hashes of the latest valid signatures with their messages, the oldest first.
+    valid: Mutex<VecDeque<[u8; 32]>>,
+}
+
+impl KnownKey {
+    /// Returns `None` if the key is no point or has small order.
+    fn of(key: PublicKey) -> Option<Arc<Self>> {
+        let mut keys = KEYS.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, known)) = keys.iter().find(|(other, _)| *other == key) {
+            return Some(Arc::clone(known));
+        }
+        let known = Arc::new(Self { table: KeyTable::new(key)?, valid: Mutex::default() });
+        if keys.len() == VALIDATORS_MAX {
+            keys.pop_front();
+        }
+        keys.push_back((key, Arc::clone(&known)));
+        Some(known)
     }
-    let table = Arc::new(KeyTable::new(key)?);
-    if keys.len() == VALIDATORS_MAX {
-        keys.pop_front();
+
+    fn valid(&self) -> MutexGuard<'_, VecDeque<[u8; 32]>> {
+        self.valid.lock().unwrap_or_else(PoisonError::into_inner)
     }
-    keys.push_back((key, Arc::clone(&table)));
-    Some(table)
+
+    fn verify(&self, message: &[u8], signature: &Signature) -> bool {
+        let hash = blake3::Hasher::new().update(&signature.0).update(message).finalize().into();
+        if self.valid().contains(&hash) {
+            return true;
+        }
+        if !self.table.verify(message, signature) {
+            return false;
+        }
+        let mut valid = self.valid();
+        if valid.len() == REMEMBERED_SIGNATURES_MAX {
+            valid.pop_front();
+        }
+        valid.push_back(hash);
+        true
+    }
 }
 
 /// Returns the same verdict as [`quorate_types::crypto::strict`]. Pass only validators' keys, because a new key costs as
 /// much as ten signatures.
 pub(crate) fn strict(key: PublicKey, message: &[u8], signature: &Signature) -> bool {
-    let Some(table) = table_of(key) else { return false };
+    let Some(known) = KnownKey::of(key) else { return false };
     #[cfg(test)]
     if makes(Mistake::SmallOrderVotes) {
-        return table.matching_r(message, signature).is_some();
+        return known.table.matching_r(message, signature).is_some();
     }
-    table.verify(message, signature)
+    known.verify(message, signature)
 }
 
 #[cfg(test)]
@@ -90,6 +124,22 @@ mod tests {
             (*byte, sum) = (sum as u8, sum >> 8);
         }
         assert!(!strict(key, b"vote", &unreduced));
+    }
+
+    #[test]
+    fn r74_only_the_latest_valid_signatures_are_remembered() {
+        let vote = |number: usize| signed(scalar("c"), scalar("n"), [0, 0], &number.to_le_bytes());
+        let mut known = KnownKey { table: KeyTable::new(vote(0).0).unwrap(), valid: Mutex::default() };
+        for number in 0..=REMEMBERED_SIGNATURES_MAX {
+            assert!(known.verify(&number.to_le_bytes(), &vote(number).1));
+            assert!(!known.verify(b"another vote", &vote(number).1));
+        }
+        // With the table of another key, only a remembered signature still passes.
+        known.table = KeyTable::new(signed(scalar("d"), scalar("n"), [0, 0], b"").0).unwrap();
+        for number in 0..=REMEMBERED_SIGNATURES_MAX {
+            assert_eq!(known.verify(&number.to_le_bytes(), &vote(number).1), number > 0, "{number}");
+            assert!(!known.verify(b"another vote", &vote(number).1));
+        }
     }
 
     #[test]
