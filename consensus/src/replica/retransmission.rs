@@ -134,7 +134,9 @@ impl Replica {
                 self.view.timer.half = None;
             }
         } else if self.view.timer.progress.is_none() {
-            self.view.timer.progress = Some(now + timeout_ms);
+            let is_entered = self.view.phase == Phase::Normal;
+            let wait_ms = if is_entered { self.epoch.timeout.in_view_ms() } else { timeout_ms };
+            self.view.timer.progress = Some(now + wait_ms);
             self.view.timer.half = Some(now + timeout_ms / 2);
             self.view.timer.waited_for_block = false;
         }

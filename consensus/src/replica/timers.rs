@@ -1,5 +1,6 @@
 //! A replica's timers and its adaptive view timeout (R28–R33).
 
+use super::term_limit::TERM_TIMEOUTS;
 use crate::time::Time;
 use std::collections::VecDeque;
 
@@ -109,6 +110,16 @@ impl Timeout {
         self.current_ms
     }
 
+    /// Returns how long a view that has been entered may go without a commit.
+    ///
+    /// A primary that has started its view is not down, so its time also doubles with the failed views that leave [`Self::ms`] as it
+    /// is. It grows only to the term that a faulty primary can take anyway (R41).
+    pub(super) fn in_view_ms(&self) -> u64 {
+        let doublings = self.failures.min(self.unfit_max).saturating_sub(1);
+        let doubled_ms = self.current_ms.saturating_mul(2_u64.saturating_pow(doublings as u32));
+        doubled_ms.min(TERM_TIMEOUTS * self.backoff_ms).min(self.max_ms).max(self.current_ms)
+    }
+
     /// Returns the base timeout, or more while views keep failing. Unlike [`Self::ms`], no primary can raise it by itself.
     pub(super) const fn backoff_ms(&self) -> u64 {
         self.backoff_ms
@@ -182,6 +193,18 @@ mod tests {
             [16_000; 2],
             "a block of others counts, its time does not"
         );
+    }
+
+    #[test]
+    fn r31_a_view_that_has_started_gets_more_time_from_the_second_failure_on() {
+        let mut timeout = Timeout::new(1000, 120_000, 5);
+        let series = [(); 7].map(|()| {
+            timeout.failed();
+            [timeout.ms(), timeout.in_view_ms()].map(|ms| ms / 1000)
+        });
+        assert_eq!(series, [[1, 1], [1, 2], [1, 4], [1, 8], [1, 8], [2, 16], [4, 32]]);
+        timeout.committed(Some(9_000), 0);
+        assert_eq!(timeout.in_view_ms(), 36_000, "after a commit, the latencies decide");
     }
 
     #[test]

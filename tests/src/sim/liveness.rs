@@ -19,9 +19,9 @@ impl World {
     /// Returns the time in milliseconds within which a healed network must commit everything.
     ///
     /// The current view may fail, and so may one view for each unusable primary. After the first f, each
-    /// takes twice as long as the one before (R31). Faulty primaries are unusable. With a wrong clock, all
-    /// but one may be: if f are silent, every vote is needed, so no timestamp may be ahead of the slowest
-    /// clock (R6).
+    /// takes twice as long as the one before, and so do up to three of those if they start (R31). Faulty primaries are
+    /// unusable. With a wrong clock, all but one may be: if f are silent, every vote is needed, so no
+    /// timestamp may be ahead of the slowest clock (R6).
     ///
     /// With both a wrong clock and Byzantine validators, more than f may fail a primary, and a Byzantine
     /// validator whose vote is needed may delay it until just before each timeout. A primary that barely
@@ -31,7 +31,8 @@ impl World {
         let unfit = if self.skewed { self.nodes.len() - 1 } else { self.nodes.iter().filter(faulty).count() };
         let sets = self.roster.epochs().map(|epoch| self.roster.set(epoch));
         let f = sets.map(|set| set.quorum().f()).min().unwrap_or(0);
-        let doubled = |i: usize| self.timeout_ms << i.saturating_sub(f).min(32);
+        let doublings = |i: usize| i.saturating_sub(f).min(32) + i.min(f).saturating_sub(1).min(3);
+        let doubled = |i: usize| self.timeout_ms << doublings(i);
         let lost = (0..=unfit).map(|i| doubled(i).min(TIMEOUT_MAX_MS));
         let epochs = 1 + self.members.changes as u64;
         let slow = self.slow_primary || self.skewed && !self.coalition.is_empty();

@@ -241,6 +241,21 @@ fn r28_the_view_in_a_status_counts_for_the_timer() {
 }
 
 #[test]
+fn r31_failed_views_lengthen_the_wait_for_a_commit_before_that_for_a_new_view() {
+    let others = [0, 1, 2, 4, 5];
+    let mut rig = Rig::of(7, 3, 1);
+    for target in [1, 2] {
+        for from in others {
+            rig.settled(from, ask(target, 1, target));
+        }
+    }
+    assert_eq!(rig.replica.view.timer.progress, Some(rig.now.time + TIMEOUT_MS));
+    rig.enter(&new_view(2, others.map(|from| (from, view_change(2, None, None))).into()));
+    rig.step(pending());
+    assert_eq!(rig.replica.view.timer.progress, Some(rig.now.time + 2 * TIMEOUT_MS));
+}
+
+#[test]
 fn r32_the_timer_runs_for_transactions_and_accepted_blocks_and_commits_restart_it() {
     let mut rig = Rig::new(1, 4);
     let chain = blocks(2);
