@@ -290,7 +290,8 @@ mod tests {
     #[tokio::test]
     async fn refusals_name_the_client_in_the_audit_log() {
         let directory = tempfile::tempdir().unwrap();
-        let audit = AuditLog::new(directory.path().to_owned(), crate::audit::Space::KeepAll { reserve_bytes: 0 });
+        let audit =
+            AuditLog::new(directory.path().to_owned(), crate::audit::Space::KeepAll { reserve_bytes: 0 });
         let (thread, (monitor, port)) = (audit.start().unwrap(), attached(audit));
         port.refused(Credential::Token, "expired", Some("old"), "10.0.0.7".parse().ok());
         port.call(Some("private_get"), Instant::now(), Some(1016), &Actor::default());

@@ -53,8 +53,13 @@ impl Follower {
             keeps_damaged: Arc::clone(&keeps_damaged),
         };
         let thread = thread::Builder::new().name("index".to_owned()).spawn(move || worker.run())?;
-        let history =
-            History { indexed: receiver, with_history, is_damaged, keeps_damaged, thread: thread.thread().clone() };
+        let history = History {
+            indexed: receiver,
+            with_history,
+            is_damaged,
+            keeps_damaged,
+            thread: thread.thread().clone(),
+        };
         Ok(Self { history, stop, thread: Some(thread) })
     }
 
@@ -281,7 +286,8 @@ impl Worker {
         let merge = || {
             let mut scrub = Scrub::new(self.options.scrub_interval);
             while !is_done() {
-                let is_kept = damaged_index::review(&self.options, store.coverage(), self.reader.first_block());
+                let is_kept =
+                    damaged_index::review(&self.options, store.coverage(), self.reader.first_block());
                 self.keeps_damaged.store(is_kept, Ordering::Relaxed);
                 if !store.merge(self.reader.first_block().previous(), &is_done)? {
                     scrub.step(&store)?;
