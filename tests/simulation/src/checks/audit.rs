@@ -1,6 +1,6 @@
 //! Looks up stored data through each of a node's indexes, and compares the answers with the final chain.
 
-use super::chain::Chain;
+use super::chain::{Chain, as_in_block};
 use super::observations::{saw_account, saw_block};
 use super::recovery;
 use crate::plan::Choose;
@@ -158,7 +158,7 @@ impl Answer {
             }
             Self::Transaction(found) => {
                 let mut expected = chain.block(found.committed.height)?.transactions();
-                expected.any(|expected| expected == (&found.transaction, &found.committed))
+                expected.any(|expected| expected == (&found.transaction, &as_in_block(&found.committed)))
             }
             Self::Search(account, heights, found) => chain
                 .transactions()

@@ -28,6 +28,13 @@ pub struct Block {
     pub receipts: Vec<CommittedView>,
 }
 
+/// Returns a receipt without the movements that a node completes from its state, which a block's receipts lack.
+pub(crate) fn as_in_block(committed: &CommittedView) -> CommittedView {
+    let mut committed = committed.clone();
+    committed.receipt.movements = None;
+    committed
+}
+
 impl Chain {
     pub(crate) fn fetch(world: &World, modelled: &[AccountId]) -> Result<Self> {
         let archive = world.node(ARCHIVE)?;

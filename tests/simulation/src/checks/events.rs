@@ -1,7 +1,7 @@
 //! The events that streams and webhooks must deliver.
 
 use super::answers::pays;
-use super::chain::{Block, Chain};
+use super::chain::{Block, Chain, as_in_block};
 use crate::plan::Choose;
 use crate::workloads::payments::PAYERS;
 use crate::world::genesis::address;
@@ -9,6 +9,14 @@ use quorate_kernel::Random;
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::search::{Cursor, Notice};
 use serde::{Deserialize, Serialize};
+
+/// Returns an event with its receipt [as a block has it](as_in_block).
+pub(crate) fn without_movements(mut notice: Notice) -> Notice {
+    if let Notice::Transaction { transaction, .. } = &mut notice {
+        transaction.committed = as_in_block(&transaction.committed);
+    }
+    notice
+}
 
 /// The subject of a subscription.
 #[derive(Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! Collects what clients have been told, and compares it with the final chain.
 
-use super::chain::Chain;
+use super::chain::{Chain, as_in_block};
 use super::model::Holding;
 use crate::lock;
 use crate::world::timeline::fail;
@@ -35,7 +35,7 @@ pub fn saw_block(source: &str, view: &BlockView) {
 
 /// Records an acknowledged commit, which the final chain must contain at that position and with that receipt.
 pub fn saw_commit(source: &str, committed: &CommittedView) {
-    lock(&SEEN).commits.push((source.to_owned(), committed.clone()));
+    lock(&SEEN).commits.push((source.to_owned(), as_in_block(committed)));
 }
 
 /// Records the state of an account of the reference model at a height.
