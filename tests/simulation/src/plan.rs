@@ -12,6 +12,8 @@ pub const LENGTH_MS: u64 = 10_000;
 pub const ARCHIVE: &str = "v0";
 /// The share of the seeds whose only validator is the archive node, so that no peer can hide a loss.
 const LONE_SEEDS: f64 = 0.15;
+/// The share of the seeds whose nodes require an API token.
+const TOKEN_SEEDS: f64 = 0.5;
 /// The settings that enable pruning.
 pub const RETENTION: [&str; 2] = ["retain_blocks", "retain_time"];
 
@@ -33,6 +35,9 @@ pub struct Plan {
     /// Whether the steps may use the previous release.
     #[serde(default)]
     pub has_previous: bool,
+    /// Whether every node requires an API token.
+    #[serde(default)]
+    pub requires_tokens: bool,
     /// The [victim](Self::victim), which stays the same if the seed is changed.
     victim: String,
     /// The protocol version with which the chain starts, if it is not the latest.
@@ -87,6 +92,7 @@ impl Plan {
             expects: Vec::new(),
             seed,
             has_previous,
+            requires_tokens: Random::new(seed, "tokens").chance(TOKEN_SEEDS),
             victim: victim.to_owned(),
             protocol_version: None,
             parameters: parameters(random),
@@ -165,6 +171,7 @@ impl Plan {
         let required = [
             format!("\"seed\": {}", self.seed),
             format!("\"has_previous\": {}", self.has_previous),
+            format!("\"requires_tokens\": {}", self.requires_tokens),
             format!("\"victim\": {}", json!(self.victim)),
             format!("\"parameters\": {}", json!(self.parameters)),
             format!("\"settings\": {}", json!(self.settings)),

@@ -4,7 +4,7 @@ use crate::Result;
 use crate::activity::{FinalCheck, Kind};
 use crate::checks::chain::Chain;
 use crate::checks::{audit, health, history, ledgers, observations, proposals, recovery, retention};
-use crate::operators::stranded_archive;
+use crate::operators::{damaged_node, stranded_archive};
 use crate::plan::{Plan, Step};
 use crate::world::genesis::Genesis;
 use crate::world::timeline::{self, fail, note, now, or_fail, sleep_ms};
@@ -75,6 +75,7 @@ fn run_steps(world: &World) -> Vec<FinalCheck> {
             }
             watch.poll(world);
             or_fail("rescuing the archive node", stranded_archive::rescue(world));
+            or_fail("rescuing a damaged node", damaged_node::rescue(world));
             sleep_ms(health::INTERVAL_MS);
         }
         threads.into_iter().filter_map(|(_, thread)| thread.join().ok()).collect()

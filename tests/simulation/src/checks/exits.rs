@@ -1,5 +1,7 @@
 //! Checks that a node's process ends only for a reason that the manual gives.
 
+use crate::operators::damaged_node;
+use crate::world::log::REWRITTEN;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, or_fail};
@@ -37,6 +39,8 @@ const CAUSES: [&str; 6] = [
 const STOPPED: &str = "the ledger has stopped";
 /// The messages that show that a node has recovered from damage to its store before.
 const REBUILT: [&str; 2] = ["so it is being rebuilt", RESTARTED];
+/// The message of a node whose store has lost its directory.
+const STORE_GONE: &str = "cannot mark the state store as damaged";
 /// The message of a process that replaces itself.
 const RESTARTED: &str = "restarting the node process";
 /// The time for which the old program keeps running after that message.
@@ -56,6 +60,17 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let suffered = |faults: &[Fault]| node.has_suffered(faults, started);
     let ever = |fault| node.has_ever_suffered(&[fault]);
     let has_failed = status.code() == Some(1);
+    record_unrepaired_votes(node, status, started);
+    if has_failed && damaged_node::put_back_named(node, started) {
+        return Next::Continue;
+    }
+    if has_failed
+        && ever(Fault::KeyDamage)
+        && node.logged("error: ", started).is_some_and(|line| line.contains("keys/"))
+    {
+        count("node: exited with a damaged key");
+        return Next::Retire;
+    }
     if lacks_votes(node, status, started) {
         count("node: exited with a damaged vote log");
         return Next::Retire;
@@ -125,6 +140,17 @@ fn follows_index_advice(node: &Node, started: Duration) -> bool {
     true
 }
 
+/// Records the loss of a vote log that was damaged while it was open, if the process had no chance to write it again.
+fn record_unrepaired_votes(node: &Node, status: ExitStatus, started: Duration) {
+    let damaged = node.last_suffered(&[Fault::OpenVoteLogDamage]);
+    let is_unrepaired = damaged > started && node.logged(REWRITTEN, damaged).is_none();
+    if damaged > started && node.has_suffered(Fault::FAILED_CALLS, damaged)
+        || is_unrepaired && !status.success()
+    {
+        drop(node.suffer(Fault::VoteLogDamage));
+    }
+}
+
 fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {
     status.code() == Some(1) && node.may_have_lost_votes() && node.logged("journal/votes", started).is_some()
 }
@@ -149,13 +175,14 @@ fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
         _ if status.code() == Some(LOADER_FAILED) => suffered(&[Fault::Memory, Fault::Descriptors]),
         _ if status.code() == Some(1) => {
             let has_cause = is_starting || CAUSES.iter().any(|cause| node.logged(cause, started).is_some());
-            let is_damaged_again = node.has_ever_suffered(&[Fault::StoreDamage])
+            let cannot_rebuild = node.has_ever_suffered(&[Fault::StoreDamage])
                 && node.logged(STOPPED, started).is_some()
-                && REBUILT.iter().any(|message| node.logged(message, Duration::ZERO).is_some());
+                && (has_logged(STORE_GONE)
+                    || REBUILT.iter().any(|message| node.logged(message, Duration::ZERO).is_some()));
             // A running node pauses if it lacks space or descriptors.
             (suffered(&[Fault::IoError, Fault::Threads, Fault::Memory]) && (has_cause || was_stopped))
                 || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
-                || is_damaged_again
+                || cannot_rebuild
         }
         _ => status.success() && was_stopped,
     }

@@ -7,6 +7,7 @@ use crate::Result;
 use crate::workloads::payments::PAYERS;
 use crate::world::World;
 use crate::world::genesis::{GENESIS, address};
+use crate::world::log::BACKFILLED;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, or_fail, retry};
@@ -20,7 +21,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 /// The faults after which the history may start at a state snapshot instead of the oldest block.
-const GAP_FAULTS: [Fault; 4] = [Fault::FileDamage, Fault::LedgerReplaced, Fault::Reindexed, Fault::Cloned];
+const GAP_FAULTS: [Fault; 3] = [Fault::LedgerReplaced, Fault::Reindexed, Fault::Cloned];
 /// The time for which a failed system call may cause internal errors.
 const AFTERMATH: Duration = Duration::from_secs(5);
 /// The message of a request for a past state that finds damage in the index. Later requests fail with `behind`.
@@ -105,7 +106,7 @@ fn may_have_pruned(node: &Node, needs: Needs, asked: Duration) -> bool {
     let (Needs::Blocks(lowest) | Needs::States(lowest)) = needs;
     // The node does not say which blocks it had at the time of the request, but only a restart can lower the first one.
     let Ok(first) = first_promised(node, needs) else { return true };
-    lowest < first || node.has_suffered(Fault::RESTARTS, asked)
+    lowest < first || node.has_suffered(Fault::RESTARTS, asked) || node.logged(BACKFILLED, asked).is_some()
 }
 
 /// Returns the lowest height for which the manual promises that the node has this kind of data.
@@ -116,6 +117,8 @@ fn first_promised(node: &Node, needs: Needs) -> Result<Height> {
     }
     let may_have_gap = matches!(needs, Needs::States(_))
         && (node.has_ever_suffered(&GAP_FAULTS)
+            // No peer supplies past states, and those below the snapshots cannot be computed again.
+            || node.has_suffered_in("data/history")
             || node.has_synced_state(Duration::ZERO)
             || node.logged("its next block is no longer stored", Duration::ZERO).is_some());
     let snapshots = sync.bases.iter().map(|snapshot| snapshot.height).filter(|_| may_have_gap);

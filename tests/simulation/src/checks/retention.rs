@@ -1,10 +1,12 @@
 //! A monitor of the blocks that each node stores. Pruning must respect the settings, and must free disk space.
 
 use super::chain::Chain;
-use super::recovery;
+use super::recovery::{self, LACKS_BLOCKS};
 use crate::Result;
+use crate::faults::damage::JOURNAL;
 use crate::world::World;
 use crate::world::files::list;
+use crate::world::log::BACKFILLED;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, retry};
@@ -14,6 +16,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 const PAUSE_MS: u64 = 1_000;
+/// The time in which a healthy node reports that it lacks blocks.
+const REPORT_LIMIT: Duration = Duration::from_secs(2);
 /// A lower bound for the bytes of a block and its commit in the journal.
 const BLOCK_BYTES_MIN: u64 = 400;
 /// An upper bound for the pruned blocks that share segments with the body of a retained one, because of the window.
@@ -53,6 +57,7 @@ pub(crate) fn check(mut samples: Samples, world: &World, chain: &Chain) -> Resul
         let node = world.node(name)?;
         samples.windows(2).for_each(|pair| check_deletion(node, &pair[0], &pair[1], chain));
         let Some(last) = samples.last().filter(|_| node.is_in_service()) else { continue };
+        check_kept(node, samples);
         let has_webhook = !list(&node.home.join("data/consumers")).is_empty();
         // A webhook that has lost blocks never acknowledges them.
         if has_webhook
@@ -120,9 +125,8 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
     let has_consent = node.setting("state_transfer") == true;
     let has_synced = node.has_synced_state(Duration::ZERO);
     if node.has_suffered(&[Fault::LedgerReplaced, Fault::Cloned], before.asked)
-        || (is_pruned
-            && node.has_ever_suffered(&[Fault::FileDamage])
-            && (has_synced || has_set_segments_aside(node)))
+        // Such a node may lack blocks for a while, and `check_kept` requires them in the end.
+        || (is_pruned && node.has_ever_suffered(&[Fault::FileDamage]))
         || (has_consent && has_synced)
     {
         return;
@@ -143,9 +147,33 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
     }
 }
 
-fn has_set_segments_aside(node: &Node) -> bool {
-    let files = list(&node.home.join("data/journal/chain"));
-    files.iter().filter_map(|path| path.extension()).any(|end| end == "kept" || end == "aside")
+/// Fails if a node lacks a block that it once had and that its settings cover, unless it reports that it cannot fetch it.
+fn check_kept(node: &Node, samples: &[Sample]) {
+    if node.is_previous() || (!node.prunes() && node.setting("state_transfer") == true) {
+        return;
+    }
+    let require_kept = || -> Result {
+        let sync = node.client.ask(&SyncOf {})?;
+        let is_covered = |height: &Height| {
+            let depth = sync.height.0.saturating_sub(height.0);
+            samples.iter().all(|sample| !sample.policy.has_expired(depth, AGE_MS_MAX))
+        };
+        let had = samples.iter().flat_map(|sample| sample.sync.first_block.0.max(1)..=sample.sync.height.0);
+        match had.map(Height).filter(|height| *height < sync.first_block).find(is_covered) {
+            Some(lost) if !recovery::reports(&node.client.health()?, LACKS_BLOCKS) => {
+                return Err(format!("it lacks block {lost} at height {}", sync.height).into());
+            }
+            Some(_) => count("history: too few validators have the lost blocks"),
+            None if node.prunes() && node.has_suffered_in(JOURNAL) => {
+                count("history: kept by a damaged pruned node")
+            }
+            None => {}
+        }
+        Ok(())
+    };
+    if let Err(why) = retry(REPORT_LIMIT, require_kept) {
+        fail("history-shrank", format_args!("{} has not restored its history: {why}", node.name));
+    }
 }
 
 /// Requires that the node prunes up to its older snapshot if that has expired, and deletes the segments below.
@@ -161,7 +189,10 @@ fn require_pruning(node: &Node, Sample { policy, sync, .. }: &Sample) -> Result 
         return Err("it keeps blocks below its older snapshot".into());
     }
     // Otherwise the segments have other sizes or numbers.
-    if node.has_synced_state(Duration::ZERO) || node.has_ever_suffered(&[Fault::LedgerReplaced]) {
+    if node.has_synced_state(Duration::ZERO)
+        || node.has_ever_suffered(&[Fault::LedgerReplaced])
+        || node.logged(BACKFILLED, Duration::ZERO).is_some()
+    {
         return Ok(());
     }
     let pruned_bytes = sync.first_block.0.saturating_sub(OVERLAP_BLOCKS) * BLOCK_BYTES_MIN;

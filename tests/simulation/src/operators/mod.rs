@@ -2,6 +2,7 @@
 
 mod backup;
 mod clone;
+pub(crate) mod damaged_node;
 mod governance;
 mod ledger_tools;
 mod lost_disk;

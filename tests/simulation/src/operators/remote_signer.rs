@@ -166,7 +166,7 @@ fn set_up(node: &Node) -> Result {
         let made = rcgen::generate_simple_self_signed([address.to_string()])?;
         let identity = made.cert.pem() + &made.signing_key.serialize_pem();
         retry(SPACE_LIMIT, || files::replace(&own.join("identity.pem"), &identity))?;
-        retry(SPACE_LIMIT, || files::replace(&other.join("ca.pem"), &made.cert.pem()))?;
+        retry(SPACE_LIMIT, || files::replace(&other.join("ca.pem"), made.cert.pem()))?;
     }
     for (name, value) in SETTINGS.into_iter().zip([&*url(), "identity.pem", "ca.pem"]) {
         node.set(name, json!(value))?;

@@ -7,7 +7,7 @@ use crate::world::timeline::{count, sleep_ms};
 use quorate_rpc_types::recovery::RecoveryOf;
 
 /// The cause that the other validators report.
-const STRANDED: &str = "it waits for the next view change";
+pub(crate) const STRANDED: &str = "it waits for the next view change";
 /// The time in which a new view gets its first block, even on an idle chain. The reports change only then.
 const FIRST_BLOCK_MS: u64 = 3_000;
 

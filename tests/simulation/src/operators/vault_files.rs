@@ -10,6 +10,7 @@ use crate::world::genesis::address;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, now, retry, sleep_ms, wait_until};
+use crate::world::tokens;
 use crate::world::vaults::{REFUSED, Vault};
 use crate::world::{World, block_on};
 use quorate_kernel::Random;
@@ -185,7 +186,7 @@ impl MismatchedVault {
 }
 
 fn client(vault: &Vault) -> Result<Client> {
-    Ok(Client::builder([vault.node.url()]).build()?)
+    Ok(tokens::sdk([vault.node.url()]).build()?)
 }
 
 fn store(vault: &Vault, name: &'static str) -> Result<Pending> {

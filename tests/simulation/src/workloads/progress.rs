@@ -7,8 +7,8 @@ use crate::plan::Plan;
 use crate::world::World;
 use crate::world::node::{Node, REQUEST_TIMEOUT};
 use crate::world::timeline::{count, fail};
+use crate::world::tokens;
 use quorate_kernel::Random;
-use quorate_sdk::Client;
 use quorate_types::Height;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -53,7 +53,7 @@ impl Progress {
         let height = || quorum[0].client.status().map(|status| status.height).ok();
         let before = height();
         let limit = Duration::from_millis(self.limit_ms);
-        let client = Client::builder(quorum.iter().map(|node| node.url()));
+        let client = tokens::sdk(quorum.iter().map(|node| node.url()));
         let Err(error) = recovery::commit_through(client.timeout(limit).request_timeout(REQUEST_TIMEOUT))
         else {
             return count("progress: a quorum ended a pause");

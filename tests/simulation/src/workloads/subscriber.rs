@@ -3,13 +3,14 @@
 use crate::Result;
 use crate::activity::Activity;
 use crate::checks::chain::Chain;
-use crate::checks::events::Topic;
+use crate::checks::events::{Topic, without_movements};
 use crate::checks::history::{Needs, check_refusal};
 use crate::checks::recovery;
 use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::World;
 use crate::world::node::Node;
 use crate::world::timeline::{count, fail, now, wait_until};
+use crate::world::tokens;
 use quorate_kernel::Random;
 use quorate_rpc_types::RpcError;
 use quorate_rpc_types::search::{Cursor, Notice};
@@ -109,8 +110,11 @@ impl Subscriber {
         let since = cursor_after(received).to_string();
         let config =
             ureq::Agent::config_builder().http_status_as_error(false).timeout_global(Some(CONNECTION_LIMIT));
-        let request =
+        let mut request =
             config.build().new_agent().get(node.url() + "/v1/events").query("query", self.topic.query());
+        if let Some(authorization) = tokens::authorization() {
+            request = request.header("Authorization", authorization);
+        }
         let request = match self.transport {
             Transport::SseWithHeader => request.query("since", "0").header("Last-Event-ID", since),
             _ => request.query("since", since),
@@ -132,7 +136,7 @@ impl Subscriber {
             if event["event"] == "error" {
                 return Err(decode::<RpcError>(&parse(data)).into());
             }
-            let notice: Notice = decode(&parse(data));
+            let notice = without_movements(decode(&parse(data)));
             if event["id"] != json!(notice.cursor()) {
                 fail("wrong-event", format_args!("the id of {event} is not its cursor"));
             }
@@ -148,7 +152,12 @@ impl Subscriber {
         let address = node.url().replace("http://", "");
         let stream = TcpStream::connect_timeout(&address.parse()?, CONNECTION_LIMIT)?;
         stream.set_read_timeout(Some(CONNECTION_LIMIT))?;
-        let (mut socket, _) = tungstenite::client(format!("ws://{address}/websocket"), stream)?;
+        let mut upgrade =
+            tungstenite::ClientRequestBuilder::new(format!("ws://{address}/websocket").parse()?);
+        if let Some(authorization) = tokens::authorization() {
+            upgrade = upgrade.with_header("Authorization", authorization);
+        }
+        let (mut socket, _) = tungstenite::client(upgrade, stream)?;
         let params = json!({ "query": self.topic.query(), "since": cursor_after(received) });
         let request = json!({ "jsonrpc": "2.0", "id": 1, "method": "subscribe", "params": params });
         socket.send(Message::text(request.to_string()))?;
@@ -159,7 +168,7 @@ impl Subscriber {
             if let Some(error) = message.get("error").or(message["params"].get("error")) {
                 return Err(decode::<RpcError>(error).into());
             }
-            received.extend(message["params"].get("result").map(decode::<Notice>));
+            received.extend(message["params"].get("result").map(decode).map(without_movements));
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use crate::activity::Activity;
 use crate::checks::chain::Chain;
-use crate::checks::events::Topic;
+use crate::checks::events::{Topic, without_movements};
 use crate::checks::recovery;
 use crate::plan::{Choose, LENGTH_MS, Plan};
 use crate::world::World;
@@ -120,6 +120,9 @@ fn cannot_deliver(node: &Node) -> bool {
         return true;
     }
     (node.has_ever_suffered(&[Fault::LedgerReplaced, Fault::FileDamage])
+        || ["webhooks.toml", "data/webhooks.json", "data/consumers"]
+            .iter()
+            .any(|file| node.has_suffered_in(file))
         || node.has_synced_state(Duration::ZERO))
         && node.client.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block > Height(1))
         && node.run("webhook list --home .").is_ok_and(|list| list.to_string().contains("blocks_lost"))
@@ -201,7 +204,7 @@ fn read_request(reader: &mut BufReader<&TcpStream>) -> Result<Notice> {
     let is_signed = header("webhook-signature") == format!("v1,{}", STANDARD.encode(signature));
     let id = |body: &Body| format!("msg_{:.16}_{}", body.chain_id, body.data.cursor()).replace('.', "_");
     match serde_json::from_str(&body) {
-        Ok(body) if is_signed && header("webhook-id") == id(&body) => Ok(body.data),
+        Ok(body) if is_signed && header("webhook-id") == id(&body) => Ok(without_movements(body.data)),
         _ => fail(
             "wrong-event",
             format_args!("a request has a wrong signature, id or body: {headers:?} {body}"),

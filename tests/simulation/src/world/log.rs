@@ -11,6 +11,10 @@ use std::io::{self, BufRead, BufReader, PipeWriter, Write};
 use std::time::Duration;
 
 const STATE_SYNCED: &str = "downloaded and verified a state snapshot";
+/// The message of a node that writes a new journal, with the old blocks that it has fetched.
+pub(crate) const BACKFILLED: &str = "adding the fetched earlier blocks";
+/// The message of a validator that has repaired its vote log.
+pub(crate) const REWRITTEN: &str = "written again from memory";
 /// The messages that show that a seed has reached a rare part of the node.
 const COUNTED: &[&str] = &[
     "repaired a damaged journal segment",
@@ -24,7 +28,9 @@ const COUNTED: &[&str] = &[
     "equivocation detected",
     "two nodes are running with the same key",
     "vote log is incomplete",
-    "written again from memory",
+    REWRITTEN,
+    BACKFILLED,
+    "the API is closed",
     "make space on that disk",
     "waiting for free disk space",
 ];

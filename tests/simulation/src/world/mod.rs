@@ -3,13 +3,15 @@
 pub mod conditions;
 pub mod files;
 pub mod genesis;
-mod log;
+pub(crate) mod log;
 pub mod node;
 pub mod programs;
 pub mod second_chain;
 pub mod service;
+mod spares;
 pub mod suffering;
 pub mod timeline;
+pub mod tokens;
 pub mod validators;
 pub mod vaults;
 
@@ -17,7 +19,7 @@ use crate::plan::{ARCHIVE, Choose, LENGTH_MS, NodePlan, Plan};
 use crate::{Result, lock};
 use node::Node;
 use quorate_kernel::Random;
-use quorate_sdk::{Client, ClientBuilder};
+use quorate_sdk::ClientBuilder;
 use serde_json::json;
 use std::net::Ipv4Addr;
 use std::sync::Mutex;
@@ -34,6 +36,9 @@ pub struct World {
 impl World {
     /// Creates the plan's nodes with their keys. The validators admit the observers.
     pub(crate) fn create(plan: Plan) -> Result<Self> {
+        if plan.requires_tokens {
+            tokens::create()?;
+        }
         let world = Self { plan, nodes: Mutex::default() };
         let mut observers = Vec::new();
         for planned in &world.plan.nodes {
@@ -124,7 +129,7 @@ impl World {
     /// Prepares an SDK client that fails over between all nodes, in a random order. Use it within [`block_on`].
     pub fn sdk(&self, random: &mut Random) -> ClientBuilder {
         let urls = random.shuffled(self.nodes().iter().map(|node| node.url()).collect());
-        Client::builder(urls).timeout(Duration::from_secs(20)).request_timeout(node::REQUEST_TIMEOUT)
+        tokens::sdk(urls).timeout(Duration::from_secs(20)).request_timeout(node::REQUEST_TIMEOUT)
     }
 }
 

@@ -6,15 +6,16 @@ use super::service::Service;
 use super::suffering::Episode;
 use super::timeline::{count, note, retry};
 use super::validators::Keys;
-use super::{files, log, programs};
+use super::{files, log, programs, tokens};
 use crate::plan::{RETENTION, Settings, settings};
 use crate::{Result, lock};
 use quorate_kernel::control::{Request, disk_of, request};
 use quorate_rpc_client::Client;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::fs;
 use std::net::Ipv4Addr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Condvar, Mutex, MutexGuard};
 use std::time::Duration;
@@ -25,6 +26,8 @@ pub const REQUEST_TIMEOUT: Duration = Duration::from_millis(1_500);
 pub const SPACE_LIMIT: Duration = Duration::from_secs(20);
 /// The settings that are passed in the environment. List a new one here, which the previous release would reject in its file.
 const IN_ENVIRONMENT: [&str; 3] = ["journal_segment_bytes", "checkpoint_blocks", "relaying"];
+/// The name of the file with a node's settings.
+pub const SETTINGS: &str = "config.toml";
 /// The port on which nodes listen for their peers.
 pub const P2P_PORT: u16 = 26601;
 
@@ -44,6 +47,7 @@ pub struct Node {
     pub(super) service: Mutex<Service>,
     pub(super) service_changed: Condvar,
     pub(super) episodes: Mutex<Vec<Episode>>,
+    pub(super) spares: Mutex<BTreeMap<PathBuf, Vec<u8>>>,
     pub(super) keys: Mutex<Keys>,
     pub(super) log: Mutex<Vec<(Duration, String)>>,
 }
@@ -61,13 +65,14 @@ impl Node {
             name: name.to_owned(),
             address,
             home: disk_of(name).join("node"),
-            client: Client::with_timeout(&url, REQUEST_TIMEOUT)?,
+            client: tokens::client(&url)?,
             url,
             settings: Mutex::default(),
             reservation: Mutex::default(),
             service: Mutex::default(),
             service_changed: Condvar::new(),
             episodes: Mutex::default(),
+            spares: Mutex::default(),
             keys: Mutex::default(),
             log: Mutex::default(),
         }));
@@ -83,6 +88,7 @@ impl Node {
         *lock(&node.settings) = all;
         fs::create_dir(&node.home)?;
         node.write_settings()?;
+        tokens::install(node)?;
         let output = log::follow(node)?;
         std::thread::spawn(move || node.manage(&output));
         Ok(node)
@@ -103,6 +109,11 @@ impl Node {
         lock(&self.settings).get(name).cloned().unwrap_or_default()
     }
 
+    /// Checks whether a text contains the name of one of the node's settings.
+    pub fn is_setting_named_in(&self, text: &str) -> bool {
+        lock(&self.settings).keys().any(|name| name.split('.').any(|part| text.contains(part)))
+    }
+
     /// Checks whether the node's settings enable pruning.
     pub fn prunes(&self) -> bool {
         RETENTION.iter().any(|name| !self.setting(name).is_null())
@@ -119,7 +130,7 @@ impl Node {
         let in_file =
             settings.iter().filter(|(name, value)| !value.is_null() && !IN_ENVIRONMENT.contains(&&***name));
         self.write_file(
-            "config.toml",
+            SETTINGS,
             &in_file.map(|(name, value)| format!("{name} = {value}\n")).collect::<String>(),
         )
     }
@@ -129,6 +140,11 @@ impl Node {
         Ok(files::replace(&self.home.join(name), contents)?)
     }
 
+    /// Returns a path as it is named within the node directory.
+    pub fn relative(&self, path: &Path) -> String {
+        path.strip_prefix(&self.home).unwrap_or(path).display().to_string()
+    }
+
     /// Prepares a process of the node's program in the node directory. `arguments` is split into words.
     pub fn command(&self, arguments: &str) -> Command {
         let mut command = programs::command(self.launch().program, &self.home, arguments);
@@ -136,6 +152,10 @@ impl Node {
             if let value @ (Value::Number(_) | Value::Bool(_)) = self.setting(name) {
                 command.env(format!("QUORATE_{}", name.to_uppercase()), value.to_string());
             }
+        }
+        // The default is to listen on all interfaces, which the simulated kernel cannot list.
+        if lock(&self.spares).contains_key(&self.home.join(SETTINGS)) {
+            command.env("QUORATE_P2P_LISTEN", self.p2p_address());
         }
         command
     }

@@ -1,6 +1,7 @@
 //! Starts `quorate` processes on the simulated hosts.
 
 use super::timeline::fail;
+use super::tokens;
 use crate::Result;
 use quorate_kernel::control::{FIRST_HOST, on_host};
 use serde_json::Value;
@@ -51,6 +52,9 @@ pub fn command(program: &str, directory: &Path, arguments: &str) -> Command {
     let mut command = Command::new(program);
     command.current_dir(directory).args(arguments.split_whitespace());
     command.envs(ENVIRONMENT.get().into_iter().flatten().filter_map(|pair| pair.split_once('=')));
+    if let Some(token) = tokens::token() {
+        command.env("QUORATE_TOKEN", token).env("QUORATE_VIA_TOKEN", token);
+    }
     command
 }
 

@@ -4,8 +4,11 @@ use super::node::Node;
 use super::timeline::{count, note_at, now, or_fail};
 use crate::lock;
 use quorate_kernel::control::{Incident, IncidentKind, Request, request};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+/// The paths of the ledger, apart from its store.
+const LEDGER: [&str; 4] = ["data/journal", "data/chain", "data/history", "data/repair-scratch"];
 
 /// Something that has happened to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,8 +43,18 @@ pub enum Fault {
     StoreDamage,
     /// The vote log was damaged, lost or replaced by an old copy.
     VoteLogDamage,
-    /// Another file was damaged, such as a journal segment or a state snapshot.
+    /// The vote log was damaged while the node had it open, so the node can write it again.
+    OpenVoteLogDamage,
+    /// A validator's key file was damaged, and its operator has no copy.
+    KeyDamage,
+    /// Another file of the ledger was damaged, such as a journal segment, a state snapshot or the index of the history.
     FileDamage,
+    /// A file was damaged that the operator has to put back, such as `config.toml`.
+    SetupDamage,
+    /// A file was damaged without which the node works as before, such as the audit log or a webhook's cursor.
+    SideDamage,
+    /// The node had lost both its tokens and its record that it requires them.
+    TokensForgotten,
     /// A file of the vault was damaged.
     VaultDamage,
     /// An operator deleted the vault's directory, or replaced it with an old copy.
@@ -74,14 +87,19 @@ impl Fault {
         match path.to_string_lossy() {
             path if path.contains("data/journal/votes") => Self::VoteLogDamage,
             path if path.contains("data/state") => Self::StoreDamage,
-            path if path.contains("/vault/") => Self::VaultDamage,
-            _ => Self::FileDamage,
+            path if LEDGER.iter().any(|part| path.contains(part)) => Self::FileDamage,
+            path if path.contains("/vault/") || path.ends_with("/vault") => Self::VaultDamage,
+            path if path.contains("/keys") => Self::KeyDamage,
+            path if path.contains("/data") || path.contains("/audit") => Self::SideDamage,
+            _ => Self::SetupDamage,
         }
     }
 }
 
 pub(super) struct Episode {
     fault: Fault,
+    /// The file that the fault has struck, if it is about one.
+    file: Option<PathBuf>,
     /// The end of the fault, which is `Duration::MAX` while it lasts.
     until: Duration,
 }
@@ -102,8 +120,25 @@ impl Node {
     /// Records a fault, which lasts until the result is dropped.
     pub fn suffer(&self, fault: Fault) -> Suffering<'_> {
         let mut episodes = lock(&self.episodes);
-        episodes.push(Episode { fault, until: Duration::MAX });
+        episodes.push(Episode { fault, file: None, until: Duration::MAX });
         Suffering { node: self, episode: episodes.len() - 1 }
+    }
+
+    /// Records damage to a file as [`Self::suffer`] does.
+    pub fn suffer_in(&self, file: &Path, fault: Fault) -> Suffering<'_> {
+        let suffering = self.suffer(fault);
+        lock(&self.episodes)[suffering.episode].file = Some(file.to_owned());
+        suffering
+    }
+
+    /// Checks whether damage or a failed disk operation has ever struck a file in this directory, such as `data/state`.
+    pub fn has_suffered_in(&self, directory: &str) -> bool {
+        self.collect_incidents();
+        let directory = self.home.join(directory);
+        lock(&self.episodes)
+            .iter()
+            .filter(|episode| episode.fault != Fault::Crash)
+            .any(|episode| episode.file.as_ref().is_some_and(|file| file.starts_with(&directory)))
     }
 
     /// Checks whether the node has suffered one of the faults at or after the given [time](now).
@@ -125,6 +160,7 @@ impl Node {
     /// since the given [time](now).
     pub fn has_sound_host(&self, since: Duration) -> bool {
         !self.has_ever_suffered(Fault::DAMAGE)
+            && !self.has_suffered(&[Fault::SetupDamage], since)
             && !self.has_suffered(Fault::FAILED_CALLS, since)
             && !self.has_suffered(&[Fault::Crash], since)
     }
@@ -164,7 +200,7 @@ impl Node {
                 return;
             }
             for Incident { at, kind, path } in incidents {
-                let file = path.strip_prefix(&self.home).unwrap_or(&path).display();
+                let file = self.relative(&path);
                 note_at(at, format_args!("{} suffers {kind:?} in {file}", self.name));
                 count(format_args!("disk: {kind:?}"));
                 let fault = match kind {
@@ -174,7 +210,7 @@ impl Node {
                     IncidentKind::FlippedBit | IncidentKind::MisplacedWrite => Fault::damage_to(&path),
                     IncidentKind::Crash => Fault::Crash,
                 };
-                episodes.push(Episode { fault, until: at });
+                episodes.push(Episode { fault, file: Some(path), until: at });
             }
         }
     }

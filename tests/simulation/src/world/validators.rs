@@ -95,9 +95,9 @@ impl Node {
         lock(&self.keys).replaced = now();
     }
 
-    /// Checks whether the vote log of the node's current keys may lack votes.
+    /// Checks whether the vote log of the node's current keys may lack votes, or the keys themselves may be lost.
     pub fn may_have_lost_votes(&self) -> bool {
         let replaced = lock(&self.keys).replaced;
-        self.has_suffered(&[Fault::VoteLogDamage, Fault::Cloned], replaced)
+        self.has_suffered(&[Fault::VoteLogDamage, Fault::KeyDamage, Fault::Cloned], replaced)
     }
 }

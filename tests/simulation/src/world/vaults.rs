@@ -1,10 +1,10 @@
 //! The vaults of private records, each of which belongs to an organisation of its own.
 
-use super::World;
 use super::genesis::key;
 use super::node::{Node, REQUEST_TIMEOUT, SPACE_LIMIT};
 use super::suffering::Fault;
 use super::timeline::{note, retry};
+use super::{World, tokens};
 use crate::{Result, lock};
 use quorate_kernel::control::{Request, request};
 use quorate_sdk::Client;
@@ -53,7 +53,10 @@ impl World {
         node.set("vault.organisation", json!(organisation(name)))?;
         node.set("vault.listen", json!(listen_address(node)))?;
         let key = serde_json::from_value(node.run("private key new --home .")?["key"].take())?;
-        let mut added = node.run("token add client --home . --collection all --private read,write,erase")?;
+        let public = if tokens::token().is_some() { "--read --submit" } else { "" };
+        let mut added = node.run(&format!(
+            "token add client --home . --collection all --private read,write,erase {public}"
+        ))?;
         let token = serde_json::from_value(added["token"].take())?;
         let vault = Vault { node, identity: identity(name), collection, key, token };
         lock(&VAULTS).push(Box::leak(Box::new(vault)));

@@ -35,7 +35,7 @@ struct Replica {
 }
 
 impl Copies {
-    /// Reads the journals of stopped nodes.
+    /// Reads the journals of the nodes.
     pub(super) fn find(nodes: &[&Node]) -> Result<Self> {
         let mut replicas = Vec::new();
         for node in nodes {
@@ -61,6 +61,17 @@ impl Copies {
             }
         }
         Ok(Self(replicas))
+    }
+
+    /// Returns the same copies as they are in an archive, which no damage reaches.
+    pub(super) fn exported(mut self) -> Self {
+        self.0.iter_mut().for_each(|replica| replica.segments.clear());
+        self
+    }
+
+    /// Adds further copies.
+    pub(super) fn extend(&mut self, others: Self) {
+        self.0.extend(others.0);
     }
 
     /// Forgets the copies in a file or directory, unless one of them is the last. Returns whether it has done so.

@@ -1,34 +1,36 @@
 //! One piece of damage to a file or a directory.
 
-use super::copies::Copies;
+use super::limits::Limits;
 use crate::plan::Choose;
-use crate::world::files::list;
+use crate::world::files::{family, list, walk};
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, note};
+use crate::world::tokens;
 use quorate_kernel::Random;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-const JOURNAL: &str = "data/journal/chain";
+pub(crate) const JOURNAL: &str = "data/journal/chain";
 pub(crate) const SNAPSHOTS: &str = "data/journal/chain/bases";
+pub(crate) const STORE: &str = "data/state";
 const SLED: &str = "data/state/sled";
-const INDEXES: &str = "data/state/runs";
-const STORE: &str = "data/state";
-const HISTORY: &str = "data/history";
 const SECTOR_BYTES: usize = 512;
 /// The start of a file in which its header's fields are.
 const HEADER_BYTES: usize = 128;
 
-/// Damage to a directory, or to a random file directly in it.
+/// Damage to a random file or directory of a node.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Harm {
     pub(super) node: String,
     kind: Kind,
-    directory: String,
+    /// The file or directory to damage, or the directory that directly contains the file. By default, it can be any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    path: Option<String>,
     /// An extension. If it is set, all files that have it are damaged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     every: Option<String>,
@@ -46,20 +48,17 @@ enum Kind {
 }
 
 impl Harm {
-    fn new(node: &str, kind: Kind, directory: &str) -> Self {
-        Self { node: node.to_owned(), kind, directory: directory.to_owned(), every: None }
+    fn new(node: &str, kind: Kind, path: &str) -> Self {
+        Self { node: node.to_owned(), kind, path: Some(path.to_owned()), every: None }
     }
 
-    pub(super) fn generate(random: &mut Random, node: &str, is_stopped: bool) -> Self {
-        if is_stopped && random.chance(0.15) {
-            let directory = random.pick(&[JOURNAL, JOURNAL, STORE, SLED, INDEXES, HISTORY]);
-            return Self::new(node, Kind::DeletedDirectory, directory);
-        }
-        let others = [SNAPSHOTS, SNAPSHOTS, SLED, SLED, INDEXES, INDEXES, STORE, HISTORY, "data"];
-        let directory = if random.chance(0.45) { JOURNAL } else { random.pick(&others) };
-        let coarse = [Kind::FlippedHeader, Kind::ZeroedSector, Kind::TruncatedFile, Kind::DeletedFile];
-        let kind = if random.chance(0.5) { Kind::FlippedBit } else { random.pick(&coarse) };
-        Self::new(node, kind, directory)
+    pub(super) fn generate(random: &mut Random, node: &str) -> Self {
+        let rare = [Kind::FlippedHeader, Kind::ZeroedSector, Kind::TruncatedFile];
+        let common = [Kind::FlippedBit, Kind::FlippedBit, Kind::DeletedFile, Kind::DeletedDirectory];
+        let kind = if random.chance(0.25) { random.pick(&rare) } else { random.pick(&common) };
+        // The journal has the most ways to be repaired.
+        let path = random.chance(0.25).then(|| JOURNAL.to_owned());
+        Self { node: node.to_owned(), kind, path, every: None }
     }
 
     /// Returns the loss of a stopped node's store, together with damage to the files from which it is rebuilt.
@@ -68,6 +67,15 @@ impl Harm {
             Self { every: Some("base".to_owned()), ..Self::new(node, Kind::FlippedBit, SNAPSHOTS) };
         let segment = Self::new(node, random.pick(&[Kind::FlippedBit, Kind::FlippedHeader]), JOURNAL);
         [Self::new(node, Kind::DeletedDirectory, STORE), random.pick(&[snapshots, segment])]
+    }
+
+    /// Returns the loss of a node's tokens.
+    pub(super) fn to_tokens(random: &mut Random, node: &str) -> Self {
+        Self::new(
+            node,
+            random.pick(&[Kind::DeletedFile, Kind::DeletedFile, Kind::TruncatedFile]),
+            tokens::FILE,
+        )
     }
 
     /// Returns a flipped bit in one of the node's journal segments.
@@ -80,51 +88,61 @@ impl Harm {
         Self::new(node, Kind::FlippedBit, SLED)
     }
 
-    pub(super) fn is_to_snapshots(&self) -> bool {
-        self.directory == SNAPSHOTS
-    }
-
-    /// Damages a node whose blocks the archive node has too.
+    /// Damages the ledger of a node whose blocks the archive node has too.
     pub(crate) fn inflict_on_copy(&self, node: &Node, random: &mut Random) {
-        self.inflict(node, &mut Copies::default(), random);
+        self.inflict(node, &mut Limits::default(), random);
     }
 
-    /// Damages the targets, as far as `copies` can spare them.
-    pub(super) fn inflict(&self, node: &Node, copies: &mut Copies, random: &mut Random) {
-        let spare = random.shuffled(self.targets(node)).into_iter().filter(|path| copies.give_up(path));
-        for path in spare.take(if self.every.is_some() { usize::MAX } else { 1 }) {
-            self.damage(node, &path, random);
+    /// Damages the targets, as far as the limits admit that.
+    pub(super) fn inflict(&self, node: &Node, limits: &mut Limits, random: &mut Random) {
+        for path in self.targets(node, random) {
+            if limits.admit(node, &path) {
+                self.damage(node, &path, limits, random);
+                if self.every.is_none() {
+                    return;
+                }
+            }
         }
     }
 
-    fn damage(&self, node: &Node, path: &Path, random: &mut Random) {
-        let _suffering = node.suffer(Fault::damage_to(path));
-        let name = path.strip_prefix(&node.home).unwrap_or(path).display();
+    fn damage(&self, node: &Node, path: &Path, limits: &Limits, random: &mut Random) {
+        let files = walk(path);
+        let _suffering: Vec<_> =
+            files.iter().map(|file| node.suffer_in(file, limits.prepare(node, file))).collect();
+        let name = node.relative(path);
         // A running node may have removed the file, and a full disk may refuse the write.
         match self.change(path, random) {
             Ok(offset) => {
                 note(format_args!("{} suffers {:?} at {name}:{offset}", node.name, self.kind));
                 count(format_args!("damage: {:?}", self.kind));
-                count(format_args!("damage: in {}", self.directory));
+                count(format_args!("damage: to {}", family(&name)));
             }
             Err(error) => note(format_args!("cannot damage {name} on {}: {error}", node.name)),
         }
     }
 
-    fn targets(&self, node: &Node) -> Vec<PathBuf> {
-        let directory = node.home.join(&self.directory);
-        if self.kind == Kind::DeletedDirectory {
-            return vec![directory];
+    /// Returns the candidates in a random order. Each family of files is as likely to come first, however large it is.
+    fn targets(&self, node: &Node, random: &mut Random) -> Vec<PathBuf> {
+        let listing = match self.path.as_ref().map(|path| node.home.join(path)) {
+            None => walk(&node.home).split_off(1),
+            Some(path) if path.is_file() || self.kind == Kind::DeletedDirectory => vec![path],
+            Some(directory) => list(&directory),
+        };
+        let mut families = BTreeMap::<_, Vec<_>>::new();
+        for path in random.shuffled(listing).into_iter().filter(|path| self.applies_to(path)) {
+            families.entry(family(&node.relative(&path))).or_default().push(path);
         }
-        // No peer can repair the other files in `data`, such as the webhooks' cursors.
-        if self.directory == "data" {
-            return vec![directory.join("chain")];
-        }
-        let has_contents =
-            |path: &PathBuf| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
-        let is_meant =
-            |path: &PathBuf| self.every.as_ref().is_none_or(|end| path.extension() == Some(end.as_ref()));
-        list(&directory).into_iter().filter(has_contents).filter(is_meant).collect()
+        random.shuffled(families.into_values().collect()).concat()
+    }
+
+    fn applies_to(&self, path: &Path) -> bool {
+        let is_meant = self.every.as_ref().is_none_or(|end| path.extension() == Some(end.as_ref()));
+        is_meant
+            && path.metadata().is_ok_and(|entry| match self.kind {
+                Kind::DeletedDirectory => entry.is_dir(),
+                Kind::DeletedFile => entry.is_file(),
+                _ => entry.is_file() && entry.len() > 0,
+            })
     }
 
     /// Makes the change durably, and returns its offset.
@@ -136,7 +154,11 @@ impl Harm {
         }
         let file = File::options().write(true).open(path)?;
         let bytes = fs::read(path)?;
-        let length = if self.kind == Kind::FlippedHeader { HEADER_BYTES } else { used_length(&bytes) };
+        let length = if self.kind == Kind::FlippedHeader {
+            HEADER_BYTES.min(bytes.len())
+        } else {
+            used_length(&bytes)
+        };
         let offset = random.index(length);
         let byte = bytes.get(offset).ok_or(io::ErrorKind::UnexpectedEof)?;
         match self.kind {
@@ -154,8 +176,8 @@ impl Harm {
 
 /// Changes every copy of a text in the database of a stopped node.
 pub(crate) fn corrupt_value(node: &Node, text: &str) {
-    let _suffering = node.suffer(Fault::StoreDamage);
     let database = node.home.join(SLED);
+    let _suffering = node.suffer_in(&database, Fault::StoreDamage);
     for path in list(&database).into_iter().chain(list(&database.join("blobs"))).filter(|path| path.is_file())
     {
         match flip_copies(&path, text.as_bytes()) {

@@ -1,23 +1,38 @@
-//! Damage to files at rest, on several nodes at once. Every block keeps one good copy.
+//! Damage to any file or directory, on several nodes at once. Every block keeps one good copy.
 
+mod aftermath;
 mod copies;
 mod harm;
 mod inspection;
+mod limits;
 
-use super::disk::BadWrites;
+use super::disk::{BadWrites, FullDisk, IoErrors};
+use super::host::Lack;
 use crate::activity::Activity;
 use crate::checks::audit::Audit;
 use crate::checks::chain::Chain;
+use crate::operators::damaged_node;
 use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::World;
 use crate::world::node::Node;
-use crate::world::timeline::{count, sleep_ms};
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, now, or_fail, sleep_ms, wait_until};
 use crate::{Result, operators};
 use copies::Copies;
-pub(crate) use harm::{Harm, SNAPSHOTS, corrupt_value};
+pub(crate) use harm::{Harm, JOURNAL, SNAPSHOTS, STORE, corrupt_value};
+use limits::Limits;
 use quorate_kernel::Random;
 use serde::{Deserialize, Serialize};
+use std::sync::MutexGuard;
+use std::thread;
+use std::time::Duration;
 
+/// The steps that can end the process of a reserved node.
+const FATAL_STEPS: [&str; 3] = [FullDisk::NAME, IoErrors::NAME, Lack::NAME];
+/// The time for which the step waits for another one to release a node, and for a node to start.
+const WAIT_LIMIT: Duration = Duration::from_secs(2);
+/// The time for which a running node keeps a damaged file that it reads only at a start.
+const RUNS_ON_MS: u64 = 1_200;
 /// The number of times that each damaged node is queried, and the pause before each time.
 const AUDITS: usize = 6;
 const AUDIT_PAUSE_MS: u64 = 300;
@@ -25,7 +40,7 @@ const AUDIT_PAUSE_MS: u64 = 300;
 /// Damages some files, and then queries the damaged nodes.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Damage {
-    /// The nodes that are stopped meanwhile. The archive node can be damaged only if all validators are among them.
+    /// The nodes that are stopped meanwhile. The archive node can be damaged only if all nodes are among them, or if it is alone.
     stopped: Vec<String>,
     harms: Vec<Harm>,
     /// Whether an operator uses the ledger tools on the first damaged node that is stopped.
@@ -35,14 +50,17 @@ pub(super) struct Damage {
 
 impl Activity for Damage {
     const NAME: &str = "damage";
-    const SHARE: f64 = 0.3;
-    const LONE_SHARE: f64 = 0.2;
+    const SHARE: f64 = 0.5;
+    const LONE_SHARE: f64 = 0.5;
     type Record = Audit;
 
     fn generate(random: &mut Random, plan: &mut Plan) {
         let mut victims = random.shuffled(plan.names());
         let mut stopped = victims.clone();
-        if random.chance(0.25) || plan.has_one_validator() {
+        if plan.nodes.len() == 1 {
+            protect_last_copies(plan);
+            stopped.retain(|_| random.chance(0.5));
+        } else if random.chance(if plan.has_one_validator() { 0.5 } else { 0.2 }) {
             protect_last_copies(plan);
         } else {
             victims.retain(|name| name != ARCHIVE);
@@ -51,35 +69,59 @@ impl Activity for Damage {
         }
         let mut harms = Vec::new();
         for node in plan.nodes.iter_mut().filter(|node| victims.contains(&node.name)) {
-            if !stopped.contains(&node.name) && random.chance(0.8) {
+            let is_stopped = stopped.contains(&node.name);
+            if !is_stopped && random.chance(0.8) {
                 node.settings.insert("scrub_interval_s".to_owned(), 2.into());
             }
-            let is_stopped = stopped.contains(&node.name);
-            let mut own: Vec<_> =
-                (0..random.between(1, 3)).map(|_| Harm::generate(random, &node.name, is_stopped)).collect();
-            if is_stopped && random.chance(0.3) {
-                own.extend(Harm::to_store_and_sources(random, &node.name));
+            if random.chance(0.3) {
+                node.settings.insert("audit".to_owned(), true.into());
             }
-            for harm in own {
-                // Without its snapshots, a node that is pruned by then may need its operator's consent to recover.
-                if harm.is_to_snapshots() {
-                    node.settings.insert("state_transfer".to_owned(), true.into());
-                }
-                harms.push(harm);
+            harms.extend((0..random.between(1, 4)).map(|_| Harm::generate(random, &node.name)));
+            if is_stopped && random.chance(0.2) {
+                harms.extend(Harm::to_store_and_sources(random, &node.name));
+            }
+            if plan.requires_tokens && random.chance(0.2) {
+                harms.push(Harm::to_tokens(random, &node.name));
             }
         }
         plan.add(random.between(2_000, 8_000), Self { stopped, harms, inspects: random.chance(0.5) });
     }
 
     fn run(&self, world: &World) -> Result<Audit> {
-        let random = &mut world.random(Self::NAME);
+        let random = &mut world.random(&format!("{} {:?}", Self::NAME, now()));
         let mut audit = Audit::default();
-        if self.inflict(world, random)? {
+        let Some(mut reserved) = self.reserve(world) else { return Ok(audit) };
+        self.stopped(world).for_each(Node::stop);
+        let mut limits = self.limits(world)?;
+        let began = now();
+        for harm in &self.harms {
+            harm.inflict(world.node(&harm.node)?, &mut limits, random);
+        }
+        // Other steps may interrupt the repairs that need no operator.
+        let needs_restart = |node: &Node| {
+            !node.spares().is_empty()
+                || node.has_suffered(&[Fault::KeyDamage], began)
+                || (node.has_suffered(&[Fault::OpenVoteLogDamage], began) && !limits.is_replaceable(node))
+        };
+        let attended: Vec<_> = self.victims(world).filter(|node| needs_restart(node)).collect();
+        let misconfigured = attended.iter().filter(|node| !node.spares().is_empty());
+        let _cuts = misconfigured.map(|node| aftermath::cut_off_clients(node)).collect::<Result<Vec<_>>>()?;
+        let _excuses: Vec<_> = attended.iter().map(|node| aftermath::excuse_forgotten_tokens(node)).collect();
+        let inspected = self.victims(world).find(|node| !node.is_in_service() && !needs_restart(node));
+        inspected.into_iter().filter(|_| self.inspects).for_each(inspection::inspect);
+        self.stopped(world).for_each(Node::start);
+        reserved.retain(|(node, _)| attended.iter().any(|other| other.name == node.name));
+        thread::scope(|scope| {
+            for node in &attended {
+                scope.spawn(|| or_fail("attending to a damaged node", self.attend(world, node)));
+            }
             for _ in 0..AUDITS {
                 sleep_ms(AUDIT_PAUSE_MS);
-                self.victims(world).for_each(|node| audit.try_node(node, random));
+                let reachable =
+                    self.victims(world).filter(|node| !node.has_suffered(&[Fault::SetupDamage], now()));
+                reachable.for_each(|node| audit.try_node(node, random));
             }
-        }
+        });
         Ok(audit)
     }
 
@@ -94,30 +136,61 @@ impl Damage {
         world.nodes().into_iter().filter(|node| self.harms.iter().any(|harm| harm.node == node.name))
     }
 
-    /// Returns whether all nodes were available.
-    fn inflict(&self, world: &World, random: &mut Random) -> Result<bool> {
-        let stopped = self.stopped.iter().map(|name| world.node(name)).collect::<Result<Vec<_>>>()?;
-        let running = self.victims(world).filter(|node| !self.stopped.contains(&node.name));
-        let nodes = running.chain(stopped.iter().copied());
-        let reservations: Option<Vec<_>> = nodes.map(|node| node.reserve()).collect();
-        let is_everywhere = self.stopped.iter().any(|name| name == ARCHIVE);
-        if reservations.is_none() || !(is_everywhere || world.is_archive_complete()) {
-            return Ok(false);
-        }
-        stopped.iter().for_each(|node| node.stop());
-        let mut copies = Copies::default();
-        if is_everywhere {
-            count("damage: all nodes");
-            copies = Copies::find(&stopped)?;
-        }
-        for harm in &self.harms {
-            harm.inflict(world.node(&harm.node)?, &mut copies, random);
-        }
-        let inspected = self.victims(world).find(|node| self.inspects && self.stopped.contains(&node.name));
-        inspected.into_iter().for_each(inspection::inspect);
-        stopped.iter().for_each(|node| node.start());
-        Ok(true)
+    fn stopped(&self, world: &World) -> impl Iterator<Item = &'static Node> {
+        world.nodes().into_iter().filter(|node| self.stopped.contains(&node.name))
     }
+
+    /// Checks whether the archive node is among the victims, so that any node may have the last copy of a block.
+    fn is_everywhere(&self) -> bool {
+        self.harms.iter().any(|harm| harm.node == ARCHIVE)
+    }
+
+    /// Reserves the nodes, unless one is not available or may have blocks that the archive node lacks.
+    fn reserve(&self, world: &World) -> Option<Vec<(&'static Node, MutexGuard<'static, ()>)>> {
+        let running = self.victims(world).filter(|node| !self.stopped.contains(&node.name));
+        let nodes = running.chain(self.stopped(world));
+        let reserved =
+            nodes.map(|node| Some((node, node.reserve_within(WAIT_LIMIT)?))).collect::<Option<_>>();
+        reserved.filter(|_| self.is_everywhere() || world.is_archive_complete())
+    }
+
+    fn limits(&self, world: &World) -> Result<Limits> {
+        let has_clean_exits = world.plan.steps.iter().all(|step| !FATAL_STEPS.contains(&step.run.as_str()));
+        if !self.is_everywhere() {
+            let replaceable = Some(world.plan.victim()).filter(|name| world.plan.validators().contains(name));
+            return Ok(Limits { copies: Copies::default(), replaceable, has_clean_exits });
+        }
+        count("damage: all nodes");
+        let nodes = world.nodes();
+        let mut copies = if let [single] = nodes[..] { export(single)? } else { Copies::default() };
+        copies.extend(Copies::find(&nodes)?);
+        Ok(Limits { copies, replaceable: None, has_clean_exits })
+    }
+
+    /// Restarts a node that was damaged while it ran, and gives it the files that only its operator has.
+    fn attend(&self, world: &World, node: &Node) -> Result {
+        if !self.stopped.contains(&node.name) {
+            sleep_ms(RUNS_ON_MS);
+            if node.is_in_service() {
+                node.stop();
+                node.start();
+            }
+        }
+        aftermath::correct_files(world, node)
+    }
+}
+
+/// Lets the operator of a single validator export its blocks, and returns the copies in that archive.
+fn export(node: &Node) -> Result<Copies> {
+    let was_running = node.is_in_service();
+    node.stop();
+    let copies =
+        if damaged_node::export(node) { Copies::find(&[node])?.exported() } else { Copies::default() };
+    if was_running {
+        node.start();
+        wait_until(WAIT_LIMIT, || node.client.live().is_ok());
+    }
+    Ok(copies)
 }
 
 /// Removes everything that could destroy the last copy of a block, because any node may have it.

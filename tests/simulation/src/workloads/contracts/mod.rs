@@ -10,13 +10,14 @@ use crate::checks::history::{Needs, ask, may_fail_internally};
 use crate::checks::observations::saw_commit;
 use crate::plan::{Choose, Plan};
 use crate::world::genesis::{Genesis, key};
-use crate::world::node::{Node, REQUEST_TIMEOUT};
+use crate::world::node::Node;
 use crate::world::timeline::{count, fail, note, now};
+use crate::world::tokens;
 use crate::world::{World, block_on};
 use contract::{INIT_CODE, SLOTS, Storage, Write};
 use precompiles::{Example, IDENTITY};
 use quorate_kernel::Random;
-use quorate_rpc_client::{Client, ClientError};
+use quorate_rpc_client::ClientError;
 use quorate_sdk::{Account, ErrorKind, SendOptions, steps};
 use quorate_types::contracts::sign_ethereum_transaction;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
@@ -188,7 +189,7 @@ pub(super) fn serve_ethereum(world: &World) -> Result {
 }
 
 pub(super) fn call_ethereum(node: &Node, method: &str, params: &Value) -> Result<Value> {
-    let client = Client::with_timeout(&format!("http://{}:{ETHEREUM_PORT}", node.address), REQUEST_TIMEOUT)?;
+    let client = tokens::client(&format!("http://{}:{ETHEREUM_PORT}", node.address))?;
     let asked = now();
     // The codes stand for a revert, an unknown method, an invalid parameter and an internal error.
     let is_wrong =

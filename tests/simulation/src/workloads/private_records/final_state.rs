@@ -7,10 +7,10 @@ use crate::Result;
 use crate::checks::recovery;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, note, retry};
+use crate::world::tokens;
 use crate::world::vaults::Vault;
 use crate::world::{World, block_on};
 use quorate_rpc_types::private::PrivateStatus;
-use quorate_sdk::Client;
 use quorate_sdk::private::RecordState;
 use std::fs;
 use std::io::BufRead;
@@ -78,8 +78,7 @@ fn rebuild_if_broken(world: &World, vault: &'static Vault, model: &Model<'_>) ->
 fn require_records(world: &World, vault: &'static Vault, model: &Model<'_>) -> Result {
     let min_height = model.chain.height();
     let records = block_on(async {
-        let collection =
-            vault.open(&Client::builder([vault.node.url()]).build()?)?.with_min_height(min_height);
+        let collection = vault.open(&tokens::sdk([vault.node.url()]).build()?)?.with_min_height(min_height);
         if model.is_member(vault.organisation()) {
             return Ok(list(collection.list(), &model.written).await?);
         }
@@ -109,7 +108,7 @@ fn require_records(world: &World, vault: &'static Vault, model: &Model<'_>) -> R
 fn require_no_others(vault: &Vault, model: &Model<'_>) -> Result {
     let mut call = PrivateStatus::default();
     call.local = true;
-    let client = || Client::builder([vault.node.url()]).build();
+    let client = || tokens::sdk([vault.node.url()]).build();
     let status = block_on(async { Ok(vault.connect(&client()?)?.ask(&call).await?) })?;
     let commitments = model.written.iter().map(|written| written.commitment);
     let live = commitments.filter(|id| model.is_live(*id, model.chain.height()));

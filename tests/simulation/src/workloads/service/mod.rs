@@ -16,6 +16,7 @@ use crate::plan::{ARCHIVE, Choose, Plan};
 use crate::world::genesis::{GENESIS, Genesis};
 use crate::world::node::Node;
 use crate::world::timeline::{count, fail, note, or_fail, retry, sleep_ms};
+use crate::world::tokens;
 use crate::world::{World, block_on};
 use client::{Client, text};
 use history::{Execution, History, Outcome};
@@ -192,7 +193,7 @@ fn check_state(node: &Node, store: &Store, height: Height) -> Result {
     call.min_height = Some(height);
     let read = || {
         block_on(async {
-            let client = quorate_sdk::Client::builder([node.url()]).genesis_file(GENESIS).build()?;
+            let client = tokens::sdk([node.url()]).genesis_file(GENESIS).build()?;
             Ok(client.state(call.clone()).await?.value.ok_or("there are no entries")?.entries)
         })
     };

@@ -246,7 +246,7 @@ impl<'a> Party<'a> {
     }
 
     fn remember(&self, file: &str, word: Word) -> Result {
-        Ok(files::replace(&disk_of(&self.name).join(file), &word.to_string())?)
+        Ok(files::replace(&disk_of(&self.name).join(file), word.to_string())?)
     }
 
     fn query(&mut self, side: usize, arguments: &str) -> Result<Value> {

@@ -1,0 +1,99 @@
+//! The remedies of `docs/operating/troubleshooting.md` for damage that a node cannot repair by itself.
+
+use super::procedure::run_tool;
+use crate::Result;
+use crate::checks::recovery;
+use crate::plan::{NodePlan, Settings};
+use crate::world::World;
+use crate::world::genesis::GENESIS;
+use crate::world::node::{Node, SETTINGS};
+use crate::world::suffering::Fault;
+use crate::world::timeline::{count, or_fail};
+use serde_json::json;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// The archive of a single validator's blocks.
+const EXPORTED: &str = "/tmp/single-validator.archive";
+/// The observer that serves that archive.
+const PEER: &str = "newcomer";
+/// The start of the message with which the program exits.
+const ERROR: &str = "error: ";
+/// The errors for which the manual blames the genesis document, although they do not name it.
+const OTHER_GENESIS: [&str; 3] = ["holds the chain", "has voted on the chain", "not in the genesis document"];
+/// The message of a pruned node that cannot continue without deleting blocks.
+const NEEDS_CONSENT: &str = "peers offer only snapshots that are newer";
+/// The health report of a node that finds no copy of a block.
+const NO_COPY: &str = "no connected peer has supplied block";
+/// The health report of a node that has set the end of its journal aside.
+pub(crate) const SET_ASIDE: &str = "restarted from an earlier block";
+
+/// Puts back the files for whose lack a node has refused to start, and returns whether there were any.
+pub(crate) fn put_back_named(node: &Node, started: Duration) -> bool {
+    let Some(error) = node.logged(ERROR, started) else { return false };
+    let is_named = |path: &PathBuf| {
+        let is_genesis = path.ends_with("genesis.json");
+        error.contains(&node.relative(path))
+            || (path.ends_with(SETTINGS) && node.is_setting_named_in(&error))
+            || (is_genesis && OTHER_GENESIS.iter().any(|text| error.contains(text)))
+            || (Fault::damage_to(path) == Fault::VoteLogDamage && error.contains("journal/votes"))
+    };
+    let named: Vec<_> = node.spares().into_iter().filter(is_named).collect();
+    if !named.is_empty() {
+        count("node: refused to start without a file");
+        or_fail("putting files back", node.put_back(&named));
+    }
+    !named.is_empty()
+}
+
+/// Exports the blocks of a stopped single validator. Returns whether that worked.
+pub(crate) fn export(node: &Node) -> bool {
+    run_tool(node, &format!("ledger export --home . --to {EXPORTED} --resume"), || false).is_some()
+}
+
+/// Helps each node that has asked for it.
+pub(crate) fn rescue(world: &World) -> Result {
+    world.nodes_in_service().into_iter().try_for_each(agree_to_deletion)?;
+    if let [single] = world.nodes()[..]
+        && Path::new(EXPORTED).exists()
+    {
+        add_peer(world, single)?;
+    }
+    Ok(())
+}
+
+fn agree_to_deletion(node: &Node) -> Result {
+    if node.setting("state_transfer") != true
+        && node.has_ever_suffered(&[Fault::FileDamage])
+        && node.logged(NEEDS_CONSENT, Duration::ZERO).is_some()
+        && let Some(_reservation) = node.reserve()
+    {
+        node.stop();
+        node.set("state_transfer", true.into())?;
+        node.start();
+        count("operator: agreed to the deletion of blocks");
+    }
+    Ok(())
+}
+
+/// Gives a single validator that reports a lack of blocks a peer that has imported them. Replacing its ledger would lose
+/// the blocks since the export.
+fn add_peer(world: &World, node: &Node) -> Result {
+    let lacks_blocks = |health| [NO_COPY, SET_ASIDE].iter().any(|text| recovery::reports(&health, text));
+    if node.client.health().is_ok_and(lacks_blocks)
+        && let Some(_reservation) = node.reserve()
+    {
+        let planned = NodePlan { name: PEER.to_owned(), is_validator: false, settings: Settings::new() };
+        let peer = world.add_node(&planned, None)?;
+        let key = peer.run("keys new --home . --observer")?["network"].take();
+        fs::copy(GENESIS, peer.home.join("genesis.json"))?;
+        peer.run(&format!("ledger import --home . --from {EXPORTED}"))?;
+        node.stop();
+        node.set("peers", json!([key]))?;
+        node.start();
+        peer.start();
+        count("operator: gave a single validator a peer");
+    }
+    Ok(())
+}
