@@ -2,10 +2,10 @@
 
 use super::chain::Chain;
 use super::health::{describe, is_ready};
-use super::observations;
+use super::{access, observations};
 use crate::Result;
 use crate::faults::damage::SNAPSHOTS;
-use crate::operators::{new_keys, stranded_archive, stranded_validator};
+use crate::operators::{damaged_node, new_keys, stranded_archive, stranded_validator};
 use crate::plan::ARCHIVE;
 use crate::world::genesis::key;
 use crate::world::node::Node;
@@ -13,17 +13,29 @@ use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, note, now, retry, sleep_ms};
 use crate::world::{World, block_on};
 use quorate_rpc_client::ClientError;
+use quorate_rpc_types::At;
+use quorate_rpc_types::block::BlockResults;
 use quorate_rpc_types::idempotency::unique_marker;
-use quorate_rpc_types::node::{Health, HealthStatus};
+use quorate_rpc_types::node::{Health, HealthStatus, Status};
 use quorate_rpc_types::sync::SyncOf;
 use quorate_sdk::{ClientBuilder, SendOptions};
 use quorate_types::Height;
+use quorate_types::quorum::Quorum;
+use std::collections::BTreeSet;
 use std::fs;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The account that shows whether the chain commits.
 pub(crate) const PROBE: &str = "probe";
+/// The health report of a node that can neither compute nor fetch the receipts of a damaged block.
+const NO_RECEIPTS: &str = "cannot be computed again";
+/// The health report of a node that lacks old blocks which its retention covers, and that of one that cannot get them.
+pub(super) const LACKS_BLOCKS: &str = "This node lacks blocks below";
+const NO_BLOCKS: &str = "cannot fetch block";
+/// The health report of a node that needs a restart to serve its fetched blocks, and that of one whose restart has not added them.
+const AWAITS_RESTART: &str = "serves the fetched blocks after a restart";
+const MERGE_FAILED: &str = "Adding the fetched blocks failed";
 /// The distance between the blocks that are read from a node whose disk has never failed.
 const SAMPLE_BLOCKS: u64 = 8;
 /// The time in which a node must recover from a failed system call or from damage. Some work pauses for a minute.
@@ -40,7 +52,9 @@ pub fn settling_limit(node: &Node) -> Duration {
 }
 
 fn may_be_slow(node: &Node) -> bool {
-    node.has_ever_suffered(Fault::FAILED_CALLS) || node.has_ever_suffered(Fault::DAMAGE)
+    [Fault::FAILED_CALLS, Fault::DAMAGE, &[Fault::LedgerReplaced]]
+        .iter()
+        .any(|faults| node.has_ever_suffered(faults))
 }
 
 pub(crate) fn await_first_health(world: &World) {
@@ -58,6 +72,7 @@ pub(crate) fn check(world: &World) -> Result {
     let mut patience = Duration::from_secs(1);
     loop {
         stranded_archive::rescue(world)?;
+        damaged_node::rescue(world)?;
         acknowledge_evidence(world);
         delete_damaged_older_snapshot(world)?;
         // A validator that has missed proposals needs a new block to show that it votes again.
@@ -83,8 +98,7 @@ pub(crate) fn check(world: &World) -> Result {
 
 /// Acknowledges evidence of double signing, which keeps a node degraded. A later check finds evidence against an honest node.
 fn acknowledge_evidence(world: &World) {
-    let reports_evidence =
-        |health: Health| health.notes.iter().any(|note| note.contains("evidence acknowledge"));
+    let reports_evidence = |health: Health| reports(&health, "evidence acknowledge");
     for node in world.nodes_in_service() {
         if node.client.health().is_ok_and(reports_evidence)
             && node.run("evidence acknowledge --home .").is_ok()
@@ -121,8 +135,12 @@ fn delete_damaged_older_snapshot(world: &World) -> Result {
 /// Gives the victim new keys if it cannot vote without them, and returns whether it runs again.
 fn replace_lost_keys(world: &World) -> Result<bool> {
     let victim = world.node(&world.plan.victim())?;
-    let cannot_vote =
-        || !victim.is_in_service() || victim.client.status().is_ok_and(|status| status.record_lost.is_some());
+    let lacks_key =
+        |status: &Status| status.validator.is_none() && victim.has_ever_suffered(&[Fault::KeyDamage]);
+    let cannot_vote = || {
+        !victim.is_in_service()
+            || victim.client.status().is_ok_and(|status| status.record_lost.is_some() || lacks_key(&status))
+    };
     Ok(victim.may_have_lost_votes() && cannot_vote() && new_keys::replace(world, victim)?)
 }
 
@@ -145,8 +163,10 @@ pub fn commit_through(client: ClientBuilder) -> Result<Height> {
 fn require_all_healthy(world: &World, height: Height) -> Result {
     let nodes = world.nodes_in_service();
     nodes.iter().try_for_each(|node| require_health(world, node, height))?;
+    let mut views = BTreeSet::new();
     for node in nodes {
-        if !is_ready(node)? {
+        access::check(node, 0);
+        if !is_ready(node, "?quorum=true")? {
             return Err(format!("{} is healthy, but /readyz fails", node.name).into());
         }
         // Health reports show this only after several blocks.
@@ -154,12 +174,18 @@ fn require_all_healthy(world: &World, height: Height) -> Result {
         if status.validator.is_some() && !status.voting {
             return Err(format!("{} is healthy, but does not vote", node.name).into());
         }
+        views.extend(status.validator.map(|_| status.view));
+    }
+    if views.len() > 1 {
+        return Err(format!("all validators are counted as voting, but are in the views {views:?}").into());
     }
     Ok(())
 }
 
 fn require_health(world: &World, node: &Node, height: Height) -> Result {
     let health = node.client.health().map_err(|error| format!("{}: {error}", node.name))?;
+    restart_for_fetched_blocks(world, node, &health)?;
+    require_history(world, node, &health)?;
     let is_gone = |name: &str| world.node(name).is_ok_and(|other| !other.is_in_service());
     let is_excused = health.absent.iter().all(|absent| is_gone(&absent.name))
         && (reports_lasting_damage(node, &health)
@@ -169,6 +195,44 @@ fn require_health(world: &World, node: &Node, height: Height) -> Result {
     let is_healthy =
         health.status == HealthStatus::Ok || (health.status == HealthStatus::Degraded && is_excused);
     if is_healthy && health.height >= height { Ok(()) } else { Err(describe(node, &health).into()) }
+}
+
+/// Restarts a node that cannot restart itself to serve its fetched blocks, as its operator would. Returns an error if it has.
+fn restart_for_fetched_blocks(world: &World, node: &Node, health: &Health) -> Result {
+    let is_needed_for_quorum = || {
+        world.validators().is_ok_and(|all| {
+            let others = all.iter().filter(|other| other.name != node.name && other.is_in_service());
+            others.count() < Quorum::of(all.len()).q()
+        })
+    };
+    if !(reports(health, MERGE_FAILED) || (reports(health, AWAITS_RESTART) && is_needed_for_quorum())) {
+        return Ok(());
+    }
+    node.stop();
+    node.start();
+    count("operator: restarted a node for its fetched blocks");
+    Err(format!("{} was restarted to add its fetched blocks", node.name).into())
+}
+
+/// Requires that the node has fetched its old blocks and receipts again, unless too few validators can vouch for them.
+fn require_history(world: &World, node: &Node, health: &Health) -> Result {
+    let has_good_copies = || {
+        let is_archive = |other: &&&Node| {
+            other.name != node.name
+                && !other.is_previous()
+                && other.client.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block <= Height(1))
+        };
+        world.validators().is_ok_and(|all| all.iter().filter(is_archive).count() > (all.len() - 1) / 3)
+    };
+    let is_blocked = reports(health, NO_BLOCKS) || reports(health, NO_RECEIPTS);
+    let is_pending =
+        if is_blocked { !node.is_previous() && has_good_copies() } else { reports(health, LACKS_BLOCKS) };
+    if is_pending { Err(format!("{} lacks history: {:?}", node.name, health.notes).into()) } else { Ok(()) }
+}
+
+/// Checks whether a note of the health report contains the text.
+pub(crate) fn reports(health: &Health, text: &str) -> bool {
+    health.notes.iter().any(|note| note.contains(text))
 }
 
 /// Checks whether a running node reports damage that the manual allows to last until the block is pruned or the
@@ -184,13 +248,12 @@ pub(super) fn is_about_lasting_damage(node: &Node, error: &ClientError) -> bool 
 }
 
 fn reports_lasting_damage(node: &Node, health: &Health) -> bool {
-    let has_note = |text| health.notes.iter().any(|note| note.contains(text));
     let is_pruned = || node.client.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block > Height(1));
     node.has_ever_suffered(&[Fault::FileDamage])
-        && (has_note("does not fit") || (has_note("cannot be computed again") && is_pruned()))
+        && (reports(health, "does not fit") || (reports(health, NO_RECEIPTS) && is_pruned()))
 }
 
-/// Checks that each node serves the final chain from its oldest block on. The archive node has just done that.
+/// Checks that each node serves the final chain with its receipts from its oldest block on. The archive node has just done that.
 pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
     for node in world.nodes_in_service().into_iter().filter(|node| node.name != ARCHIVE) {
         let mut next = Height(1);
@@ -203,14 +266,19 @@ pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
 fn read_blocks(node: &Node, chain: &Chain, next: &mut Height) -> Result {
     let first = node.client.ask(&SyncOf {})?.first_block;
     *next = first.max(*next);
-    let is_suspect = may_be_slow(node) || node.has_ever_suffered(&[Fault::LedgerReplaced]);
-    let stride = if is_suspect { 1 } else { SAMPLE_BLOCKS };
+    let stride = if may_be_slow(node) { 1 } else { SAMPLE_BLOCKS };
     while let Some(expected) = chain.block(*next) {
-        match node.client.block(Some(*next)) {
-            Ok(view) => {
+        let receipts = BlockResults { height: At::Height(*next), prove: false };
+        match node.client.block(Some(*next)).and_then(|view| Ok((view, node.client.ask(&receipts)?.value))) {
+            Ok((view, results)) => {
                 observations::saw_block(&node.name, &view);
                 if (&view.block.header, &view.transactions)
                     != (&expected.view.block.header, &expected.view.transactions)
+                    || !results
+                        .receipts
+                        .iter()
+                        .map(|of| &of.receipt)
+                        .eq(expected.receipts.iter().map(|of| &of.receipt))
                 {
                     fail(
                         "wrong-answer",

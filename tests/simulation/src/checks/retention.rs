@@ -149,7 +149,9 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
 
 /// Fails if a node lacks a block that it once had and that its settings cover, unless it reports that it cannot fetch it.
 fn check_kept(node: &Node, samples: &[Sample]) {
-    if node.is_previous() || (!node.prunes() && node.setting("state_transfer") == true) {
+    // An archive node uses state sync only if its operator gives the earlier blocks up.
+    let has_consent = node.setting("state_transfer") == true || node.has_synced_state(Duration::ZERO);
+    if node.is_previous() || (!node.prunes() && has_consent) {
         return;
     }
     let require_kept = || -> Result {
