@@ -12,6 +12,7 @@ mod warnings;
 pub(super) use damage::IndexCondition;
 mod words;
 
+use super::node::max_behind;
 use super::now;
 use crate::diagnosis::{Diagnosis, NotVoting};
 use crate::view::{NodeStatus, NodeView};
@@ -101,7 +102,7 @@ impl<'a> Facts<'a> {
             (HealthStatus::NoQuorum, Some(topology::split(diagnosis, tip)), Vec::new())
         } else if let Some(disagreement) = &diagnosis.disagreement {
             (HealthStatus::NoQuorum, Some(warnings::disagreement(disagreement, tip)), Vec::new())
-        } else if node.catching_up {
+        } else if node.catching_up || node.highest.0.saturating_sub(tip.height.0) > max_behind() {
             (HealthStatus::CatchingUp, trust.clone().or_else(|| Some(FETCHING.to_owned())), self.steps())
         } else if let Some(lost) = &node.record_lost {
             (HealthStatus::RecordLost, Some(lost_vote_log(lost)), self.steps())

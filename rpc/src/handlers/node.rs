@@ -34,7 +34,7 @@ pub(crate) struct Ready {
     pub(crate) quorum: bool,
 }
 
-const fn max_behind() -> u64 {
+pub(super) const fn max_behind() -> u64 {
     10
 }
 

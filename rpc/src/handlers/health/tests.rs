@@ -64,6 +64,13 @@ fn who_is_missing_and_what_is_needed() {
 }
 
 #[test]
+fn a_node_that_is_too_far_behind_to_be_ready_is_not_ok() {
+    let status = |highest| judge(&NodeStatus { highest, ..hearing([true; 4]) }, &tip(), NOW).status;
+    assert_eq!(status(Height(19)), HealthStatus::Ok);
+    assert_eq!(status(Height(20)), HealthStatus::CatchingUp);
+}
+
+#[test]
 fn a_disagreement_about_results_is_named_although_all_validators_vote() {
     let groups = vec![vec![ValidatorIndex(0), ValidatorIndex(2)], vec![ValidatorIndex(1), ValidatorIndex(3)]];
     let disagreement = Some(crate::Disagreement { height: Height(10), groups });
