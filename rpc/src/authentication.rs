@@ -137,7 +137,10 @@ impl Authenticator {
         match &self.closure {
             // A token that was added since the start has removed the cause.
             Some(closure) if !self.tokens.are_wanted() => ApiError::unauthenticated(&closure.reason()),
-            _ => ApiError::Unauthenticated,
+            _ => match self.tokens.suspension() {
+                Some(reason) => ApiError::unauthenticated(&reason),
+                None => ApiError::Unauthenticated,
+            },
         }
     }
 }

@@ -40,6 +40,8 @@ pub struct Diagnosis {
     pub stale_peers: BTreeMap<PublicKey, String>,
     /// The evidence of double signing that the operator has not acknowledged, each as the validator and the epoch in words.
     pub double_signing: Vec<String>,
+    /// The reason why the API accepts no token for the time being, in complete sentences.
+    pub suspended_tokens: Option<&'static str>,
     /// The warnings about the node's memory budget, each as complete sentences.
     pub memory: Vec<String>,
     /// The governance proposals that wait in the mempool, each described in complete sentences.

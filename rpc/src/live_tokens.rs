@@ -67,6 +67,11 @@ impl LiveTokens {
         self.current.borrow().are_wanted()
     }
 
+    /// Returns the reason why the tokens are [suspended](Tokens::suspended), if they are.
+    pub(crate) fn suspension(&self) -> Option<&'static str> {
+        self.current.borrow().suspension
+    }
+
     fn uses(&self) -> MutexGuard<'_, BTreeMap<String, SystemTime>> {
         self.uses.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -46,6 +46,8 @@ pub struct Tokens {
     /// Whether calls that do not concern private data need a token.
     are_wanted: bool,
     by_hash: Arc<BTreeMap<String, Arc<KnownToken>>>,
+    /// The reason why there are no tokens for the time being.
+    pub(crate) suspension: Option<&'static str>,
 }
 
 impl Tokens {
@@ -61,6 +63,12 @@ impl Tokens {
     pub fn only(tokens: &[Token]) -> Self {
         let add = |all: Self, token: &Token| all.with_rights(token, Rights::new(token.read, token.submit));
         tokens.iter().fold(Self { are_wanted: true, ..Self::default() }, add)
+    }
+
+    /// Accepts no token and no anonymous client, and gives the rejected clients this reason.
+    #[must_use]
+    pub fn suspended(reason: &'static str) -> Self {
+        Self { suspension: Some(reason), ..Self::only(&[]) }
     }
 
     /// Accepts a token with exactly these rights, in place of its own `read` and `submit`. If any of the rights

@@ -50,7 +50,7 @@ pub use home::{load_genesis, newcomers_folder};
 pub use memory::MemoryBudget;
 pub use named_files::clean_copy_name;
 pub use peers::{PeerConfig, add_peer};
-pub use reload::{PeerWatcher, TokenWatcher, VaultWatcher, WebhookWatcher};
+pub use reload::{PeerWatcher, TokenSuspension, TokenWatcher, VaultWatcher, WebhookWatcher};
 pub use required_credentials::Requirement;
 pub use resolved::NodeConfig;
 pub use retention::{Retention, TRANSFER_BYTES_PER_SECOND};

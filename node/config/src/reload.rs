@@ -1,10 +1,10 @@
 //! Reloads the API tokens, the webhooks and the `peers` setting while the node runs.
 //!
 //! A file is loaded only when two consecutive polls find it unchanged. A file that is invalid, empty or
-//! missing leaves the previous state in force and is logged once. A supervised node watches the supervisor's
-//! clean copies, so a change takes effect when the operator accepts it.
+//! missing is logged once. Its previous content stays in force, but that of `tokens.toml` only for a few seconds.
+//! A supervised node watches the supervisor's clean copies, so a change takes effect when the operator accepts it.
 
-use crate::api_tokens::{self, TokenEntry};
+use crate::api_tokens::{self, TokenEntry, TokenFile};
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::peers::{PeerConfig, configured};
@@ -14,6 +14,17 @@ use quorate_rpc::Tokens;
 use quorate_webhooks::Target;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The number of polls for which the tokens outlast their file, so that an editor can save it in several steps.
+const GRACE_POLLS: u32 = 20;
+/// The reason that clients and the health report get while the tokens are suspended. Only the log quotes the file.
+const SUSPENDED: &str = "This node accepts no API token, because its tokens.toml has become invalid, empty or missing. Its \
+                         operator must correct that file. The node's log has the cause.";
+/// The reason that the health report gets instead of [`SUSPENDED`] on a node whose public calls need no token.
+const STILL_OPEN: &str = "This node still serves everyone who needed no API token before, because its tokens.toml is invalid or \
+                          empty. No token in that file is in force. Its operator must correct the file. The node's log has \
+                          the cause.";
 
 /// The inode, length, and time of the last change (seconds and nanoseconds) of a file. It is `None` for a
 /// missing file.
@@ -44,7 +55,7 @@ impl WatchedFile {
     /// empty or missing file.
     fn poll<T>(&mut self, if_empty: &str, load: impl FnOnce() -> Result<T, ConfigError>) -> Option<T> {
         let now = version(&self.path);
-        if std::mem::replace(&mut self.seen, now) != now || self.applied == now {
+        if std::mem::replace(&mut self.seen, now) != now || (self.applied == now && self.problem.is_none()) {
             return None;
         }
         let has_content = self.path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
@@ -65,7 +76,7 @@ impl WatchedFile {
             Err(problem) => {
                 if self.problem.as_ref() != Some(&problem) {
                     let file = self.path.display();
-                    tracing::warn!(%file, problem, "cannot reload the file, so its previous content stays in force");
+                    tracing::warn!(%file, problem, "cannot reload the file");
                 }
                 self.problem = Some(problem);
                 None
@@ -74,7 +85,8 @@ impl WatchedFile {
     }
 }
 
-/// A watcher of `tokens.toml`. It never opens an API that requires tokens.
+/// A watcher of `tokens.toml`. It never opens an API that requires tokens. While the file stays unusable, it suspends all
+/// tokens, because the edit may have been meant to revoke any of them.
 #[derive(Clone, Debug)]
 pub struct TokenWatcher {
     folder: PathBuf,
@@ -83,6 +95,25 @@ pub struct TokenWatcher {
     /// started.
     is_open: bool,
     entries: Vec<TokenEntry>,
+    /// The number of consecutive polls that have found the file unusable.
+    failed_polls: u32,
+    suspension: TokenSuspension,
+}
+
+/// A handle that shows whether a [`TokenWatcher`] or one of its clones has suspended the tokens.
+#[derive(Clone, Debug, Default)]
+pub struct TokenSuspension(Arc<Mutex<Option<&'static str>>>);
+
+impl TokenSuspension {
+    /// Returns the reason why no token is in force, while the tokens are suspended.
+    #[must_use]
+    pub fn reason(&self) -> Option<&'static str> {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn set(&self, reason: Option<&'static str>) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = reason;
+    }
 }
 
 impl TokenWatcher {
@@ -95,6 +126,8 @@ impl TokenWatcher {
             file,
             is_open,
             entries: api_tokens::entries(folder).unwrap_or_default(),
+            failed_polls: 0,
+            suspension: TokenSuspension::default(),
         }
     }
 
@@ -104,10 +137,37 @@ impl TokenWatcher {
         &self.entries
     }
 
+    /// Returns the handle with which the health report learns of a suspension.
+    #[must_use]
+    pub fn suspension(&self) -> TokenSuspension {
+        self.suspension.clone()
+    }
+
     /// Polls the file, and returns the tokens if they are to replace the current ones.
     pub fn poll(&mut self) -> Option<Tokens> {
         let advice = "To revoke all tokens, write `token = []`";
-        let mut file = self.file.poll(advice, || Ok(api_tokens::file(&self.folder)?.unwrap_or_default()))?;
+        let loaded = self.file.poll(advice, || Ok(api_tokens::file(&self.folder)?.unwrap_or_default()));
+        self.failed_polls = if self.file.problem.is_some() { self.failed_polls.saturating_add(1) } else { 0 };
+        // An open node needs no file.
+        let is_needed = !self.is_open || self.file.seen.is_some();
+        let reason = if self.is_open { STILL_OPEN } else { SUSPENDED };
+        self.suspension.set((is_needed && self.failed_polls >= GRACE_POLLS).then_some(reason));
+        match loaded {
+            Some(file) => Some(self.apply(file)),
+            None => (self.failed_polls == GRACE_POLLS).then(|| self.suspend()),
+        }
+    }
+
+    fn suspend(&mut self) -> Tokens {
+        tracing::warn!(
+            still_open = self.is_open,
+            "no API token is in force until tokens.toml is valid again"
+        );
+        self.entries.clear();
+        if self.is_open { Tokens::default() } else { Tokens::suspended(SUSPENDED) }
+    }
+
+    fn apply(&mut self, mut file: TokenFile) -> Tokens {
         if file.is_open() && !self.is_open {
             tracing::warn!(
                 "tokens.toml has `open = true`, but this node has required tokens, so public calls still need one"
@@ -118,7 +178,7 @@ impl TokenWatcher {
         tracing::info!(tokens = file.token.len(), "reloaded the API tokens");
         let tokens = file.tokens();
         self.entries = file.token;
-        Some(tokens)
+        tokens
     }
 }
 
@@ -229,6 +289,46 @@ mod tests {
         assert_eq!(looks(), [false; 3], "removing the file does not open the API");
         fs::write(&path, "token = []").unwrap();
         assert_eq!(looks(), [false, true, false]);
+    }
+
+    #[test]
+    fn tokens_outlast_their_file_only_for_the_grace_period() {
+        for broken in [Some("[[token]]\nname = \"wal"), Some(""), None] {
+            let home = tempfile::tempdir().unwrap();
+            let path = home.path().join("tokens.toml");
+            api_tokens::add(home.path(), "wallet", quorate_rpc::Rights::new(true, true)).unwrap();
+            let valid = fs::read(&path).unwrap();
+            let mut watcher = TokenWatcher::new(home.path());
+            broken.map_or_else(|| fs::remove_file(&path), |text| fs::write(&path, text)).unwrap();
+            assert!((0..GRACE_POLLS).all(|_| watcher.poll().is_none()));
+            assert!(watcher.poll().unwrap().are_wanted());
+            assert!(watcher.entries().is_empty() && watcher.suspension().reason().is_some());
+            fs::write(&path, valid).unwrap();
+            assert!(watcher.poll().is_none() && watcher.poll().is_some());
+            assert!(watcher.entries().len() == 1 && watcher.suspension().reason().is_none());
+        }
+    }
+
+    #[test]
+    fn an_open_node_without_the_file_loses_its_private_tokens_and_stays_open() {
+        let home = tempfile::tempdir().unwrap();
+        let access =
+            quorate_rpc::PrivateAccess::new(quorate_rpc::Collections::All, quorate_rpc::PrivateRight::ALL);
+        let rights = quorate_rpc::Rights { private: Some(access), ..quorate_rpc::Rights::default() };
+        api_tokens::add(home.path(), "vault", rights).unwrap();
+        let mut watcher = TokenWatcher::new(home.path());
+        fs::remove_file(home.path().join("tokens.toml")).unwrap();
+        assert!(!(0..=GRACE_POLLS).find_map(|_| watcher.poll()).unwrap().are_wanted());
+        assert!(watcher.entries().is_empty() && watcher.suspension().reason().is_none());
+    }
+
+    #[test]
+    fn an_open_node_whose_first_file_is_invalid_reports_that_it_is_still_open() {
+        let home = tempfile::tempdir().unwrap();
+        let mut watcher = TokenWatcher::new(home.path());
+        fs::write(home.path().join("tokens.toml"), "[[tokne]").unwrap();
+        assert!(!(0..=GRACE_POLLS).find_map(|_| watcher.poll()).unwrap().are_wanted());
+        assert!(watcher.suspension().reason().unwrap().contains("still serves everyone"));
     }
 
     #[test]

@@ -42,7 +42,7 @@ pub(crate) fn wait_for_log(home: &Path, words: &str) {
 }
 
 #[test]
-fn tokens_are_added_and_revoked_and_a_broken_file_changes_nothing() {
+fn tokens_are_added_and_revoked_and_a_broken_file_suspends_them() {
     let devnet = Devnet::start(1);
     let (home, port) = (devnet.home(0), devnet.base_port);
     let (kept, revoked) = (add_token(&home, "kept"), add_token(&home, "revoked"));
@@ -60,12 +60,23 @@ fn tokens_are_added_and_revoked_and_a_broken_file_changes_nothing() {
     socket.read_to_end(&mut frames).unwrap();
     assert!(String::from_utf8_lossy(&frames).contains("revoked"));
 
+    let valid = fs::read_to_string(home.join("tokens.toml")).unwrap();
     fs::write(home.join("tokens.toml"), "[[token]]\nname = \"ke").unwrap();
-    wait_for_log(&home, "cannot reload the file");
-    assert!(is_served(port, Some(&kept)) && !is_served(port, None));
-    fs::remove_file(home.join("tokens.toml")).unwrap();
-    wait_for_log(&home, "empty or missing");
-    assert!(is_served(port, Some(&kept)) && !is_served(port, None));
+    wait_until("the tokens are suspended", || !is_served(port, Some(&kept)));
+    let refusal = Client::new(&format!("http://127.0.0.1:{port}")).unwrap().health().unwrap_err();
+    assert!(refusal.to_string().contains("tokens.toml has become invalid"), "{refusal}");
+    fs::write(home.join("tokens.toml"), valid).unwrap();
+    wait_until("the token works again", || is_served(port, Some(&kept)));
+}
+
+#[test]
+fn a_broken_token_file_degrades_the_health() {
+    let devnet = Devnet::start(1);
+    fs::write(devnet.home(0).join("tokens.toml"), "[[token").unwrap();
+    wait_until("the health report names the file", || {
+        let health = devnet.node(0).health().unwrap();
+        health.status.name() == "degraded" && health.notes.iter().any(|note| note.contains("tokens.toml"))
+    });
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use super::double_signing::EvidenceWatch;
 use crate::runtime::clock::now;
-use quorate_config::NodeConfig;
+use quorate_config::{NodeConfig, TokenSuspension};
 use quorate_governance::evidence_files;
 use quorate_ledger::Reader;
 use quorate_p2p::{Network, NetworkKey, OTHER_KEY};
@@ -30,6 +30,8 @@ pub(crate) struct Findings {
     pub(crate) stale_peers: BTreeMap<PublicKey, String>,
     /// The evidence of double signing that the operator has not acknowledged.
     pub(crate) double_signing: Vec<String>,
+    /// The reason why the API accepts no token for the time being.
+    pub(crate) suspended_tokens: Option<&'static str>,
     /// The warnings about the memory budget, which the task that enforces the budget writes.
     pub(crate) memory: Vec<String>,
 }
@@ -46,6 +48,7 @@ pub(crate) struct ConfigurationChecks {
     /// The first epoch whose network keys have not been added to the keys of past epochs (`former`) yet.
     next_epoch: Epoch,
     evidence: EvidenceWatch,
+    tokens: TokenSuspension,
 }
 
 fn expiries(files: &[(&'static str, PathBuf, Bundle)]) -> BTreeMap<String, TimestampMs> {
@@ -69,7 +72,17 @@ impl ConfigurationChecks {
             expiries(&config.signer.as_ref().map(|signer| signer.certificate_files()).unwrap_or_default());
         fixed.extend(signer_expiry.map(|expires| ("signer".to_owned(), expires)));
         let evidence = EvidenceWatch::new(config.home.join(evidence_files::DIRECTORY), config.audit.clone());
-        Self { network, reader, reloaded, fixed, former: BTreeMap::new(), next_epoch: Epoch::ZERO, evidence }
+        let tokens = config.token_watcher.suspension();
+        Self {
+            network,
+            reader,
+            reloaded,
+            fixed,
+            former: BTreeMap::new(),
+            next_epoch: Epoch::ZERO,
+            evidence,
+            tokens,
+        }
     }
 
     /// Repeats the checks for expiring certificates and outdated peer keys until nobody reads their results
@@ -97,7 +110,8 @@ impl ConfigurationChecks {
         certificates.extend(self.fixed.clone());
         let stale_peers = self.stale_peers();
         let double_signing = self.evidence.look(&self.reader);
-        (self, Findings { certificates, stale_peers, double_signing, memory: Vec::new() })
+        let suspended_tokens = self.tokens.reason();
+        (self, Findings { certificates, stale_peers, double_signing, suspended_tokens, memory: Vec::new() })
     }
 
     /// Finds the admitted peers that are not validators, are not connected, and evidently have another key by now.
@@ -167,6 +181,7 @@ mod tests {
             former,
             next_epoch: Epoch::ZERO,
             evidence: EvidenceWatch::default(),
+            tokens: TokenSuspension::default(),
         };
         assert_eq!(checks.stale_peers(), BTreeMap::new());
         chain.change_seat(Some(3), Some((3, 13)));

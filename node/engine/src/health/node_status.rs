@@ -305,6 +305,7 @@ impl StatusTask {
             certificates: diagnosis.certificates,
             stale_peers: diagnosis.stale_peers,
             double_signing: diagnosis.double_signing,
+            suspended_tokens: diagnosis.suspended_tokens,
             memory: diagnosis.memory,
         } = self.findings.borrow().clone();
         let pending_after = PENDING_AFTER + Duration::from_millis(snapshot.progress.pacing.interval_ms);

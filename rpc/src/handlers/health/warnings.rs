@@ -49,7 +49,8 @@ pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<
          such as an unavailable HSM."
             .to_owned()
     });
-    copies.chain(signer).chain(evidence).chain(certificates).collect()
+    let tokens = diagnosis.suspended_tokens.map(str::to_owned);
+    copies.chain(signer).chain(evidence).chain(tokens).chain(certificates).collect()
 }
 
 /// Returns the health report's notes that leave the status unchanged, about overload, addresses, peers, memory and
