@@ -54,4 +54,4 @@ pub use reload::{PeerWatcher, TokenSuspension, TokenWatcher, VaultWatcher, Webho
 pub use required_credentials::Requirement;
 pub use resolved::NodeConfig;
 pub use retention::{Retention, TRANSFER_BYTES_PER_SECOND};
-pub use supervisor_notice::Notice;
+pub use supervisor_notice::{Notice, is_supervised, record_supervision};

@@ -1,5 +1,6 @@
 //! The file through which the supervisor process (`quorate supervise`) instructs its node during proactive
 //! recovery. A node that runs as another user (`--user`) can read it but cannot write it.
+//! The node in turn marks its own directory as supervised, for the commands that change it.
 
 use crate::error::ConfigError;
 use quorate_platform::ErrorContext;
@@ -9,12 +10,33 @@ use quorate_types::PublicKey;
 use quorate_types::proof::Pin;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::fs::Permissions;
+use std::fs::{self, File, Permissions};
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 const FILE: &str = "notice.json";
+/// The empty file that shows that a node last ran under a supervisor, so that it obeys no file in its own directory.
+const MARK: &str = "data/supervised";
+
+/// Returns whether the node in `home` last ran under a supervisor.
+#[must_use]
+pub fn is_supervised(home: &Path) -> bool {
+    home.join(MARK).symlink_metadata().is_ok()
+}
+
+/// Records whether the node in `home` runs under a supervisor.
+///
+/// # Errors
+/// Fails if the record cannot be created or removed.
+pub fn record_supervision(home: &Path, has_supervisor: bool) -> Result<(), ConfigError> {
+    let path = home.join(MARK);
+    match (is_supervised(home), has_supervisor) {
+        (false, true) => File::create_new(&path).map(drop).map_err(ConfigError::file("create", &path)),
+        (true, false) => fs::remove_file(&path).map_err(ConfigError::file("remove", &path)),
+        _ => Ok(()),
+    }
+}
 
 /// The status and instructions that the supervisor process (`quorate supervise`) writes for its node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,12 +1,14 @@
 //! `quorate token`.
 
 use super::terminal::Terminal;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use clap::{Args, Subcommand};
 use quorate_config::api_tokens::{self, TokenEntry, TokenUses};
+use quorate_config::is_supervised;
 use quorate_platform::output::Output;
 use quorate_procedures::node::add_token;
 use quorate_rpc::{AccountLimit, Collections, PrivateAccess, PrivateRight, Rights};
+use quorate_supervisor::Directory;
 use quorate_types::{AccountId, OrganisationId};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -91,7 +93,7 @@ pub(crate) enum TokenCommand {
     /// Revoke an API token.
     ///
     /// A running node applies the change within a second, and ends the token's event streams, downloads and
-    /// WebSocket connections. Under a supervisor, also run `quorate supervise --accept tokens`.
+    /// WebSocket connections.
     #[command(visible_alias = "revoke")]
     Remove {
         /// The name of the token.
@@ -99,6 +101,10 @@ pub(crate) enum TokenCommand {
         /// The node directory.
         #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
         home: PathBuf,
+        /// The directory of the node's supervisor, such as HOME.supervisor. A supervised node needs it, because it
+        /// obeys only the supervisor's copy of the tokens.
+        #[arg(long, value_name = "DIR")]
+        supervisor: Option<PathBuf>,
     },
     /// List the API tokens with their rights, expiry and last use.
     ///
@@ -116,8 +122,8 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
             let secret = add_token(home, name, rights.rights()?, &Terminal::new(output))?;
             Ok(output.answer(&secret, &json!({ "name": name, "token": secret }))?)
         }
-        TokenCommand::Remove { name, home } => {
-            api_tokens::remove(home, name)?;
+        TokenCommand::Remove { name, home, supervisor } => {
+            remove(home, supervisor.as_deref(), name)?;
             if api_tokens::entries(home)?.is_empty() && !api_tokens::is_open(home)? {
                 output.progress(
                     "that was the last token, so the node now rejects every client without single sign-on. To serve all \
@@ -128,6 +134,24 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
         }
         TokenCommand::List { home } => list(home, output),
     }
+}
+
+/// Removes a token from the supervisor's copy, if the node has one, and from the node's own file.
+fn remove(home: &Path, supervisor: Option<&Path>, name: &str) -> Result<(), CliError> {
+    let is_revoked = match supervisor {
+        Some(directory) => Directory::open(directory)?.revoke_token(home, name)?,
+        None if is_supervised(home) => {
+            return reject(
+                "the token was not revoked, because this node obeys its supervisor's copy of the tokens. Run the \
+                 command as the supervisor's user, and pass the supervisor's directory with --supervisor",
+            );
+        }
+        None => false,
+    };
+    if is_revoked && api_tokens::entries(home)?.iter().all(|entry| entry.token.name != name) {
+        return Ok(());
+    }
+    Ok(api_tokens::remove(home, name)?)
 }
 
 fn list(home: &Path, output: Output) -> Result<(), CliError> {

@@ -11,16 +11,16 @@ use crate::error::SupervisorError;
 use crate::maintenance::{COMMAND, Chore};
 use crate::processes::Errand;
 use crate::sandbox::Sandbox;
-use quorate_config::{ConfigFile, clean_copy_name, load_genesis};
+use quorate_config::{ConfigFile, api_tokens, clean_copy_name, load_genesis};
 use quorate_genesis::HotKeyFiles;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::folder_of;
+use quorate_platform::files::{folder_of, read_text};
 use quorate_platform::output::quoted;
 use quorate_platform::ownership::OwnerGuard;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -79,6 +79,7 @@ impl Directory {
         sandbox: &Sandbox,
         options: &ConfigFile,
     ) -> Result<Changed, SupervisorError> {
+        let _lock = self.lock_copies()?;
         let home = sandbox.home.clone();
         let (digests, names) = match self.read::<Digests>(DIGESTS)? {
             Some(mut known) => {
@@ -105,6 +106,7 @@ impl Directory {
     /// # Errors
     /// Fails without changing anything if a file is invalid, or if a new program fails its trial run.
     pub fn accept(&self, what: &[impl AsRef<str>]) -> Result<Changed, SupervisorError> {
+        let _lock = self.lock_copies()?;
         let _owner = OwnerGuard::new(self.clean());
         let is_named = |kind: &str| what.iter().any(|what| what.as_ref() == kind);
         let names: Vec<_> = CHANGING.into_iter().filter(|name| is_named(called(name))).collect();
@@ -127,6 +129,40 @@ impl Directory {
             launch.try_program(&staged)?;
         }
         staged.commit()
+    }
+
+    /// Removes a token from the trusted copy of the `tokens.toml` in `home`, and accepts no other change of that file.
+    /// Returns whether the copy had the token.
+    ///
+    /// # Errors
+    /// Fails if this directory belongs to another node, or if a copy is damaged or cannot be replaced.
+    pub fn revoke_token(&self, home: &Path, name: &str) -> Result<bool, SupervisorError> {
+        let _lock = self.lock_copies()?;
+        let _owner = OwnerGuard::new(self.clean());
+        let digests = self.digests()?;
+        if home.canonicalize().map_err(SupervisorError::file("find", home))? != digests.home {
+            return Err(SupervisorError::Invalid(format!(
+                "the supervisor in {} runs the node in {}. Pass that directory as --home",
+                quoted(self.path()),
+                quoted(&digests.home)
+            )));
+        }
+        // A new digest must not vouch for a copy that was tampered with.
+        self.check()?;
+        let mut staged = self.stage(digests)?;
+        if api_tokens::entries(staged.path())?.iter().all(|entry| entry.token.name != name) {
+            return Ok(false);
+        }
+        // The removal locks the file's directory, and `staged` holds the lock of its own.
+        let edited = staged.path().join("edited");
+        let copy = edited.join("tokens.toml");
+        fs::create_dir(&edited)
+            .and_then(|()| fs::copy(staged.path().join("tokens.toml"), &copy))
+            .map_err(SupervisorError::file("write", &copy))?;
+        api_tokens::remove(&edited, name)?;
+        let rest = read_text(&copy)?;
+        staged.put("tokens.toml", Some(rest.as_bytes()), 0o444)?;
+        staged.commit().map(|_| true)
     }
 }
 
@@ -264,7 +300,6 @@ impl Launch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::fs;
 
     /// Returns a supervisor's directory that holds trusted copies of the files of a node whose options name
     /// `ca.pem`.
@@ -299,15 +334,49 @@ mod tests {
         assert_eq!(folder.check().unwrap(), [""; 0]);
     }
 
+    /// Returns a supervisor's directory that has accepted tokens with these names.
+    fn with_tokens(home: &Path, names: &[&str]) -> Directory {
+        let folder = adopted(home);
+        let entry =
+            |(name, number)| format!("[[token]]\nname = '{name}'\nblake3 = '{number:064x}'\nread = true\n");
+        fs::write(home.join("tokens.toml"), names.iter().zip(1_u8..).map(entry).collect::<String>()).unwrap();
+        folder.accept(&["tokens"]).unwrap();
+        folder
+    }
+
+    #[test]
+    fn simultaneous_changes_lose_no_revocation() {
+        let place = tempfile::tempdir().unwrap();
+        let home = &place.path().canonicalize().unwrap();
+        let names = ["a", "b", "c", "d"];
+        let folder = &with_tokens(home, &names);
+        std::thread::scope(|scope| {
+            for name in names {
+                scope.spawn(move || assert!(folder.revoke_token(home, name).unwrap()));
+                scope.spawn(|| folder.accept(&["files"]).unwrap());
+            }
+        });
+        assert!(api_tokens::entries(&folder.clean()).unwrap().is_empty());
+        folder.check().unwrap();
+    }
+
+    #[test]
+    fn a_revocation_keeps_the_records_of_required_credentials_that_the_node_has_lost() {
+        let place = tempfile::tempdir().unwrap();
+        let home = place.path().canonicalize().unwrap();
+        let folder = with_tokens(&home, &["teller"]);
+        let requirement = quorate_config::Requirement::ClientCertificates;
+        requirement.record(&folder.clean()).unwrap();
+        assert!(folder.revoke_token(&home, "teller").unwrap());
+        assert!(requirement.is_recorded(&folder.clean()));
+    }
+
     #[test]
     fn a_named_file_is_copied_up_to_its_size_limit() {
         let home = tempfile::tempdir().unwrap();
         let folder = adopted(home.path());
         for (more, is_accepted) in [(0, true), (1, false)] {
-            fs::File::create(home.path().join("ca.pem"))
-                .unwrap()
-                .set_len(NAMED_FILE_BYTES_MAX + more)
-                .unwrap();
+            File::create(home.path().join("ca.pem")).unwrap().set_len(NAMED_FILE_BYTES_MAX + more).unwrap();
             assert_eq!(folder.accept(&["files"]).is_ok(), is_accepted);
         }
     }

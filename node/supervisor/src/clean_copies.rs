@@ -174,6 +174,14 @@ impl Directory {
         Ok(Some(file.map_err(SupervisorError::file("write", &path))?).filter(|file| file.try_lock().is_ok()))
     }
 
+    /// Waits until no other command changes the trusted copies. Hold the result from reading the digests until the commit.
+    /// The lock is not on `clean/`, because a compromised node could open that directory and hold its lock for ever.
+    pub(crate) fn lock_copies(&self) -> Result<File, SupervisorError> {
+        let directory = File::open(&self.path).map_err(SupervisorError::file("open", &self.path))?;
+        directory.lock().map_err(SupervisorError::file("lock", &self.path))?;
+        Ok(directory)
+    }
+
     /// Returns the path of the marker file that exists while a proactive recovery has been requested and has
     /// not begun.
     pub fn request(&self) -> PathBuf {
@@ -242,7 +250,15 @@ impl Directory {
             let linked = fs::hard_link(&from, &to).or_else(|_| fs::copy(&from, &to).map(drop));
             linked.map_err(SupervisorError::file("copy", &from))?;
         }
-        Ok(Staged { folder: self, new, _lock: lock, digests, touched: Vec::new(), changed: Vec::new() })
+        Ok(Staged {
+            folder: self,
+            new,
+            _lock: lock,
+            digests,
+            touched: Vec::new(),
+            changed: Vec::new(),
+            accepts_credentials: false,
+        })
     }
 
     /// Verifies the trusted copies of the node's files against their digests, and reports the originals that
@@ -298,6 +314,8 @@ pub(crate) struct Staged<'a> {
     /// The names of the trusted copies that this change has written or removed.
     touched: Vec<String>,
     changed: Changed,
+    /// Whether this change accepts the node's own settings or tokens, and with them its records of required credentials.
+    accepts_credentials: bool,
 }
 
 /// The files whose content has changed, each with its new BLAKE3 hash or the word `removed`.
@@ -335,6 +353,7 @@ impl Staged<'_> {
     /// that they contain.
     pub(crate) fn take(&mut self, names: &[&str]) -> Result<ConfigFile, SupervisorError> {
         for &name in names {
+            self.accepts_credentials |= matches!(called(name), "config" | "tokens");
             let from = self.digests.original(name);
             let file = open(&from).map_err(SupervisorError::file("copy", &from))?;
             if file.is_none() && name == PROGRAM {
@@ -373,7 +392,7 @@ impl Staged<'_> {
     /// Makes the staged files the trusted copies from which the node starts. Each is replaced atomically,
     /// because a running node reloads some of them.
     pub(crate) fn commit(self) -> Result<Changed, SupervisorError> {
-        if self.touched.iter().any(|name| matches!(called(name), "config" | "tokens")) {
+        if self.accepts_credentials {
             self.copy_requirements()?;
         }
         let clean = self.folder.clean();

@@ -189,6 +189,15 @@ fn r54_the_node_has_its_own_session_and_changes_apply_only_once_they_are_accepte
     fs::write(&node, script + "# the next release\n").unwrap();
     assert_says(&succeed(&accept("program,tokens")), &["quorate", "tokens.toml"]);
     wait_until("the token is required", || !is_served(port, None) && is_served(port, Some(&token)));
+
+    let unaccepted = add_token(&devnet.home(3), "unaccepted");
+    let home = devnet.home(3).display().to_string();
+    let remove = ["token", "remove", "teller", "--home", &home];
+    assert_says(&fail(&remove), &["not revoked", "--supervisor"]);
+    succeed(&[&remove[..], &["--supervisor", &supervisor.dir]].concat());
+    wait_until("the token is revoked", || !is_served(port, Some(&token)));
+    assert!(!is_served(port, Some(&unaccepted)));
+    assert!(!succeed(&["token", "list", "--home", &home]).contains("teller"));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //! the node requires, and reports changes of the private data settings (`[vault]`), which need a restart.
 
 use quorate_config::api_tokens::{TokenEntry, TokenUses};
-use quorate_config::{NodeConfig, Requirement};
+use quorate_config::{NodeConfig, Requirement, record_supervision};
 use quorate_rpc::LiveTokens;
 use quorate_rpc::audit::Event;
 use std::path::PathBuf;
@@ -22,6 +22,9 @@ pub(super) fn start(
     tokens: LiveTokens,
     mut stopped: watch::Receiver<()>,
 ) -> impl Future<Output = ()> + use<> {
+    if let Err(error) = record_supervision(&config.home, config.clean.is_some()) {
+        tracing::warn!(%error, "cannot record whether the node has a supervisor, which `quorate token remove` needs to know");
+    }
     let (mut watcher, mut vault) = (config.token_watcher.clone(), config.vault_watcher.clone());
     let (audit, mut before) = (config.audit.clone(), watcher.entries().to_vec());
     let mut records = RequirementRecords::new(config);
