@@ -62,6 +62,7 @@ mod diagnosis;
 mod errors;
 mod events;
 mod explorer_backend;
+mod forwarding;
 mod handlers;
 mod json_rpc_transport;
 mod listener;

@@ -7,9 +7,9 @@ use crate::body::{BodyShare, LargeBodies};
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
+use crate::forwarding::{has_tls_before_proxy, is_confidential};
 use crate::live_tokens::{Grant, LiveTokens};
 use crate::permission::Scope;
-use crate::private_access::is_confidential;
 use crate::private_requests::{self, EXCESS_BYTES_MAX, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
 use crate::time_limit::TimeLimit;
 use crate::tokens;
@@ -265,6 +265,25 @@ impl Guard {
         Ok(())
     }
 
+    /// Replaces the error that makes a browser ask for a token as a password, if the network could read that password.
+    fn without_unsafe_prompt(&self, request: &request::Parts, error: ApiError) -> ApiError {
+        if error != ApiError::Unauthenticated {
+            return error;
+        }
+        let host = host(&request.headers, &request.uri).unwrap_or_default();
+        let peer = request.extensions.get().map(|Client(client)| client.ip());
+        // Behind a container's port mapping, only the host name shows that the browser is on loopback.
+        let is_protected = has_tls_before_proxy(&request.headers).unwrap_or_else(|| {
+            is_local(without_port(host)) || is_confidential(self.has_tls, peer, &request.headers)
+        });
+        if is_protected || self.names.origins.contains(&format!("http://{host}")) {
+            return error;
+        }
+        ApiError::unauthenticated(&format!(
+            "{error}. A browser is asked for a token only over TLS, on loopback, or if rpc_origins lists this http:// site"
+        ))
+    }
+
     /// Returns the response that sends a browser without a valid credential to the login page, if there is one.
     fn login_redirect(&self, request: &request::Parts, error: &ApiError) -> Option<Response> {
         let sso = self.authenticator.login().filter(|_| *error == ApiError::Unauthenticated)?;
@@ -304,7 +323,10 @@ pub(crate) async fn pass(State(guard): State<Arc<Guard>>, request: Request, next
     let (mut head, body) = request.into_parts();
     let grant = match guard.check(&mut head).await {
         Ok(grant) => grant,
-        Err(error) => return guard.login_redirect(&head, &error).unwrap_or_else(|| refuse(&error)),
+        Err(error) => {
+            let login = guard.login_redirect(&head, &error);
+            return login.unwrap_or_else(|| refuse(&guard.without_unsafe_prompt(&head, error)));
+        }
     };
     // The login needs no body. Strangers could send one slowly, and so take the places of all clients with a credential.
     let body = if guard.authenticator.is_public(head.uri.path()) { Body::empty() } else { body };
@@ -398,6 +420,31 @@ mod tests {
             assert!(!names.has_origin(bad, host), "{bad}");
         }
         assert_eq!(network("2001:db8::1".parse().unwrap()), network("2001:db8::2".parse().unwrap()));
+    }
+
+    #[test]
+    fn a_browser_is_asked_for_a_token_only_where_the_network_cannot_read_it() {
+        let mut config = ServerConfig::new(SocketAddr::from(([0, 0, 0, 0], 0)));
+        config.origins = vec!["http://trusted.example".to_owned(), "*".to_owned()];
+        let guard =
+            Guard::new(&config, Port::Native, LiveTokens::new(config.tokens.clone()), PortMonitor::default());
+        for (peer, host, scheme, is_asked) in [
+            ([192, 0, 2, 1], "node.example", None, false),
+            ([192, 0, 2, 1], "node.example", Some("https"), true),
+            ([192, 0, 2, 1], "trusted.example", None, true),
+            ([192, 0, 2, 1], "localhost:26600", None, true),
+            ([127, 0, 0, 1], "node.example", None, true),
+            ([127, 0, 0, 1], "127.0.0.1:26600", Some("http"), false),
+        ] {
+            let mut request = Request::builder().header("host", host).extension(Client((peer, 1).into()));
+            if let Some(scheme) = scheme {
+                request = request.header("x-forwarded-proto", scheme);
+            }
+            let (head, ()) = request.body(()).unwrap().into_parts();
+            let response = guard.without_unsafe_prompt(&head, ApiError::Unauthenticated).into_response();
+            let challenge = response.headers()[header::WWW_AUTHENTICATE].to_str().unwrap();
+            assert_eq!(challenge.starts_with("Basic"), is_asked, "{peer:?} {host} {scheme:?}");
+        }
     }
 
     #[tokio::test]

@@ -1,19 +1,13 @@
 //! The rights of an API token to private data, and the checks of a call that uses such data (P24).
 
 use crate::errors::{ApiError, ErrorKind};
-use axum::http::{HeaderMap, HeaderValue};
 use quorate_types::CollectionId;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt;
-use std::net::IpAddr;
 use std::str::FromStr;
 use std::sync::Arc;
-
-/// The headers by which a reverse proxy shows that it has forwarded a request.
-const FORWARDING_HEADERS: [&str; 5] =
-    ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-real-ip"];
 
 /// An operation on private records that a token can allow. No right implies another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -178,50 +172,5 @@ impl PrivateGrant {
         };
         let message = format!("the API token {lack}. Ask the node's operator for another token");
         Err(ApiError::private(ErrorKind::Forbidden, message, json!({})))
-    }
-}
-
-/// Returns whether a request was protected from eavesdropping on every hop, as far as this server can tell.
-///
-/// Headers can only make the result stricter, so no proxy needs to be trusted. A proxy hides its own client's connection,
-/// so it must state that this client used TLS.
-pub(crate) fn is_confidential(has_tls: bool, peer: Option<IpAddr>, headers: &HeaderMap) -> bool {
-    let items = |name| {
-        let lowercase = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).to_ascii_lowercase();
-        headers.get_all(name).iter().map(lowercase).collect::<Vec<_>>().join(",")
-    };
-    let (standard, customary) = (items("forwarded"), items("x-forwarded-proto"));
-    let standard = standard.split([',', ';']).filter_map(|pair| pair.trim().strip_prefix("proto="));
-    let customary = customary.split(',').map(str::trim).filter(|scheme| !scheme.is_empty());
-    let schemes: Vec<_> = standard.chain(customary).map(|scheme| scheme.trim_matches('"')).collect();
-    if schemes.iter().any(|scheme| !matches!(*scheme, "https" | "wss")) {
-        return false;
-    }
-    let is_forwarded = FORWARDING_HEADERS.iter().any(|name| headers.contains_key(*name));
-    let is_local = peer.is_some_and(|peer| peer.to_canonical().is_loopback());
-    (has_tls || is_local) && (!is_forwarded || !schemes.is_empty())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn p24_headers_never_replace_tls_for_a_remote_peer() {
-        let check = |has_tls, peer: &str, headers: &[(&'static str, &'static str)]| {
-            let headers = headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
-            is_confidential(has_tls, peer.parse().ok(), &headers.collect())
-        };
-        for local in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
-            assert!(check(false, local, &[]), "{local}");
-        }
-        let https = [("x-forwarded-for", "192.0.2.1"), ("x-forwarded-proto", "HTTPS")];
-        assert!(check(true, "192.0.2.1", &[]) && check(false, "127.0.0.1", &https));
-        assert!(check(false, "127.0.0.1", &[("forwarded", "for=192.0.2.1; proto=\"https\"")]));
-        assert!(!check(false, "192.0.2.1", &[]) && !check(false, "192.0.2.1", &https));
-        assert!(!check(false, "127.0.0.1", &https[..1]));
-        assert!(!check(true, "192.0.2.1", &https[..1]) && check(true, "192.0.2.1", &https));
-        assert!(!check(true, "127.0.0.1", &[("x-forwarded-proto", "http, https")]));
-        assert!(!check(false, "127.0.0.1", &[https[1], ("forwarded", "proto=http")]));
     }
 }
