@@ -2,7 +2,7 @@
 
 use super::allocator::purge_at_once;
 use super::shortage::start_log;
-use crate::error::CliError;
+use crate::error::{CliError, reject};
 use crate::version::COMMIT;
 use clap::Args;
 use quorate_config::ConfigFile;
@@ -236,32 +236,45 @@ fn bytes(text: &str) -> Result<u64, &'static str> {
     text.parse().map_err(|_| "write a number of bytes without a unit, such as 4294967296 for 4 GiB")
 }
 
-/// Warns of environment variables that resemble a setting's. Others, such as those that Kubernetes adds, are left alone.
-pub(super) fn warn_of_misspelt_variables() {
-    for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"QUORATE_"))
-    {
+/// Rejects an environment variable that resembles a setting's. Others, such as those that Kubernetes adds, are left alone.
+pub(super) fn reject_misspelt_variables() -> Result<(), CliError> {
+    for (name, _) in std::env::vars_os().filter(|(_, value)| !value.is_empty()) {
         if let Some(meant) = intended_variable(&name.to_string_lossy()) {
-            tracing::warn!("the environment variable {} is ignored. Did you mean {meant}?", name.display());
+            let name = name.display();
+            return reject(format!(
+                "the environment variable {name} is not a setting. Did you mean {meant}? Correct or unset it"
+            ));
         }
     }
+    Ok(())
 }
 
 fn intended_variable(name: &str) -> Option<String> {
+    let setting = name.strip_prefix("QUORATE_")?;
+    let is_of_commands = matches!(setting, "TLS_CA" | "TLS_IDENTITY");
+    let is_of_kubernetes = setting.split('_').any(|word| matches!(word, "PORT" | "SERVICE"));
+    if is_of_commands || is_of_kubernetes {
+        return None;
+    }
     let command = NodeArgs::augment_args(clap::Command::new("node"));
     let known = command.get_arguments().filter_map(|option| option.get_env()?.to_str());
     let (distance, nearest) = known.map(|known| (strsim::osa_distance(known, name), known)).min()?;
-    (1..=2).contains(&distance).then(|| nearest.to_owned())
+    // Without a setting of these groups, the node would admit clients or delete blocks, so any unknown name counts.
+    let is_critical = setting.starts_with("TLS_") || setting.starts_with("RETAIN_");
+    // Two edits turn a short word into another, such as HOME into HOST.
+    let edits = if setting.len() < 8 { 1 } else { 2 };
+    (distance > 0 && (is_critical || distance <= edits)).then(|| nearest.to_owned())
 }
 
 /// Runs a node until a shutdown signal arrives or the node fails.
 pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
+    reject_misspelt_variables()?;
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args)?);
     purge_at_once(&settings.memory()?)?;
     let (log, _written) = start_log(&settings)?;
-    warn_of_misspelt_variables();
     let _owner = OwnerGuard::new(home.join("data"));
     let _audit_owner = OwnerGuard::new(home.join(audit::DIRECTORY));
     let mut config = load_config(&home, clean.as_deref(), &settings)?;
@@ -346,10 +359,23 @@ mod tests {
     #[test]
     fn only_a_near_miss_of_a_setting_counts_as_misspelt() {
         assert_eq!(intended_variable("QUORATE_COMPACT_JOURNALS").as_deref(), Some("QUORATE_COMPACT_JOURNAL"));
-        for other in
-            ["QUORATE_COMPACT_JOURNAL", "QUORATE_RPC", "QUORATE_TOKEN", "QUORATE_TLS_CA", "QUORATE_PORT"]
-        {
-            assert_eq!(intended_variable(other), None);
+        for misspelt in ["TLS_CLIENT_CLR", "TLS_CRL", "RETAIN_DAYS", "PEER"] {
+            assert!(intended_variable(&format!("QUORATE_{misspelt}")).is_some(), "{misspelt}");
+        }
+        let of_kubernetes = ["PORT", "SERVICE_HOST", "RPC_PORT", "TLS_SERVICE_HOST", "TLS_PORT_443_TCP"];
+        for other in of_kubernetes.into_iter().chain(["COMPACT_JOURNAL", "HOST", "SEEDS"]) {
+            assert_eq!(intended_variable(&format!("QUORATE_{other}")), None);
+        }
+    }
+
+    #[test]
+    fn no_variable_of_a_command_counts_as_misspelt() {
+        let reference = include_str!("../../../docs/reference/cli.md");
+        let words = reference.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+        let names = std::collections::BTreeSet::from_iter(words.filter(|word| word.starts_with("QUORATE_")));
+        assert!(names.contains("QUORATE_TLS_IDENTITY"));
+        for name in names {
+            assert_eq!(intended_variable(name), None, "{name}");
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::node_address::Credentials;
 use super::parsing::{gist, without_empty};
 use super::shortage::start_log;
-use super::start_node::{NodeArgs, flags};
+use super::start_node::{NodeArgs, flags, reject_misspelt_variables};
 use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
@@ -200,6 +200,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         let why = "--every, --key, either --identity or --sign-with, and the node's command after -- are all required";
         return reject(why);
     };
+    reject_misspelt_variables()?;
     let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
     let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
     let home = found(&node.home)?;
