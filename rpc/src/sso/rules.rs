@@ -60,6 +60,11 @@ impl Rule {
         self.when.iter().all(|(name, wanted)| later.when.get(name) == Some(wanted))
     }
 
+    /// Returns whether the two rules differ in more than their conditions.
+    pub(super) fn has_other_rights_than(&self, other: &Self) -> bool {
+        *self != Self { when: self.when.clone(), ..other.clone() }
+    }
+
     fn limits(&self) -> usize {
         let fixed = [self.accounts.is_some(), self.organisation.is_some()];
         let claimed = [self.accounts_claim.is_some(), self.organisation_claim.is_some()];
@@ -107,11 +112,15 @@ impl Rule {
 }
 
 /// Returns the rights of the first rule that matches. If its limit cannot be applied, no later rule is tried, because that
-/// might give more.
+/// might give more. A token gets no rights either if that rule hides one with other rights that was meant for the token.
 pub(super) fn rights(rules: &[Rule], claims: &Claims, subject: &Arc<str>) -> Result<Rights, Refusal> {
-    let rule = rules.iter().find(|rule| rule.matches(claims));
-    let rule = rule.filter(|rule| rule.unlimited() != Rights::default());
-    let rule = rule.ok_or_else(|| Refusal::NoRights(Arc::clone(subject)))?;
+    let no_rights = || Refusal::NoRights(Arc::clone(subject));
+    let mut matching = rules.iter().filter(|rule| rule.matches(claims));
+    let rule = matching.next().ok_or_else(no_rights)?;
+    let is_ambiguous = matching.any(|later| rule.shadows(later) && rule.has_other_rights_than(later));
+    if is_ambiguous || rule.unlimited() == Rights::default() {
+        return Err(no_rights());
+    }
     rule.limited(claims).ok_or_else(|| Refusal::Limit(Arc::clone(subject)))
 }
 
@@ -147,6 +156,17 @@ mod tests {
     fn apply(rules: &Value, claims: &Value) -> Result<Rights, &'static str> {
         let rules = Vec::<Rule>::deserialize(rules).unwrap();
         rights(&rules, claims.as_object().unwrap(), &Arc::from("ann")).map_err(|refusal| refusal.reason())
+    }
+
+    #[test]
+    fn only_the_users_of_a_hidden_rule_with_other_rights_are_refused() {
+        let rules = json!([
+            { "when": { "group": "staff" }, "read": true, "submit": true },
+            { "when": { "group": "staff" }, "read": true, "submit": true },
+            { "when": { "group": "staff", "role": "trainee" }, "read": true },
+        ]);
+        assert_eq!(apply(&rules, &json!({ "group": "staff" })), Ok(Rights::new(true, true)));
+        assert_eq!(apply(&rules, &json!({ "group": "staff", "role": "trainee" })), Err("no_rights"));
     }
 
     #[test]

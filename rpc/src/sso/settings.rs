@@ -93,10 +93,14 @@ impl SsoSettings {
             ));
         }
         for (index, rule) in self.rules.iter().enumerate() {
-            if let Some(earlier) = self.rules[..index].iter().position(|earlier| earlier.shadows(rule)) {
-                let [number, earlier] = [index + 1, earlier + 1];
+            if let Some(earlier) = self.rules[..index].iter().position(|earlier| earlier.shadows(rule))
+                && self.rules[earlier].has_other_rights_than(rule)
+            {
                 warnings.push(format!(
-                    "[sso] rule {number} never applies, because rule {earlier} matches all its users first. Move it up"
+                    "[sso] rule {} never applies, because rule {} matches all its users first, so the node refuses those \
+                     users. Move it up or remove it",
+                    index + 1,
+                    earlier + 1
                 ));
             }
         }
@@ -222,11 +226,13 @@ mod tests {
     }
 
     #[test]
-    fn a_rule_that_an_earlier_one_hides_is_reported() {
+    fn a_rule_that_an_earlier_one_hides_is_reported_unless_it_has_the_same_rights() {
         let staff = json!({ "when": { "group": "staff" }, "read": true });
         let suspended = json!({ "when": { "group": "staff", "suspended": "true" } });
-        assert!(settings(&json!({ "rule": [suspended, staff] })).warnings().is_empty());
-        let warnings = settings(&json!({ "rule": [staff, suspended] })).warnings();
+        assert!(settings(&json!({ "rule": [suspended, staff, staff] })).warnings().is_empty());
+        let hiding = settings(&json!({ "rule": [staff, suspended] }));
+        assert_eq!(hiding.validate(), Ok(()));
+        let warnings = hiding.warnings();
         assert!(warnings[0].contains("rule 2 never applies, because rule 1"), "{warnings:?}");
     }
 }
