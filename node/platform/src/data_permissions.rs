@@ -11,16 +11,17 @@ use std::path::Path;
 /// The permissions of a file's group and of all other users.
 const NOT_THE_OWNER: u32 = 0o077;
 
-/// Leaves access to the `data/` of a node directory, and to the directories that it links to, to their owner alone.
+/// Leaves access to the `data/` of a node directory, and to the directories in it or linked from it, to their owner alone.
 ///
-/// A failure only causes a warning, because a volume can belong to another user, or have no permissions at all.
+/// A failure only causes a warning, because a volume can belong to another user, or have no permissions at all. The node's own
+/// directories on such a volume still protect their contents.
 pub fn restrict_data(home: &Path) {
     let data = home.join("data");
     let Ok(owner) = home.metadata().map(|home| home.uid()) else { return };
     if restrict(&data, owner) {
         let entries = fs::read_dir(&data).into_iter().flatten().flatten();
-        for link in entries.map(|entry| entry.path()).filter(|path| path.is_symlink()) {
-            restrict(&link, owner);
+        for entry in entries {
+            restrict(&entry.path(), owner);
         }
     }
 }
@@ -74,6 +75,16 @@ mod tests {
         let home = open_home();
         restrict_data(home.path());
         assert_eq!(modes(&home), [0o700, 0o700]);
+    }
+
+    #[test]
+    fn a_directory_in_data_protects_itself() {
+        let home = open_home();
+        let journal = home.path().join("data/journal");
+        fs::create_dir(&journal).unwrap();
+        fs::set_permissions(&journal, Permissions::from_mode(0o755)).unwrap();
+        restrict_data(home.path());
+        assert_eq!(journal.metadata().unwrap().mode() & 0o777, 0o700);
     }
 
     #[test]

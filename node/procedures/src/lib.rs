@@ -26,6 +26,7 @@ pub mod config_check;
 pub mod contract;
 pub mod contract_output;
 mod error;
+pub mod file_permissions;
 pub mod folders;
 pub mod genesis;
 pub mod genesis_import;

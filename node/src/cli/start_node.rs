@@ -11,6 +11,7 @@ use quorate_engine::process::run_until;
 use quorate_platform::ErrorContext;
 use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
+use quorate_procedures::file_permissions;
 use quorate_procedures::node::load_config;
 use quorate_rpc::audit::{self, AuditLog, Event};
 use quorate_types::proof::Pin;
@@ -275,6 +276,11 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args)?);
     purge_at_once(&settings.memory()?)?;
     let (log, _written) = start_log(&settings)?;
+    file_permissions::restrict(&home, &settings);
+    // A supervised node obeys the supervisor's copies, and an intruder must not be able to block its next start.
+    if clean.is_none() {
+        file_permissions::check_foreign(&home, &settings)?;
+    }
     let _owner = OwnerGuard::new(home.join("data"));
     let _audit_owner = OwnerGuard::new(home.join(audit::DIRECTORY));
     let mut config = load_config(&home, clean.as_deref(), &settings)?;

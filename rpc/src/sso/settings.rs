@@ -115,8 +115,13 @@ impl SsoSettings {
     /// Returns the paths of the files that the settings name, as they are written there.
     #[must_use]
     pub fn files(&self) -> Vec<PathBuf> {
-        let secret = self.explorer.as_ref().and_then(|explorer| explorer.client_secret_file.as_ref());
-        self.ca_file.iter().chain(secret).cloned().collect()
+        self.ca_file.iter().cloned().chain(self.secret_file()).collect()
+    }
+
+    /// Returns the path of the file with the client secret, as it is written in the settings.
+    #[must_use]
+    pub fn secret_file(&self) -> Option<PathBuf> {
+        self.explorer.as_ref()?.client_secret_file.clone()
     }
 
     /// Parses the proxy's URL. The error does not repeat it, because it may contain a password.
