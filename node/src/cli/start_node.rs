@@ -209,7 +209,7 @@ pub(crate) struct NodeArgs {
     /// Keep an audit log [default: false, or true with a vault].
     #[arg(long, env = "QUORATE_AUDIT", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     audit: Option<bool>,
-    /// Remove the oldest entries of the audit log above this many bytes [default: none is removed].
+    /// Remove the oldest entries of the audit log above this many bytes [default: none, so the node removes no entry].
     #[arg(long, env = "QUORATE_AUDIT_BYTES", value_name = "BYTES", value_parser = bytes)]
     audit_bytes: Option<u64>,
     /// Stop when standard input is closed, so that the node exits together with its parent process.
