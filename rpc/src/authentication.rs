@@ -5,6 +5,7 @@ use crate::audit::Actor;
 use crate::client_certificate::ClientCertificate;
 use crate::config::{Closure, ServerConfig};
 use crate::errors::ApiError;
+use crate::forwarding::is_forwarded;
 use crate::live_tokens::{Grant, LiveTokens, TokenRefusal};
 use crate::rights::Rights;
 use crate::sso::{Identity, Sso};
@@ -13,6 +14,11 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use std::net::IpAddr;
 use std::time::SystemTime;
+
+/// The reason for rejecting a proxy's request on a port that is open only because it is on loopback.
+const FORWARDED: &str = "the API is closed to requests that a proxy has forwarded, because the node has no credentials for its \
+                         clients. Its operator must run `quorate token add`. To serve every client, set `rpc_open = true` or \
+                         QUORATE_RPC_OPEN=true, and restart the node";
 
 /// The kind of a server's port, which decides the credentials that it accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,12 +40,22 @@ pub(crate) struct Authenticator {
     /// Single sign-on, if it is configured. The port then serves no anonymous client.
     pub(crate) sso: Option<Sso>,
     closure: Option<Closure>,
+    /// Whether a forwarded request needs a token even if others do not.
+    distrusts_proxies: bool,
     monitor: PortMonitor,
 }
 
 impl Authenticator {
     pub(crate) fn new(port: Port, tokens: LiveTokens, config: &ServerConfig, monitor: PortMonitor) -> Self {
-        Self { port, tokens, sso: config.sso.clone(), closure: config.closure.clone(), monitor }
+        let distrusts_proxies = !config.is_open_to_proxies && !config.requires_certificates();
+        Self {
+            port,
+            tokens,
+            sso: config.sso.clone(),
+            closure: config.closure.clone(),
+            distrusts_proxies,
+            monitor,
+        }
     }
 
     /// Returns single sign-on if browsers can log in on this port.
@@ -70,7 +86,9 @@ impl Authenticator {
             }
         }
         let header = self.authorization(request);
-        let is_closed = self.sso.is_some() || self.closure.is_some();
+        let is_closed = self.sso.is_some()
+            || self.closure.is_some()
+            || (self.distrusts_proxies && is_forwarded(&request.headers));
         let grant = match self.tokens.grant(header.as_deref(), is_closed, SystemTime::now()) {
             Ok(grant) => grant,
             Err(refusal) => match (self.sso.as_ref(), header.as_deref().and_then(tokens::jwt)) {
@@ -134,14 +152,13 @@ impl Authenticator {
             TokenRefusal::Expired(name) => (Credential::Token, "expired", Some(name.as_str())),
         };
         self.monitor.refused(credential, reason, name, address);
-        match &self.closure {
-            // A token that was added since the start has removed the cause.
-            Some(closure) if !self.tokens.are_wanted() => ApiError::unauthenticated(&closure.reason()),
-            _ => match self.tokens.suspension() {
-                Some(reason) => ApiError::unauthenticated(&reason),
-                None => ApiError::Unauthenticated,
-            },
-        }
+        let cause = match &self.closure {
+            // A token that was added since the start has removed any other cause.
+            _ if self.tokens.are_wanted() => self.tokens.suspension(),
+            Some(closure) => Some(closure.reason()),
+            None => self.sso.is_none().then_some(FORWARDED),
+        };
+        cause.map_or(ApiError::Unauthenticated, |cause| ApiError::unauthenticated(&cause))
     }
 }
 

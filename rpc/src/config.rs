@@ -66,6 +66,8 @@ pub struct ServerConfig {
     pub sso: Option<Sso>,
     /// The reason to reject clients that `tokens`, `sso` and `tls` would admit. The probes are served regardless.
     pub closure: Option<Closure>,
+    /// Whether a server that requires no credentials also serves the anonymous requests that a proxy has forwarded.
+    pub is_open_to_proxies: bool,
     /// The TLS certificate files, or `None` to serve plain HTTP.
     pub tls: Option<TlsFiles>,
     /// Accounts from which any visitor of the explorer may send transfers. Use them on test networks only.
@@ -126,6 +128,7 @@ impl ServerConfig {
             tokens: Tokens::default(),
             sso: None,
             closure: None,
+            is_open_to_proxies: false,
             tls: None,
             demo_accounts: Vec::new(),
         }

@@ -79,7 +79,6 @@ home = folder / "home"
 quorate("keys", "new", "--home", home, "--name", "bank", "--address", f"127.0.0.1:{PORT + 3}")
 address = json.loads(quorate("keys", "account", "--out", folder / "account.json", "--json"))["address"]
 quorate("genesis", "merge", home / "card.json", "--account", f"{address}=1000,admin,member", "--out", home / "genesis.json")
-token = quorate("token", "add", "teller", "--read", "--submit", "--home", home).strip()
 configuration = Path("tests/proxy/nginx.conf").read_text()
 for name, port in (("PORT", PORT), ("TLS", TLS), ("NODE", NODE)):
     configuration = configuration.replace(f"127.0.0.1:{name}", f"127.0.0.1:{port}")
@@ -97,6 +96,14 @@ try:
         time.sleep(0.1)
     else:
         raise SystemExit((folder / "nginx.log").read_text() + (folder / "node.log").read_text())
+
+    refusal = subprocess.run(["curl", "-s", f"http://127.0.0.1:{PORT}/v1/status"], capture_output=True, text=True).stdout
+    must("a node without credentials rejects what the proxy forwards", "a proxy has forwarded" in refusal)
+    token = quorate("token", "add", "teller", "--read", "--submit", "--home", home).strip()
+    for _ in range(100):
+        if curl("/v1/status")[0] == "2 200":
+            break
+        time.sleep(0.1)
 
     pay()
     status, body = curl("/v1/blocks/1")

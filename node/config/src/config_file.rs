@@ -34,8 +34,8 @@ pub struct ConfigFile {
     /// Default: `127.0.0.1:26600`.
     pub rpc_listen: Option<SocketAddr>,
     /// Whether a node without tokens, single sign-on and client certificates serves everyone on an `rpc_listen` or
-    /// `ethereum_listen` that is not a loopback address. It never opens a node that has required credentials. See
-    /// `docs/operating/api-access.md`.
+    /// `ethereum_listen` that is not a loopback address, or behind a proxy. It never opens a node that has required
+    /// credentials. See `docs/operating/api-access.md`.
     ///
     /// Default: `false`.
     pub rpc_open: Option<bool>,

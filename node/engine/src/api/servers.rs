@@ -101,7 +101,7 @@ fn guarded(config: &NodeConfig, server: ServerConfig) -> ServerConfig {
     if let Some(closure) = &closure {
         tracing::warn!(listen = %server.listen, "{}", closure.reason());
     }
-    ServerConfig { closure, ..server }
+    ServerConfig { closure, is_open_to_proxies: config.rpc_open, ..server }
 }
 
 /// Starts the servers on the runtime `clients`.

@@ -68,6 +68,23 @@ fn a_websocket_ends_as_the_standard_wants_it() {
 }
 
 #[test]
+fn a_server_without_credentials_serves_a_proxy_only_if_it_is_open_to_proxies() {
+    let closed = Node::start();
+    let open = Node::with(|config| config.is_open_to_proxies = true);
+    for header in ["x-forwarded-for: 192.0.2.1", "x-forwarded-proto: https", "forwarded: for=192.0.2.1"] {
+        let ask = |node: &Node, path: &str| {
+            let request =
+                format!("GET {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n{header}\r\n\r\n");
+            raw(node, request.as_bytes())
+        };
+        let refusal = ask(&closed, "/v1/status");
+        assert!(refusal.starts_with("HTTP/1.1 401") && refusal.contains("rpc_open"), "{refusal}");
+        assert!(ask(&closed, "/livez").starts_with("HTTP/1.1 200"));
+        assert!(ask(&open, "/v1/status").starts_with("HTTP/1.1 200"));
+    }
+}
+
+#[test]
 fn refusals_say_what_http_wants_beside_them() {
     let token = Tokens::new(&[Token::new("teller", "secret", true, true)]);
     let node = Node::with(|config| config.tokens = token);
