@@ -20,7 +20,7 @@ const APPLY: &str = "Every change except a new token needs a restart of the node
 const APPLY_SUPERVISED: &str =
     "Then run `quorate supervise --dir DIR --accept config,tokens`, and restart the supervisor";
 
-/// A kind of credential that a node requires of its clients. Neither kind replaces the other, because a certificate
+/// A credential or protection that a node requires of its clients. None replaces another. For example, a certificate
 /// only allows a client to connect, and a token says what it may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Requirement {
@@ -28,19 +28,36 @@ pub enum Requirement {
     Tokens,
     /// A TLS client certificate.
     ClientCertificates,
+    /// A current revocation list that does not name the client's certificate.
+    RevocationLists,
+    /// An encrypted connection.
+    Tls,
 }
 
 impl Requirement {
-    /// All kinds of credentials.
-    pub const ALL: [Self; 2] = [Self::Tokens, Self::ClientCertificates];
+    /// All requirements.
+    pub const ALL: [Self; 4] = [Self::Tokens, Self::ClientCertificates, Self::RevocationLists, Self::Tls];
 
     /// Returns the name of the file that records the requirement.
     #[must_use]
     pub const fn file_name(self) -> &'static str {
-        let [tokens, client_certificates] = REQUIREMENT_FILES;
+        let [tokens, client_certificates, revocation_lists, tls] = REQUIREMENT_FILES;
         match self {
             Self::Tokens => tokens,
             Self::ClientCertificates => client_certificates,
+            Self::RevocationLists => revocation_lists,
+            Self::Tls => tls,
+        }
+    }
+
+    /// Returns whether a port's settings enforce the requirement.
+    #[must_use]
+    pub fn is_enforced_by(self, server: &ServerConfig) -> bool {
+        match self {
+            Self::Tokens => server.requires_tokens(),
+            Self::ClientCertificates => server.requires_certificates(),
+            Self::RevocationLists => server.tls.as_ref().is_some_and(|tls| tls.client_crl.is_some()),
+            Self::Tls => server.tls.is_some(),
         }
     }
 
@@ -77,12 +94,19 @@ impl NodeConfig {
 
 /// Returns the closure of a port. `apply` is the last sentence of its reason.
 fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) -> Option<Closure> {
-    if !server.requires_certificates() && Requirement::ClientCertificates.is_recorded(records) {
-        return Some(Closure::ToAll(format!(
-            "the API is closed, because this node has required client certificates, and `tls_client_ca` is no longer set. \
-             Its operator must restore that setting. To do without certificates, delete \
-             data/requires-client-certificates. {apply}"
-        )));
+    let is_exposed = !server.listen.ip().to_canonical().is_loopback();
+    for (requirement, matters, what, setting) in [
+        (Requirement::ClientCertificates, true, "client certificates", "tls_client_ca"),
+        (Requirement::RevocationLists, server.requires_certificates(), "revocation lists", "tls_client_crl"),
+        (Requirement::Tls, is_exposed, "TLS", "tls_certificate"),
+    ] {
+        if matters && !requirement.is_enforced_by(server) && requirement.is_recorded(records) {
+            return Some(Closure::ToAll(format!(
+                "the API is closed, because this node has required {what}, and `{setting}` is no longer set. Its operator \
+                 must restore that setting. To do without {what}, delete data/{}. {apply}",
+                requirement.file_name()
+            )));
+        }
     }
     if !server.requires_tokens() && Requirement::Tokens.is_recorded(records) {
         return Some(Closure::ToAnonymous(format!(
@@ -91,7 +115,6 @@ fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) ->
              data/requires-tokens. {apply}"
         )));
     }
-    let is_exposed = !server.listen.ip().to_canonical().is_loopback();
     (is_exposed && !server.requires_credentials() && !is_open).then(|| {
         Closure::ToAnonymous(format!(
             "the API is closed, because this port is not on a loopback address, and the node has no credentials for its \
@@ -137,6 +160,21 @@ mod tests {
             assert!(!is_closed(with_tokens(server(exposed)), false), "{exposed}");
             assert!(!is_closed(with_certificates(server(exposed)), false), "{exposed}");
         }
+    }
+
+    #[test]
+    fn lost_revocation_lists_close_every_port_and_lost_tls_those_beyond_loopback() {
+        let records = tempfile::tempdir().unwrap();
+        let is_closed =
+            |server| matches!(closure(&server, records.path(), true, APPLY), Some(Closure::ToAll(_)));
+        Requirement::Tls.record(records.path()).unwrap();
+        assert!(is_closed(with_tokens(server("0.0.0.0:1"))) && !is_closed(server("127.0.0.1:1")));
+        let mut secured = with_certificates(server("0.0.0.0:1"));
+        assert!(!is_closed(secured.clone()));
+        Requirement::RevocationLists.record(records.path()).unwrap();
+        assert!(is_closed(secured.clone()));
+        secured.tls.as_mut().unwrap().client_crl = Some("d".into());
+        assert!(!is_closed(secured));
     }
 
     #[test]

@@ -64,7 +64,7 @@ fn a_slow_backup_survives_the_pruning_of_its_snapshot_and_blocks() {
 fn a_backup_keeps_the_records_of_required_credentials() {
     let data = tempfile::tempdir().unwrap();
     drop(manual().open(data.path(), &genesis()).unwrap());
-    let [required, other] = crate::tools::REQUIREMENT_FILES;
+    let [required, other, ..] = crate::tools::REQUIREMENT_FILES;
     std::fs::write(data.path().join(required), "").unwrap();
     let mut backup = Vec::new();
     create_backup(data.path(), &genesis(), &mut backup, &mut |_, _, _| ControlFlow::Continue(())).unwrap();

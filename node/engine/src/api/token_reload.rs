@@ -49,8 +49,8 @@ pub(super) fn start(
 /// Records each kind of credential once, as soon as the node requires it.
 struct RequirementRecords {
     data: PathBuf,
-    has_sso: bool,
-    has_certificates: bool,
+    /// The requirements that the node has enforced since its start.
+    enforced: Vec<Requirement>,
     unwritten: Vec<Requirement>,
     has_failed: bool,
 }
@@ -59,8 +59,7 @@ impl RequirementRecords {
     fn new(config: &NodeConfig) -> Self {
         Self {
             data: config.home.join("data"),
-            has_sso: config.rpc.sso.is_some(),
-            has_certificates: config.rpc.requires_certificates(),
+            enforced: Requirement::ALL.into_iter().filter(|one| one.is_enforced_by(&config.rpc)).collect(),
             unwritten: Requirement::ALL.into(),
             has_failed: false,
         }
@@ -69,10 +68,7 @@ impl RequirementRecords {
     /// Writes the records that are due. One that fails, as on a full disk, stays due for the next call.
     fn write(&mut self, has_tokens: bool) {
         self.unwritten.retain(|requirement| {
-            let is_due = match requirement {
-                Requirement::Tokens => has_tokens || self.has_sso,
-                Requirement::ClientCertificates => self.has_certificates,
-            };
+            let is_due = self.enforced.contains(requirement) || (*requirement == Requirement::Tokens && has_tokens);
             if !is_due {
                 return true;
             }

@@ -29,9 +29,10 @@ use quorate_types::{Epoch, Height, TimestampMs};
 
 const MAGIC: [u8; 8] = *b"QRTBACK1";
 
-/// The empty files in a data directory with which a node records that its clients need tokens or certificates. They protect the
+/// The empty files in a data directory with which a node records which credentials and protections its clients need. They protect the
 /// ledger, so its backup has them too.
-pub const REQUIREMENT_FILES: [&str; 2] = ["requires-tokens", "requires-client-certificates"];
+pub const REQUIREMENT_FILES: [&str; 4] =
+    ["requires-tokens", "requires-client-certificates", "requires-revocation-lists", "requires-tls"];
 
 /// A summary of a backup's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
