@@ -1,7 +1,8 @@
 //! Checks a node's configuration before a restart, and lists what is unsafe for production. It changes no file.
 
 use crate::error::{Error, reject};
-use quorate_config::{ConfigFile, NodeConfig, api_tokens, webhooks};
+use crate::file_permissions;
+use quorate_config::{ConfigFile, NodeConfig, api_tokens};
 use quorate_genesis::{HotKeys, KeyKind, StoredKey};
 use quorate_platform::certificate_expiry::{WARNING_MS, of_file};
 use quorate_platform::clock::now;
@@ -11,7 +12,6 @@ use quorate_types::text::shown;
 use serde::Serialize;
 use std::io::ErrorKind;
 use std::net::{SocketAddr, TcpListener};
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 /// The names of all findings.
@@ -85,7 +85,7 @@ pub fn check(home: &Path, settings: &ConfigFile) -> Result<Vec<Finding>, Error> 
 
     of_ports(&config, settings, &mut findings);
     of_credentials(&config, settings, &mut findings)?;
-    of_keys(&config, &mut findings)?;
+    of_keys(&config, settings, &mut findings)?;
     of_data(&config, settings, &mut findings);
     Ok(findings.0)
 }
@@ -201,7 +201,7 @@ fn of_credentials(config: &NodeConfig, settings: &ConfigFile, findings: &mut Fin
     Ok(())
 }
 
-fn of_keys(config: &NodeConfig, findings: &mut Findings) -> Result<(), Error> {
+fn of_keys(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) -> Result<(), Error> {
     let identity = KeyKind::Identity.path(&config.home);
     let is_external = StoredKey::load(&identity, KeyKind::Identity).is_ok_and(|key| key.key_file().is_none());
     findings.add(
@@ -214,18 +214,9 @@ fn of_keys(config: &NodeConfig, findings: &mut Findings) -> Result<(), Error> {
         "consensus_key_on_host",
         "An intruder in the node can copy the consensus key. Use a remote signer.",
     );
-    let has_mode =
-        |path: &Path, bits: u32| path.metadata().is_ok_and(|file| file.permissions().mode() & bits != 0);
-    let secrets = config.rpc.tls.iter().map(|tls| tls.key.clone());
-    for path in secrets.chain(["admin.token", webhooks::FILE].map(|name| config.home.join(name))) {
-        let message =
-            format!("Every user of this machine can read {}. Run `chmod o-r` on it.", path.display());
-        findings.add(has_mode(&path, 0o004), "file_mode", message);
-    }
-    for path in ["config.toml", "genesis.json", "tokens.toml"].map(|name| config.home.join(name)) {
-        let message =
-            format!("Every user of this machine can change {}. Run `chmod o-w` on it.", path.display());
-        findings.add(has_mode(&path, 0o002), "file_mode", message);
+    file_permissions::check_foreign(&config.home, settings)?;
+    for message in file_permissions::describe(&config.home, settings) {
+        findings.add(true, "file_mode", message);
     }
     Ok(())
 }

@@ -22,6 +22,19 @@ struct Exposed {
     is_own: bool,
 }
 
+impl Exposed {
+    fn description(&self) -> String {
+        let path = self.path.display();
+        if self.bits == OTHERS_READ {
+            format!("Every user of this machine can read {path}. Run `chmod o-r` on it.")
+        } else {
+            format!(
+                "Every user of this machine can change {path}. Check its content, and run `chmod o-w` on it."
+            )
+        }
+    }
+}
+
 fn exposed(home: &Path, settings: &ConfigFile) -> impl Iterator<Item = Exposed> {
     let named = [&settings.tls_key, &settings.signer_identity].into_iter().flatten().cloned();
     let secrets = named.chain(settings.sso.iter().filter_map(|sso| sso.secret_file()));
@@ -69,26 +82,24 @@ fn remove_bits(path: &Path, bits: u32, home: &Path) -> io::Result<()> {
     }
 }
 
-/// Checks the files that [`restrict`] cannot correct, and returns the secrets among them that every user can read. Those are no
-/// error, because Kubernetes and Docker mount secrets like that in a container that has no other user.
+/// Checks the files that [`restrict`] leaves alone because they belong to another user. A secret that every user can read is no
+/// error, because Kubernetes and Docker mount secrets like that in a container that has no other user. Neither is a file on a
+/// read-only mount, whose mode need not say who can change it.
 ///
 /// # Errors
 /// Fails if every user can change such a file.
-pub fn check_foreign(home: &Path, settings: &ConfigFile) -> Result<Vec<PathBuf>, Error> {
+pub fn check_foreign(home: &Path, settings: &ConfigFile) -> Result<(), Error> {
     let is_read_only =
         |path: &Path| statvfs(path).is_ok_and(|mount| mount.f_flag.contains(StatVfsMountFlags::RDONLY));
-    let mut readable = Vec::new();
-    for Exposed { path, bits, .. } in exposed(home, settings).filter(|file| !file.is_own) {
-        if bits == OTHERS_READ {
-            readable.push(path);
-        } else if !is_read_only(&path) {
-            return reject(format!(
-                "every user of this machine can change {}. Check its content, and run `chmod o-w` on it or mount it read-only",
-                path.display()
-            ));
-        }
-    }
-    Ok(readable)
+    exposed(home, settings)
+        .find(|file| !file.is_own && file.bits == OTHERS_WRITE && !is_read_only(&file.path))
+        .map_or(Ok(()), |file| reject(file.description()))
+}
+
+/// Describes each file that is open to other users, with its remedy. That includes the node's own files, because it cannot
+/// correct those that systemd or a container mounts read-only.
+pub(crate) fn describe(home: &Path, settings: &ConfigFile) -> Vec<String> {
+    exposed(home, settings).map(|file| file.description()).collect()
 }
 
 #[cfg(test)]
@@ -112,8 +123,11 @@ mod tests {
         let mut settings = ConfigFile::default();
         settings.tls_key = Some("tls.key".into());
         settings.tls_client_crl = Some("crl.pem".into());
-        assert!(check_foreign(home.path(), &settings).unwrap().is_empty());
+        check_foreign(home.path(), &settings).unwrap();
+        let described = describe(home.path(), &settings).concat();
+        assert!(names.iter().all(|name| described.contains(name)), "{described}");
         restrict(home.path(), &settings);
+        assert_eq!(describe(home.path(), &settings), [""; 0]);
         let modes = names.map(|name| home.path().join(name).metadata().unwrap().mode() & 0o777);
         assert_eq!(modes, [0o660, 0o660, 0o664, 0o664]);
     }
@@ -126,7 +140,8 @@ mod tests {
             let home = home_with(&[(webhooks::FILE, mode)]);
             std::os::unix::fs::chown(home.path().join(webhooks::FILE), Some(54_321), None).unwrap();
             restrict(home.path(), &ConfigFile::default());
-            check_foreign(home.path(), &ConfigFile::default()).map(|readable| readable.len()).ok()
+            check_foreign(home.path(), &ConfigFile::default()).ok()?;
+            Some(describe(home.path(), &ConfigFile::default()).len())
         };
         assert_eq!([0o660, 0o644, 0o666].map(check), [Some(0), Some(1), None]);
     }
