@@ -28,6 +28,8 @@ pub(crate) const HTTP2: &[u8] = b"h2";
 
 /// How often the certificate files are checked for changes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// The number of checks for which clients outlast the files that admit them, so that those can be saved in several steps.
+const GRACE_LOOKS: u32 = 5;
 
 /// The paths of the server's TLS files, which are all in PEM format.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,6 +95,8 @@ struct Content {
     own: Arc<CertifiedKey>,
     authorities: Option<Authorities>,
     revoked: Arc<RevocationLists>,
+    /// Whether all clients are refused, because a file that cannot be loaded may revoke any of them.
+    is_suspended: bool,
 }
 
 impl Content {
@@ -115,16 +119,28 @@ struct Loaded {
 }
 
 impl Loaded {
-    /// Describes a revocation list whose expiry or absence locks out the clients of an authority.
+    /// Describes a fault of the authorities or the revocation lists that locks out clients.
     fn warning(&self) -> Option<String> {
+        if self.content.is_suspended {
+            return Some(
+                "the API server rejects all clients until tls_client_ca and tls_client_crl can be loaded"
+                    .to_owned(),
+            );
+        }
+        if let Some(issuer) = self.content.revoked.outdated_issuer() {
+            return Some(format!(
+                "the revocation list of {issuer} in tls_client_crl is older than the one in use, which stays in force. \
+                 Fetch the current list before you restart the node, because a restart would undo the later revocations"
+            ));
+        }
         let problem = if self.content.revoked.is_overdue() {
             "a revocation list in tls_client_crl is about to expire or has expired".to_owned()
         } else if let Some(authority) = &self.unlisted_authority {
             format!("tls_client_crl has no revocation list of {authority}")
         } else {
             return Some(format!(
-                "tls_client_crl has lost a revocation list of {}, so the API server may reject valid clients or accept \
-                 revoked ones. Put the list back. If you have removed it on purpose, restart the node",
+                "tls_client_crl has lost a revocation list of {}, so the API server may reject valid clients, and will \
+                 miss later revocations. Put the list back. If you have removed it on purpose, restart the node",
                 self.content.revoked.dropped_issuer()?
             ));
         };
@@ -146,7 +162,12 @@ impl TlsFiles {
 
     fn load(&self) -> Result<Loaded, TlsError> {
         let revoked = self.revoked(&RevocationLists::default())?;
-        self.build(Content { own: self.own()?, authorities: self.authorities()?, revoked })
+        self.build(Content {
+            own: self.own()?,
+            authorities: self.authorities()?,
+            revoked,
+            is_suspended: false,
+        })
     }
 
     /// Reads one part again, and keeps the others as they are in `content`.
@@ -220,7 +241,13 @@ impl TlsFiles {
             let why = "a revocation list needs the authorities of client certificates. Set tls_client_ca";
             return client_crl.map_or(Ok(None), |path| Err(bad(path)(why)));
         };
-        let verifier = ClientVerifier::build(Arc::clone(roots), Arc::clone(&content.revoked));
+        // No certificate passes an empty set of lists.
+        let lists = if content.is_suspended {
+            Some(Arc::default())
+        } else {
+            client_crl.map(|_| Arc::clone(&content.revoked))
+        };
+        let verifier = ClientVerifier::build(Arc::clone(roots), lists);
         verifier.map(Some).map_err(bad(client_ca))
     }
 }
@@ -248,8 +275,14 @@ impl Tls {
     /// Reloads the files on every change, and logs each problem with them once. It never returns.
     pub(crate) async fn follow_files(&self, monitor: &PortMonitor) {
         let (mut seen, mut logged) = (self.first_seen.clone(), Vec::new());
+        let mut failed_looks = 0_u32;
         loop {
-            let mut problems = self.reload(&mut seen, monitor);
+            let failures = self.reload(&mut seen, monitor);
+            let may_miss_revocation = failures.iter().any(|(part, _)| !matches!(part, Part::Own));
+            failed_looks = if may_miss_revocation { failed_looks.saturating_add(1) } else { 0 };
+            let mut problems: Vec<_> = failures.into_iter().map(|(_, problem)| problem).collect();
+            problems
+                .extend(self.set_suspended(failed_looks > GRACE_LOOKS).err().map(|error| error.to_string()));
             problems.extend(self.current.borrow().warning());
             for problem in problems.iter().filter(|problem| !logged.contains(*problem)) {
                 tracing::warn!("{problem}");
@@ -260,9 +293,17 @@ impl Tls {
         }
     }
 
+    fn set_suspended(&self, is_suspended: bool) -> Result<(), TlsError> {
+        let content = self.current.borrow().content.clone();
+        if content.is_suspended != is_suspended {
+            self.current.send_replace(self.files.build(Content { is_suspended, ..content })?);
+        }
+        Ok(())
+    }
+
     /// Loads the parts whose versions differ from `seen`, and describes the failures. If only one of the certificate and
     /// its key has been replaced so far, the old ones stay until the next try.
-    fn reload(&self, seen: &mut [Version; 3], monitor: &PortMonitor) -> Vec<String> {
+    fn reload(&self, seen: &mut [Version; 3], monitor: &PortMonitor) -> Vec<(Part, String)> {
         let (mut failures, mut has_reloaded) = (Vec::new(), false);
         for (part, seen) in PARTS.into_iter().zip(seen) {
             let version = self.files.version(part);
@@ -276,10 +317,8 @@ impl Tls {
                     *seen = version;
                     has_reloaded = true;
                 }
-                Err(error) => failures.push(format!(
-                    "cannot reload a changed TLS file, so the API server keeps its previous content and will retry: \
-                     {error}"
-                )),
+                Err(error) => failures
+                    .push((part, format!("cannot reload a changed TLS file, and will retry: {error}"))),
             }
         }
         if has_reloaded {
@@ -348,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reload_refuses_a_list_that_is_older_than_the_one_in_use() {
+    fn a_reload_reports_a_list_that_is_older_than_the_one_in_use() {
         let folder = tempfile::tempdir().unwrap();
         let (files, authority) = with_authority(folder.path());
         let issue = |year| {
@@ -359,9 +398,10 @@ mod tests {
         let mut content = files.load().unwrap().content;
         for (year, is_accepted) in [(2019, false), (2020, true), (3000, true), (2021, true), (2020, false)] {
             issue(year);
-            let reloaded = files.reload(Part::Lists, content.clone());
-            assert_eq!(reloaded.is_ok(), is_accepted, "{year}");
-            content = reloaded.map_or(content, |loaded| loaded.content);
+            let loaded = files.reload(Part::Lists, content).unwrap();
+            let is_reported = loaded.warning().is_some_and(|warning| warning.contains("is older than"));
+            assert_eq!(is_reported, !is_accepted, "{year}");
+            content = loaded.content;
         }
     }
 

@@ -23,15 +23,16 @@ pub(super) struct ClientVerifier {
 }
 
 impl ClientVerifier {
-    /// Builds the verifier of client certificates. Without any lists, it does not check for revocation.
+    /// Builds the verifier of client certificates. With `None`, it does not check for revocation.
     pub(super) fn build(
         roots: Arc<RootCertStore>,
-        lists: Arc<RevocationLists>,
+        lists: Option<Arc<RevocationLists>>,
     ) -> Result<Arc<dyn ClientCertVerifier>, VerifierBuilderError> {
         let provider = Arc::new(aws_lc_rs::default_provider());
         let without_lists =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), provider).build()?;
-        Ok(if lists.is_empty() { without_lists } else { Arc::new(Self { without_lists, roots, lists }) })
+        let Some(lists) = lists else { return Ok(without_lists) };
+        Ok(Arc::new(Self { without_lists, roots, lists }))
     }
 }
 

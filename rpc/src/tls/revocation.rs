@@ -7,6 +7,7 @@ use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::{SubjectPublicKeyInfoDer, TrustAnchor, UnixTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
+use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 use webpki::{
     Cert, CertRevocationList, Error, OwnedCertRevocationList, RawPublicKeyEntity, VerifiedPath,
@@ -117,43 +118,47 @@ impl List {
     }
 }
 
-/// The validity of the last list of a series.
-#[derive(Clone, Copy, Debug)]
-struct Validity {
-    this_update: SystemTime,
-    next_update: SystemTime,
-}
-
 /// The revocation lists in one file.
 #[derive(Debug, Default)]
 pub(super) struct RevocationLists {
-    lists: Vec<List>,
-    /// Every series that this or an earlier version of the file has had.
-    issued: BTreeMap<Series, Validity>,
+    lists: Vec<Arc<List>>,
+    /// The last list of each series that only earlier versions of the file had. It still revokes, but admits nobody.
+    dropped: Vec<Arc<List>>,
+    /// The issuer of a list in the file that is older than the one in force.
+    outdated_issuer: Option<String>,
 }
 
 impl RevocationLists {
-    /// Parses the lists that are to replace `previous`. It refuses an older list, which may undo a revocation.
+    /// Parses the lists that are to replace `previous`. A list that is older than the previous one of its series could undo
+    /// a revocation, so the previous one stays.
     pub(super) fn parse(encoded: &[Vec<u8>], previous: &Self) -> Result<Self, String> {
-        let lists = encoded.iter().map(|bytes| List::parse(bytes)).collect::<Result<Vec<_>, _>>()?;
-        let mut issued = previous.issued.clone();
+        let earlier = previous.lists.iter().chain(&previous.dropped);
+        let mut earlier: BTreeMap<_, _> = earlier.map(|list| (&list.series, list)).collect();
         let mut seen = BTreeSet::new();
-        for &List { ref series, this_update, next_update, .. } in &lists {
-            let issuer = &series.issuer;
-            if !seen.insert(series) {
+        let mut lists = Vec::new();
+        let mut outdated_issuer = None;
+        for bytes in encoded {
+            let list = List::parse(bytes)?;
+            let issuer = &list.series.issuer;
+            if !seen.insert(list.series.clone()) {
                 return Err(format!(
                     "there are two revocation lists of {issuer}. Keep the newer one. If they have different keys, \
                      issue them with the extension authorityKeyIdentifier"
                 ));
             }
             // A date that is still in the future comes from a wrong clock, and must not block the next lists.
-            let before = issued.insert(series.clone(), Validity { this_update, next_update });
-            let before = before.map(|before| before.this_update);
-            if before.is_some_and(|before| this_update < before && before <= SystemTime::now()) {
-                return Err(format!("the revocation list of {issuer} is older than one that was in use"));
+            match earlier.remove(&list.series) {
+                Some(before)
+                    if list.this_update < before.this_update && before.this_update <= SystemTime::now() =>
+                {
+                    outdated_issuer = Some(issuer.clone());
+                    lists.push(Arc::clone(before));
+                }
+                _ => lists.push(Arc::new(list)),
             }
         }
-        Ok(Self { lists, issued })
+        let dropped = earlier.into_values().cloned().collect();
+        Ok(Self { lists, dropped, outdated_issuer })
     }
 
     pub(super) const fn is_empty(&self) -> bool {
@@ -167,10 +172,13 @@ impl RevocationLists {
 
     /// Returns the issuer of a list that an earlier version of the file had, and that has neither expired nor been replaced.
     pub(super) fn dropped_issuer(&self) -> Option<&str> {
-        let current = self.issued.iter().filter(|(_, last)| SystemTime::now() < last.next_update);
-        let mut series = current.map(|(series, _)| series);
-        let dropped = series.find(|series| self.lists.iter().all(|list| list.series != **series))?;
-        Some(&dropped.issuer)
+        let dropped = self.dropped.iter().find(|list| SystemTime::now() < list.next_update)?;
+        Some(&dropped.series.issuer)
+    }
+
+    /// Returns the issuer of a list in the file that is ignored, because an earlier version of the file had a newer one.
+    pub(super) fn outdated_issuer(&self) -> Option<&str> {
+        self.outdated_issuer.as_deref()
     }
 
     /// Checks whether an authority's key has signed one of the lists.
@@ -201,7 +209,8 @@ impl RevocationLists {
             if lists.is_empty() {
                 return Err(Error::UnknownRevocationStatus);
             }
-            for list in &lists {
+            let dropped = self.dropped.iter().filter(|list| list.entries.issuer() == certificate.issuer());
+            for list in lists.iter().copied().chain(dropped) {
                 if list.entries.find_serial(certificate.serial())?.is_some()
                     && (list.is_signed_by(&issuer_key) || roots.iter().any(|root| list.is_of(root)))
                 {

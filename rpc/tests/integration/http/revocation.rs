@@ -35,6 +35,11 @@ fn point(uri: &str) -> CrlDistributionPoint {
 
 /// Returns a list that covers only the certificates with the distribution point `uri`, if there is one.
 fn partition(authority: &Authority, uri: Option<&str>, revoked: &[u8], year: i32) -> String {
+    issued_in(2000, authority, uri, revoked, year)
+}
+
+/// Returns a [`partition`] that was issued at the start of the year `issued`.
+fn issued_in(issued: i32, authority: &Authority, uri: Option<&str>, revoked: &[u8], year: i32) -> String {
     let scope = |uri| CrlIssuingDistributionPoint { distribution_point: point(uri), scope: None };
     let entry = |serial: &u8| RevokedCertParams {
         serial_number: SerialNumber::from_slice(&[*serial]),
@@ -43,7 +48,7 @@ fn partition(authority: &Authority, uri: Option<&str>, revoked: &[u8], year: i32
         invalidity_date: None,
     };
     let params = CertificateRevocationListParams {
-        this_update: date_time_ymd(2000, 1, 1),
+        this_update: date_time_ymd(issued, 1, 1),
         next_update: date_time_ymd(year, 1, 1),
         crl_number: SerialNumber::from_slice(&[1]),
         issuing_distribution_point: uri.map(scope),
@@ -214,10 +219,54 @@ fn a_damaged_file_does_not_hold_back_a_revocation_in_another() {
     files.replace("crl.pem", &[list(&files.bank, &[2], 4000), list(&files.partner, &[], 4000)]);
     of_revoked.into_iter().for_each(assert_ends);
 
-    std::fs::remove_file(files.path("crl.pem")).unwrap();
     files.replace("clients.pem", &[files.bank.pem()]);
     of_partner.into_iter().for_each(assert_ends);
     assert!(files.client(&files.bank, 1).is_served(&node) && !files.client(&files.bank, 2).is_served(&node));
+}
+
+#[test]
+fn a_file_that_stays_damaged_locks_out_all_clients_until_it_is_corrected() {
+    let files = Files::new();
+    let node = files.serve();
+    let client = files.client(&files.bank, 1);
+    for name in ["crl.pem", "clients.pem"] {
+        let valid = std::fs::read_to_string(files.path(name)).unwrap();
+        let streams = client.open_all(&node);
+        files.replace(name, &[]);
+        streams.into_iter().for_each(assert_ends);
+        assert!(!client.is_served(&node));
+        files.replace(name, &[valid]);
+        let deadline = std::time::Instant::now() + PATIENCE;
+        while !client.is_served(&node) {
+            assert!(std::time::Instant::now() < deadline, "{name} was not loaded again");
+            std::thread::sleep(std::time::Duration::from_millis(50));
+        }
+    }
+}
+
+#[test]
+fn an_older_list_neither_undoes_a_revocation_nor_holds_back_another_list() {
+    let files = Files::new();
+    files.replace("crl.pem", &[list(&files.bank, &[2], 4000), list(&files.partner, &[], 4000)]);
+    let node = files.serve();
+    let streams = files.client(&files.partner, 1).open_all(&node);
+    let older = issued_in(1999, &files.bank, None, &[], 4000);
+    files.replace("crl.pem", &[older, list(&files.partner, &[1], 4000)]);
+    streams.into_iter().for_each(assert_ends);
+    assert_eq!([1, 2].map(|serial| files.client(&files.bank, serial).is_served(&node)), [true, false]);
+}
+
+#[test]
+fn a_partition_that_a_reload_drops_still_revokes() {
+    let files = Files::new();
+    let bank = &files.bank;
+    let [first, second] = ["urn:crl:1", "urn:crl:2"].map(Some);
+    files.replace("crl.pem", &[partition(bank, first, &[], 4000), partition(bank, second, &[2], 4000)]);
+    let node = files.serve();
+    let streams = files.client(bank, 1).open_all(&node);
+    files.replace("crl.pem", &[partition(bank, first, &[1], 4000)]);
+    streams.into_iter().for_each(assert_ends);
+    assert_eq!([2, 3].map(|serial| files.client(bank, serial).is_served(&node)), [false, true]);
 }
 
 #[test]
