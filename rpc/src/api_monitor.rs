@@ -235,6 +235,11 @@ impl PortMonitor {
         monitor.audit.note_refusal(actor, || event().with("reason", reason));
     }
 
+    /// Returns the audit log's note for the health report, if it needs attention.
+    pub(crate) fn audit_warning(&self) -> Option<String> {
+        self.0.get()?.0.audit.warning()
+    }
+
     /// Writes an event to the audit log without waiting.
     pub(crate) fn note(&self, event: Event) {
         if let Some((monitor, _)) = self.0.get() {

@@ -8,8 +8,8 @@ use quorate_ledger::Tip;
 use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{
-    Attest, AttestSettled, ConsensusView, Health, NetInfoView, NumUnconfirmedView, PeerView, Status, Trust,
-    UnconfirmedTxs, UnconfirmedView,
+    Attest, AttestSettled, ConsensusView, Health, HealthStatus, NetInfoView, NumUnconfirmedView, PeerView,
+    Status, Trust, UnconfirmedTxs, UnconfirmedView,
 };
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_rpc_types::submit::{BroadcastEvidence, EvidenceView};
@@ -56,7 +56,14 @@ impl Api {
             is_damaged: history.is_some_and(quorate_history::History::is_damaged),
             missing_before: history.and_then(quorate_history::History::missing_before),
         };
-        let health = self.view.health_with(&self.diagnosis(), index);
+        let mut health = self.view.health_with(&self.diagnosis(), index);
+        if let Some(warning) = self.monitor.audit_warning() {
+            if health.status == HealthStatus::Ok {
+                health.status = HealthStatus::Degraded;
+                health.reason = Some(warning.clone());
+            }
+            health.notes.push(warning);
+        }
         if let Some(vault) = &self.sources.vault {
             return Health { notes: [health.notes, vault.notes()].concat(), ..health };
         }

@@ -401,6 +401,9 @@ fn nothing_is_read_without_the_audit_log(network: &Network, commitment: &Value) 
         assert_eq!(seller.rest(method, params).reason(), "vault_failed", "{method}");
     }
     assert_says(&network.node().metrics().unwrap(), &["quorate_audit_failing 1"]);
+    let health = network.node().health().unwrap();
+    assert_eq!(health.status, quorate_rpc_client::types::node::HealthStatus::Degraded);
+    assert_says(&health.notes.concat(), &["The audit log cannot be written"]);
     // The running node never finds the path empty, so it cannot start another directory there.
     std::os::unix::fs::symlink(&moved, &link).unwrap();
     fs::rename(&link, &directory).unwrap();
