@@ -14,6 +14,8 @@ use std::time::Duration;
 
 /// The age up to which a process may still be starting.
 const STARTING: Duration = Duration::from_secs(1);
+/// The time in which an undisturbed validator writes a damaged vote log again. It checks the log every second.
+pub(crate) const REWRITE_LIMIT: Duration = Duration::from_millis(2_500);
 /// The message of a node that has almost completed its start.
 const SERVING: &str = "listening for clients";
 /// The errors of a start that may follow that message.
@@ -143,12 +145,24 @@ fn follows_index_advice(node: &Node, started: Duration) -> bool {
 /// Records the loss of a vote log that was damaged while it was open, if the process had no chance to write it again.
 fn record_unrepaired_votes(node: &Node, status: ExitStatus, started: Duration) {
     let damaged = node.last_suffered(&[Fault::OpenVoteLogDamage]);
-    let is_unrepaired = damaged > started && node.logged(REWRITTEN, damaged).is_none();
-    if damaged > started && node.has_suffered(Fault::FAILED_CALLS, damaged)
-        || is_unrepaired && !status.success()
-    {
+    if damaged <= started || had_time_to_rewrite(node, started, damaged) {
+        return;
+    }
+    let is_unrepaired = node.logged(REWRITTEN, damaged).is_none();
+    if node.has_suffered(Fault::FAILED_CALLS, damaged) || (is_unrepaired && !status.success()) {
         drop(node.suffer(Fault::VoteLogDamage));
     }
+}
+
+/// Checks whether a process had its vote log open when that was damaged, and then ran undisturbed for long enough.
+fn had_time_to_rewrite(node: &Node, started: Duration, damaged: Duration) -> bool {
+    let due = damaged.saturating_add(REWRITE_LIMIT);
+    let is_harmless = |fault: &Fault| matches!(fault, Fault::OpenVoteLogDamage | Fault::Network);
+    now() > due
+        && (started..damaged).contains(&node.last_logged(SERVING))
+        && node.logged(RESTARTED, started).is_none()
+        && !node.has_ever_suffered(&[Fault::Reconfigured])
+        && node.faults_between(damaged, due).iter().all(is_harmless)
 }
 
 fn lacks_votes(node: &Node, status: ExitStatus, started: Duration) -> bool {

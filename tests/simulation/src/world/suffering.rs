@@ -100,6 +100,7 @@ pub(super) struct Episode {
     fault: Fault,
     /// The file that the fault has struck, if it is about one.
     file: Option<PathBuf>,
+    began: Duration,
     /// The end of the fault, which is `Duration::MAX` while it lasts.
     until: Duration,
 }
@@ -120,7 +121,7 @@ impl Node {
     /// Records a fault, which lasts until the result is dropped.
     pub fn suffer(&self, fault: Fault) -> Suffering<'_> {
         let mut episodes = lock(&self.episodes);
-        episodes.push(Episode { fault, file: None, until: Duration::MAX });
+        episodes.push(Episode { fault, file: None, began: now(), until: Duration::MAX });
         Suffering { node: self, episode: episodes.len() - 1 }
     }
 
@@ -181,10 +182,15 @@ impl Node {
 
     /// Returns the faults that the node has suffered at or after the given [time](now).
     pub fn faults_since(&self, since: Duration) -> Vec<Fault> {
+        self.faults_between(since, Duration::MAX)
+    }
+
+    /// Returns the faults that the node has suffered between two [times](now), inclusive.
+    pub fn faults_between(&self, since: Duration, until: Duration) -> Vec<Fault> {
         self.collect_incidents();
         lock(&self.episodes)
             .iter()
-            .filter(|episode| episode.until >= since)
+            .filter(|episode| episode.until >= since && episode.began <= until)
             .map(|episode| episode.fault)
             .collect()
     }
@@ -210,7 +216,7 @@ impl Node {
                     IncidentKind::FlippedBit | IncidentKind::MisplacedWrite => Fault::damage_to(&path),
                     IncidentKind::Crash => Fault::Crash,
                 };
-                episodes.push(Episode { fault, file: Some(path), until: at });
+                episodes.push(Episode { fault, file: Some(path), began: at, until: at });
             }
         }
     }

@@ -2,20 +2,22 @@
 
 use crate::Result;
 use crate::checks::access;
+use crate::checks::exits::REWRITE_LIMIT;
 use crate::operators::stranded_validator::STRANDED;
 use crate::world::conditions::{Imposed, impose};
 use crate::world::node::Node;
 use crate::world::suffering::{Fault, Suffering};
-use crate::world::timeline::{count, fail, sleep_ms, wait_until};
+use crate::world::timeline::{count, fail, now, sleep_ms, wait_until};
 use crate::world::{World, tokens};
-use quorate_kernel::control::{FIRST_HOST, Link, Request};
+use quorate_kernel::control::{Crash, FIRST_HOST, Link, Request};
 use std::time::Duration;
 
 /// The time in which a node starts, even if it first refuses to for each of several files.
 const START_LIMIT: Duration = Duration::from_secs(10);
-/// The number of requests without a token to a node that runs with wrong files, and the pause before each.
-const PROBES: usize = 4;
-const PROBE_PAUSE_MS: u64 = 300;
+/// The pause before each request without a token to a node that runs with wrong files.
+const PROBE_PAUSE_MS: u64 = 250;
+/// The time in which a node suspends its tokens. They outlast their file by five seconds.
+const SUSPENSION_LIMIT: Duration = Duration::from_millis(6_500);
 /// The faults that cannot keep a validator from voting once it runs again.
 const HARMLESS: [Fault; 5] =
     [Fault::Stop, Fault::Exit, Fault::SetupDamage, Fault::SideDamage, Fault::TokensForgotten];
@@ -33,6 +35,34 @@ pub(super) fn excuse_forgotten_tokens(node: &Node) -> Option<Suffering<'_>> {
     is_forgotten.then(|| node.suffer(Fault::TokensForgotten))
 }
 
+/// Restarts a node that has run with damaged files since the given time.
+pub(super) fn restart(world: &World, node: &Node, damaged: Duration) -> Result {
+    let has_only = |fault| node.has_suffered_only(&[fault, Fault::Network], damaged);
+    if has_only(Fault::SetupDamage)
+        && now() > damaged + SUSPENSION_LIMIT
+        && node.spares() == [node.home.join(tokens::FILE)]
+        && !node.home.join(tokens::FILE).exists()
+    {
+        access::check_suspension(node);
+        check_votes(world, node);
+    }
+    if has_only(Fault::OpenVoteLogDamage) {
+        std::thread::sleep(REWRITE_LIMIT);
+    }
+    if !node.is_in_service() {
+        return Ok(());
+    }
+    // A clean stop would give the node a last chance to write its vote log again.
+    if has_only(Fault::OpenVoteLogDamage) && node.has_sound_host(damaged) {
+        node.crash(Crash::PowerLoss, 0)?;
+        count("node: lost power after damage to its vote log");
+    } else {
+        node.stop();
+    }
+    node.start();
+    Ok(())
+}
+
 /// Lets a node that has just started run with the files that it accepts, and then puts the right ones back.
 ///
 /// A node cannot know that a valid file is the wrong one, so its operator notices that from its behaviour.
@@ -48,7 +78,7 @@ pub(super) fn correct_files(world: &World, node: &Node) -> Result {
         if spares.iter().all(|path| Fault::damage_to(path) == Fault::VoteLogDamage) {
             fail("lost-votes", format_args!("{} has started without its vote log", node.name));
         }
-        for turn in 0..PROBES {
+        for turn in 0..access::PROBES.len() {
             sleep_ms(PROBE_PAUSE_MS);
             access::check(node, turn);
         }

@@ -31,8 +31,9 @@ use std::time::Duration;
 const FATAL_STEPS: [&str; 3] = [FullDisk::NAME, IoErrors::NAME, Lack::NAME];
 /// The time for which the step waits for another one to release a node, and for a node to start.
 const WAIT_LIMIT: Duration = Duration::from_secs(2);
-/// The time for which a running node keeps a damaged file that it reads only at a start.
+/// The time for which a running node keeps a damaged file that it reads only at a start, and that time if its operator is slow.
 const RUNS_ON_MS: u64 = 1_200;
+const RUNS_ON_LONG_MS: u64 = 7_000;
 /// The number of times that each damaged node is queried, and the pause before each time.
 const AUDITS: usize = 6;
 const AUDIT_PAUSE_MS: u64 = 300;
@@ -46,6 +47,9 @@ pub(super) struct Damage {
     /// Whether an operator uses the ledger tools on the first damaged node that is stopped.
     #[serde(default)]
     inspects: bool,
+    /// Whether the operator of a running node reacts only after the node has suspended its tokens.
+    #[serde(default)]
+    is_slow: bool,
 }
 
 impl Activity for Damage {
@@ -84,7 +88,8 @@ impl Activity for Damage {
                 harms.push(Harm::to_tokens(random, &node.name));
             }
         }
-        plan.add(random.between(2_000, 8_000), Self { stopped, harms, inspects: random.chance(0.5) });
+        let at_ms = random.between(2_000, 8_000);
+        plan.add(at_ms, Self { stopped, harms, inspects: random.chance(0.5), is_slow: random.chance(0.25) });
     }
 
     fn run(&self, world: &World) -> Result<Audit> {
@@ -113,7 +118,7 @@ impl Activity for Damage {
         reserved.retain(|(node, _)| attended.iter().any(|other| other.name == node.name));
         thread::scope(|scope| {
             for node in &attended {
-                scope.spawn(|| or_fail("attending to a damaged node", self.attend(world, node)));
+                scope.spawn(|| or_fail("attending to a damaged node", self.attend(world, node, began)));
             }
             for _ in 0..AUDITS {
                 sleep_ms(AUDIT_PAUSE_MS);
@@ -168,13 +173,10 @@ impl Damage {
     }
 
     /// Restarts a node that was damaged while it ran, and gives it the files that only its operator has.
-    fn attend(&self, world: &World, node: &Node) -> Result {
+    fn attend(&self, world: &World, node: &Node, damaged: Duration) -> Result {
         if !self.stopped.contains(&node.name) {
-            sleep_ms(RUNS_ON_MS);
-            if node.is_in_service() {
-                node.stop();
-                node.start();
-            }
+            sleep_ms(if self.is_slow { RUNS_ON_LONG_MS } else { RUNS_ON_MS });
+            aftermath::restart(world, node, damaged)?;
         }
         aftermath::correct_files(world, node)
     }
