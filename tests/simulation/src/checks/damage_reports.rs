@@ -8,17 +8,21 @@ use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail};
 use quorate_rpc_types::node::{Health, HealthStatus};
+use quorate_rpc_types::sync::SyncOf;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 const JOURNAL_NOTE: &str = "journal is damaged";
+const SNAPSHOT_NOTE: &str = "The state snapshot at height";
+/// The reason of a node that has halted, and is about to restart or exit.
+const FAILED_LEDGER: &str = "its ledger is damaged or cannot be written";
 /// The parts of the notes that report damage, each with the directory that it blames.
 const NOTES: [(&str, &str); 5] = [
     (JOURNAL_NOTE, JOURNAL),
     (SET_ASIDE, JOURNAL),
     ("indexes are damaged", STORE),
     ("history is damaged", "data/history"),
-    ("The state snapshot at height", SNAPSHOTS),
+    (SNAPSHOT_NOTE, SNAPSHOTS),
 ];
 /// The parts of the notes that claim a repair which needs no other repair first.
 const CLAIMS: [&str; 3] = ["It is repairing them", "It is rebuilding them", "This node is repairing it"];
@@ -62,25 +66,45 @@ impl Watch {
                 fail("false-repair", format_args!("{} has claimed for {REPAIR_LIMIT:?}: {note}", node.name));
             }
         }
-        if node.has_suffered_in(JOURNAL)
-            && note_with(JOURNAL_NOTE).or_else(|| note_with(SET_ASIDE)).is_none()
-            && let Some(number) = missing_segment(node)
-            && has_lasted(&number.to_string(), NOTICE_LIMIT)
-        {
-            let report = describe(node, health);
-            fail(
-                "hidden-damage",
-                format_args!("segment {number} is missing for {NOTICE_LIMIT:?}, but {report}"),
-            );
+        if has_failed_ledger(health) && has_lasted(FAILED_LEDGER, NOTICE_LIMIT) {
+            fail("not-repaired", format_args!("for {NOTICE_LIMIT:?}, {}", describe(node, health)));
+        }
+        let segment = missing_segment(node)
+            .filter(|_| note_with(JOURNAL_NOTE).or_else(|| note_with(SET_ASIDE)).is_none());
+        let snapshot = missing_snapshot(node).filter(|_| note_with(SNAPSHOT_NOTE).is_none());
+        for file in segment.into_iter().chain(snapshot) {
+            if has_lasted(&file, NOTICE_LIMIT) {
+                let report = describe(node, health);
+                fail("hidden-damage", format_args!("{file} is missing for {NOTICE_LIMIT:?}, but {report}"));
+            }
         }
     }
 }
 
-/// Returns the number of a journal segment that is missing between two others.
-fn missing_segment(node: &Node) -> Option<u64> {
+/// Checks whether a node reports that its ledger has stopped.
+pub(super) fn has_failed_ledger(health: &Health) -> bool {
+    health.reason.as_ref().is_some_and(|reason| reason.contains(FAILED_LEDGER))
+}
+
+/// Names the file of a snapshot that the node lists, although damage has removed it.
+fn missing_snapshot(node: &Node) -> Option<String> {
+    if !node.has_suffered_in(SNAPSHOTS) {
+        return None;
+    }
+    let snapshots = node.client.ask(&SyncOf {}).ok()?.bases;
+    let mut files = snapshots.iter().map(|snapshot| format!("{SNAPSHOTS}/{:012}.base", snapshot.height.0));
+    files.find(|file| !node.home.join(file).exists())
+}
+
+/// Names a journal segment that damage has removed from between two others.
+fn missing_segment(node: &Node) -> Option<String> {
+    if !node.has_suffered_in(JOURNAL) {
+        return None;
+    }
     let files = list(&node.home.join(JOURNAL));
     let numbers =
         files.iter().filter_map(|path| path.file_name()?.to_str()?.strip_suffix(".journal")?.parse().ok());
     let numbers: Vec<u64> = numbers.collect();
-    numbers.array_windows().find(|[lower, higher]| lower + 1 < *higher).map(|[lower, _]| lower + 1)
+    let [lower, _] = numbers.array_windows().find(|[lower, higher]| lower + 1 < *higher)?;
+    Some(format!("segment {}", lower + 1))
 }

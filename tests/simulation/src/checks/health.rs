@@ -2,6 +2,7 @@
 
 use super::{access, damage_reports, observations, recovery};
 use crate::Result;
+use crate::faults::damage::{JOURNAL, STORE};
 use crate::operators::damaged_node::SET_ASIDE;
 use crate::world::World;
 use crate::world::node::{Node, REQUEST_TIMEOUT};
@@ -136,7 +137,9 @@ fn is_justified(world: &World, node: &Node, health: &Health, asked: Duration) ->
             has_other_votes
                 || node.has_suffered(Fault::FAILED_CALLS, recently)
                 || node.has_suffered(&[Fault::RemoteSigner], asked)
-                || node.has_ever_suffered(Fault::DAMAGE)
+                // The check of the damage reports limits how long this may last.
+                || (damage_reports::has_failed_ledger(health)
+                    && [STORE, JOURNAL].iter().any(|directory| node.has_suffered_in(directory)))
         }
         HealthStatus::RecordLost => has_other_votes,
         HealthStatus::NoQuorum => world.nodes().into_iter().any(is_troubled),

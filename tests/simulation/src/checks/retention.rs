@@ -57,7 +57,7 @@ pub(crate) fn check(mut samples: Samples, world: &World, chain: &Chain) -> Resul
         let node = world.node(name)?;
         samples.windows(2).for_each(|pair| check_deletion(node, &pair[0], &pair[1], chain));
         let Some(last) = samples.last().filter(|_| node.is_in_service()) else { continue };
-        check_kept(node, samples);
+        check_kept(node, samples, chain);
         let has_webhook = !list(&node.home.join("data/consumers")).is_empty();
         // A webhook that has lost blocks never acknowledges them.
         if has_webhook
@@ -135,11 +135,11 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
     if lost == Height::ZERO {
         return;
     }
-    let time_ms = |height| chain.block(height).map(|block| block.view.block.header.timestamp_ms.0);
     // The node's own height is the measure, unless it has skipped blocks or may have lost its last ones.
     let is_exact = !has_synced && node.has_sound_host(before.asked);
     let tip = if is_exact { after.sync.height } else { chain.height().max(after.sync.highest) };
-    let age_ms = time_ms(tip).zip(time_ms(lost)).filter(|_| is_exact).map(|(tip, lost)| tip - lost);
+    let age_ms =
+        time_ms(chain, tip).zip(time_ms(chain, lost)).filter(|_| is_exact).map(|(tip, lost)| tip - lost);
     let depth = tip.0.saturating_sub(lost.0);
     if !policies.iter().any(|policy| policy.has_expired(depth, age_ms.unwrap_or(AGE_MS_MAX))) {
         let text = format!("{} has deleted block {lost} at height {tip} despite {policies:?}", node.name);
@@ -147,8 +147,12 @@ fn check_deletion(node: &Node, before: &Sample, after: &Sample, chain: &Chain) {
     }
 }
 
+fn time_ms(chain: &Chain, height: Height) -> Option<u64> {
+    chain.block(height).map(|block| block.view.block.header.timestamp_ms.0)
+}
+
 /// Fails if a node lacks a block that it once had and that its settings cover, unless it reports that it cannot fetch it.
-fn check_kept(node: &Node, samples: &[Sample]) {
+fn check_kept(node: &Node, samples: &[Sample], chain: &Chain) {
     // An archive node uses state sync only if its operator gives the earlier blocks up.
     let has_consent = node.setting("state_transfer") == true || node.has_synced_state(Duration::ZERO);
     if node.is_previous() || (!node.prunes() && has_consent) {
@@ -156,13 +160,16 @@ fn check_kept(node: &Node, samples: &[Sample]) {
     }
     let require_kept = || -> Result {
         let sync = node.client.ask(&SyncOf {})?;
+        let health = node.client.health()?;
         let is_covered = |height: &Height| {
             let depth = sync.height.0.saturating_sub(height.0);
-            samples.iter().all(|sample| !sample.policy.has_expired(depth, AGE_MS_MAX))
+            let age_ms =
+                time_ms(chain, *height).map_or(AGE_MS_MAX, |time| health.timestamp_ms.0.saturating_sub(time));
+            samples.iter().all(|sample| !sample.policy.has_expired(depth, age_ms))
         };
         let had = samples.iter().flat_map(|sample| sample.sync.first_block.0.max(1)..=sample.sync.height.0);
         match had.map(Height).filter(|height| *height < sync.first_block).find(is_covered) {
-            Some(lost) if !recovery::reports(&node.client.health()?, LACKS_BLOCKS) => {
+            Some(lost) if !recovery::reports(&health, LACKS_BLOCKS) => {
                 return Err(format!("it lacks block {lost} at height {}", sync.height).into());
             }
             Some(_) => count("history: too few validators have the lost blocks"),

@@ -3,12 +3,13 @@
 use super::procedure::run_tool;
 use crate::Result;
 use crate::checks::recovery;
+use crate::faults::damage::SNAPSHOTS;
 use crate::plan::{NodePlan, Settings};
 use crate::world::World;
 use crate::world::genesis::GENESIS;
 use crate::world::node::{Node, SETTINGS};
 use crate::world::suffering::Fault;
-use crate::world::timeline::{count, or_fail};
+use crate::world::timeline::{count, fail, or_fail};
 use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -63,10 +64,13 @@ pub(crate) fn rescue(world: &World) -> Result {
     Ok(())
 }
 
+/// Sets `state_transfer` on a node that has lost its snapshots and asks for it. A pruned node must still regain its retained blocks.
 fn agree_to_deletion(node: &Node) -> Result {
+    let Some(request) = node.logged(NEEDS_CONSENT, Duration::ZERO) else { return Ok(()) };
+    if !node.has_suffered_in(SNAPSHOTS) {
+        fail("false-alarm", format_args!("the snapshots of {} are intact, but: {request}", node.name));
+    }
     if node.setting("state_transfer") != true
-        && node.has_ever_suffered(&[Fault::FileDamage])
-        && node.logged(NEEDS_CONSENT, Duration::ZERO).is_some()
         && let Some(_reservation) = node.reserve()
     {
         node.stop();
