@@ -3,7 +3,6 @@
 use super::model::Model;
 use super::{observations, recovery};
 use crate::Result;
-use crate::plan::ARCHIVE;
 use crate::world::World;
 use crate::world::node::Node;
 use crate::world::timeline::{count, fail, note, retry};
@@ -37,12 +36,12 @@ pub(crate) fn as_in_block(committed: &CommittedView) -> CommittedView {
 
 impl Chain {
     pub(crate) fn fetch(world: &World, modelled: &[AccountId]) -> Result<Self> {
-        let archive = world.node(ARCHIVE)?;
+        let archive = world.archive()?;
         let limit = recovery::limit(world);
         let mut chain = Self { blocks: Vec::new(), model: Model::new(modelled) };
         for height in (1..=observations::highest().0).map(Height) {
             let block = Block::fetch(archive, height, limit);
-            observations::saw_block(ARCHIVE, &block.view);
+            observations::saw_block(&archive.name, &block.view);
             let proposer = |block: &Block| block.view.block.header.proposer;
             if chain.blocks.last().is_some_and(|last| proposer(last) != proposer(&block)) {
                 count("chain: new primary");

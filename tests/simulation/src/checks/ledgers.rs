@@ -33,7 +33,7 @@ pub(crate) fn check(world: &World) -> Result {
 
 /// Verifies the ledger of a stopped node, and returns the report if it is damaged.
 pub(super) fn verify(node: &Node) -> Result<Option<Failed>> {
-    let execute = if node.name == ARCHIVE { "--execute" } else { "" };
+    let execute = if node.name == ARCHIVE && !node.prunes() { "--execute" } else { "" };
     let Err(error) = node.run(&format!("ledger verify --home . {execute}")) else { return Ok(None) };
     let failed = error.downcast::<Failed>()?;
     if failed.status.code() != Some(1) {

@@ -123,7 +123,7 @@ impl Question {
                 break;
             }
             height = page["height"].as_u64();
-            if node.name == ARCHIVE && !page["first_block"].is_null() {
+            if node.name == ARCHIVE && !node.prunes() && !page["first_block"].is_null() {
                 fail("falsely-pruned", format_args!("{ARCHIVE} answers {method} {params} with {page}"));
             }
             count(format_args!("page: {method}"));

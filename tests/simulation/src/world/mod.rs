@@ -87,6 +87,11 @@ impl World {
             .ok_or(format!("there is no node {name}"))?)
     }
 
+    /// Returns the node that keeps every block. That is an observer only in a plan that prunes its single validator.
+    pub fn archive(&self) -> Result<&'static Node> {
+        Ok(self.nodes().into_iter().find(|node| !node.prunes()).ok_or("no node keeps all blocks")?)
+    }
+
     /// Checks whether any node has ever suffered one of the faults.
     pub fn has_ever_suffered(&self, faults: &[Fault]) -> bool {
         self.nodes().iter().any(|node| node.has_ever_suffered(faults))
