@@ -67,7 +67,7 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
         return Next::Continue;
     }
     if has_failed
-        && ever(Fault::KeyDamage)
+        && node.has_damaged_keys()
         && node.logged("error: ", started).is_some_and(|line| line.contains("keys/"))
     {
         count("node: exited with a damaged key");

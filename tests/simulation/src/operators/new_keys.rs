@@ -7,6 +7,7 @@ use crate::world::World;
 use crate::world::node::Node;
 use crate::world::suffering::Fault;
 use crate::world::timeline::count;
+use std::fs;
 
 /// Stops a validator, rotates its keys through the archive node, and starts it again. The caller must have reserved
 /// the node, whose directory needs only the settings and the genesis document.
@@ -18,6 +19,10 @@ pub fn replace(world: &World, node: &Node) -> Result<bool> {
         return Ok(false);
     }
     let _reconfiguring = node.suffer(Fault::Reconfigured);
+    let keys = node.home.join("keys");
+    if node.has_damaged_keys() && keys.exists() {
+        fs::remove_dir_all(keys)?;
+    }
     node.forget_old_votes();
     let renew =
         format!("validator renew --home . {} --rpc {}", node.rotation_options(), world.node(ARCHIVE)?.url());

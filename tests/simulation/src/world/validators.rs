@@ -95,6 +95,12 @@ impl Node {
         lock(&self.keys).replaced = now();
     }
 
+    /// Checks whether a key file was damaged since the node got its current keys.
+    pub fn has_damaged_keys(&self) -> bool {
+        let replaced = lock(&self.keys).replaced;
+        self.has_suffered(&[Fault::KeyDamage], replaced)
+    }
+
     /// Checks whether the vote log of the node's current keys may lack votes, or the keys themselves may be lost.
     pub fn may_have_lost_votes(&self) -> bool {
         let replaced = lock(&self.keys).replaced;
