@@ -255,7 +255,7 @@ fn reports_lasting_damage(node: &Node, health: &Health) -> bool {
 
 /// Checks that each node serves the final chain with its receipts from its oldest block on. The archive node has just done that.
 pub(crate) fn check_blocks_are_served(world: &World, chain: &Chain) {
-    for node in world.nodes_in_service().into_iter().filter(|node| node.name != ARCHIVE) {
+    for node in world.nodes_in_service().into_iter().filter(|node| node.name != ARCHIVE || node.prunes()) {
         let mut next = Height(1);
         if let Err(why) = retry(settling_limit(node), || read_blocks(node, chain, &mut next)) {
             fail("lost-block", format_args!("{} does not serve block {next}: {why}", node.name));
