@@ -290,6 +290,7 @@ impl Worker {
                     damaged_index::review(&self.options, store.coverage(), self.reader.first_block());
                 self.keeps_damaged.store(is_kept, Ordering::Relaxed);
                 if !store.merge(self.reader.first_block().previous(), &is_done)? {
+                    store.repair_manifest();
                     scrub.step(&store)?;
                     thread::park_timeout(scrub.pause().min(Duration::from_secs(1)));
                 }

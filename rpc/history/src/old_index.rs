@@ -12,7 +12,7 @@ use crate::error::{HistoryError, Result};
 use crate::keys::{Table, damaged};
 use crate::memory::MemoryLimit;
 use crate::past_tree;
-use crate::store::{MANIFEST, Store};
+use crate::store::{MANIFEST_FILES, Store};
 use quorate_ledger::{Lack, Reader};
 use quorate_types::state::tree::Prefix;
 use quorate_types::state::{StateKey, StateValue};
@@ -97,8 +97,8 @@ pub(crate) fn move_aside(directory: &Path) -> io::Result<PathBuf> {
     }
     fs::create_dir_all(&unfinished)?;
     // The manifest goes first, because without its runs it would look like damage.
-    if directory.join(MANIFEST).symlink_metadata().is_ok() {
-        fs::rename(directory.join(MANIFEST), unfinished.join(MANIFEST))?;
+    for name in MANIFEST_FILES.into_iter().filter(|name| directory.join(name).symlink_metadata().is_ok()) {
+        fs::rename(directory.join(name), unfinished.join(name))?;
         File::open(&unfinished)?.sync_all()?;
         File::open(directory)?.sync_all()?;
     }

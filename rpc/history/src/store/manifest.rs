@@ -1,9 +1,10 @@
 //! The manifest, which names the runs (sorted files) that make up the index. Replacing it is the only commit
-//! point.
+//! point. It is stored twice, because its loss would cost a pruned node the history in all the runs.
 
 use super::checksum::{seal, unseal};
 use super::run::{RunId, unopened};
 use crate::error::{HistoryError, Result};
+use crate::old_index::has_runs;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_ledger::journal::{Disk, read_exact_at, write_all_at};
 use quorate_ledger::sorted_runs::remove_unlisted;
@@ -16,7 +17,11 @@ const FORMAT: u32 = 5;
 /// The version of release 0.5.0. The versions since then differ only in the transactions' entries. Their lists and states are
 /// still read, because a pruned node needs its oldest state for the rebuild.
 const EARLIER_FORMAT: u32 = 3;
-pub(crate) const NAME: &str = "manifest";
+const NAME: &str = "manifest";
+/// The copy, which is read only if the manifest is missing or damaged.
+const COPY: &str = "manifest.copy";
+/// The manifest's files, in the order in which they are written, moved and removed.
+pub(crate) const NAMES: [&str; 2] = [COPY, NAME];
 
 /// The part of the chain that an index covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -64,14 +69,31 @@ pub(super) fn has_history(disk: &dyn Disk, directory: &Path) -> Option<bool> {
         Ok(content) if is_later(&content) => None,
         Ok(content) => Some(decode(&content).is_ok_and(|(_, coverage, _)| coverage.history)),
         Err(HistoryError::Io(error)) if error.kind() != ErrorKind::NotADirectory => None,
-        // No run can be used without the manifest, so a missing or damaged one leaves nothing to keep.
-        Err(_) => Some(false),
+        Err(_) => (!has_runs(directory)).then_some(false),
     }
 }
 
 /// Returns the manifest's bytes without their checksum.
 fn read_content(disk: &dyn Disk, directory: &Path) -> Result<Vec<u8>> {
-    let file = match disk.open(&directory.join(NAME)) {
+    match read_file(disk, &directory.join(NAME)) {
+        Err(error @ HistoryError::Unusable(_)) => match read_file(disk, &directory.join(COPY)) {
+            Err(HistoryError::Unusable(_)) => Err(error),
+            copy => copy,
+        },
+        content => content,
+    }
+}
+
+/// Returns whether one of the manifest's files is missing or damaged, or they differ.
+pub(super) fn needs_repair(disk: &dyn Disk, directory: &Path) -> bool {
+    match NAMES.map(|name| read_file(disk, &directory.join(name))) {
+        [Ok(copy), Ok(original)] => copy != original,
+        files => files.iter().any(|file| matches!(file, Err(HistoryError::Unusable(_)))),
+    }
+}
+
+fn read_file(disk: &dyn Disk, path: &Path) -> Result<Vec<u8>> {
+    let file = match disk.open(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => {
             return Err(HistoryError::Unusable("it does not exist yet".to_owned()));
         }
@@ -97,10 +119,12 @@ pub(super) fn write(disk: &dyn Disk, directory: &Path, coverage: Coverage, runs:
     let mut bytes = borsh::to_vec(&(FORMAT, coverage, runs))?;
     seal(&mut bytes);
     let temporary = directory.join("manifest.new");
-    let file = disk.create(&temporary, 0)?;
-    write_all_at(file.as_ref(), 0, &bytes).map_err(|(_, error)| error)?;
-    file.sync_all()?;
-    disk.rename(&temporary, &directory.join(NAME))?;
+    for name in NAMES {
+        let file = disk.create(&temporary, 0)?;
+        write_all_at(file.as_ref(), 0, &bytes).map_err(|(_, error)| error)?;
+        file.sync_all()?;
+        disk.rename(&temporary, &directory.join(name))?;
+    }
     Ok(disk.sync_dir(directory)?)
 }
 

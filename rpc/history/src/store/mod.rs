@@ -18,7 +18,7 @@ mod scrub;
 mod tests;
 mod values;
 
-pub(crate) use manifest::{Coverage, NAME as MANIFEST};
+pub(crate) use manifest::{Coverage, NAMES as MANIFEST_FILES};
 pub(crate) use memtable::Batch;
 pub(crate) use scrub::Scrub;
 
@@ -183,6 +183,16 @@ impl Store {
         let limit = self.memtable_limit();
         write(&self.memtable).clear(limit);
         Ok(())
+    }
+
+    /// Writes the manifest's files again if one is missing or damaged. After a failure, the next call tries again.
+    pub(crate) fn repair_manifest(&self) {
+        let committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_due = manifest::needs_repair(self.disk.as_ref(), &self.directory);
+        drop(committing);
+        if is_due && self.commit(|_, _| ()).is_ok() {
+            tracing::info!("wrote the manifest of the index of lists and history again");
+        }
     }
 
     fn commit(&self, change: impl FnOnce(&mut Coverage, &mut Vec<Arc<Run>>)) -> Result<()> {

@@ -79,7 +79,9 @@ impl Store {
     ) -> Result<Self> {
         FsDisk.create_dir_all(directory)?;
         // A manifest that outlives its runs would look like damage.
-        remove_if_present(&FsDisk, &directory.join(manifest::NAME))?;
+        for name in manifest::NAMES {
+            remove_if_present(&FsDisk, &directory.join(name))?;
+        }
         manifest::remove_runs(&FsDisk, directory, &[])?;
         manifest::write(&FsDisk, directory, coverage, &[])?;
         Self::open(directory, reserve_bytes, memory_limit, Height::ZERO)

@@ -3,7 +3,7 @@
 use crate::chain::{Chain, until};
 use crate::lifecycle::{check_pruned, pruned_with_history, runs};
 use crate::model::check_states;
-use quorate_history::DAMAGED_DIRECTORY;
+use quorate_history::{DAMAGED_DIRECTORY, has_history};
 use std::fs;
 use std::path::PathBuf;
 
@@ -17,6 +17,41 @@ fn damage(chain: &mut Chain) -> PathBuf {
     chain.index_directory().join(DAMAGED_DIRECTORY).join(snapshot.to_string())
 }
 
+fn remove_manifests(chain: &Chain) {
+    for name in ["manifest", "manifest.copy"] {
+        fs::remove_file(chain.index_directory().join(name)).unwrap();
+    }
+}
+
+#[test]
+fn a_lost_or_damaged_manifest_costs_no_history_and_is_written_again() {
+    let mut chain = pruned_with_history(27);
+    let first = chain.reader.first_block().0;
+    let manifest = chain.index_directory().join("manifest");
+    fs::write(&manifest, "damaged").unwrap();
+    assert!(has_history(&chain.index_directory()));
+    chain.start_index(true);
+    assert_eq!(check_pruned(&chain), first);
+    check_states(&chain, first);
+    until("the damage is repaired", || fs::read(&manifest).unwrap() != b"damaged");
+
+    fs::remove_file(&manifest).unwrap();
+    until("the manifest is back", || manifest.exists());
+}
+
+#[test]
+fn the_loss_of_both_manifests_deletes_no_run_unless_history_is_turned_off() {
+    let mut chain = pruned_with_history(27);
+    let before = runs(&chain);
+    remove_manifests(&chain);
+    chain.deletes_history = false;
+    chain.start_index(false);
+    let _ = chain.query();
+    chain.stop_index();
+    let old = chain.index_directory().join("old");
+    assert!(before.iter().all(|run| old.join(run.file_name().unwrap()).exists()));
+}
+
 #[test]
 fn a_damaged_index_is_kept_and_restores_the_history_after_its_repair() {
     let mut chain = pruned_with_history(27);
@@ -28,7 +63,7 @@ fn a_damaged_index_is_kept_and_restores_the_history_after_its_repair() {
         fs::write(kept.join(run.file_name().unwrap()), content).unwrap();
     }
     fs::rename(&kept, chain.index_directory().join("old")).unwrap();
-    fs::remove_file(chain.index_directory().join("manifest")).unwrap();
+    remove_manifests(&chain);
     chain.start_index(true);
     let first = chain.reader.first_block().0;
     assert_eq!(check_pruned(&chain), first);
