@@ -39,7 +39,8 @@ impl NodeView {
         node.halted = node.halted.or_else(|| self.ledger_failure());
         let bases = self.reader.shelf().status();
         let damage = damage::notes(&self.reader, &bases, index);
-        let mut health = Facts { damage, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
+        let has_lost_blocks = self.reader.journal_damage().set_aside_up_to.is_some();
+        let mut health = Facts { damage, has_lost_blocks, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
         health.notes.extend(bases.missing_blocks);
         health
@@ -66,6 +67,8 @@ struct Facts<'a> {
     quorum: usize,
     /// The notes about damage in this node's ledger.
     damage: Vec<String>,
+    /// Whether damage has cost this node blocks that it had committed.
+    has_lost_blocks: bool,
 }
 
 impl<'a> Facts<'a> {
@@ -80,7 +83,7 @@ impl<'a> Facts<'a> {
         }
         let size = tip.validators.quorum();
         let (present, quorum) = (size.n() - absent.len(), size.q());
-        Self { node, diagnosis, tip, now, present, absent, quorum, damage: Vec::new() }
+        Self { node, diagnosis, tip, now, present, absent, quorum, damage: Vec::new(), has_lost_blocks: false }
     }
 
     fn judge(self) -> Health {
@@ -102,6 +105,8 @@ impl<'a> Facts<'a> {
             (HealthStatus::NoQuorum, Some(topology::split(diagnosis, tip)), Vec::new())
         } else if let Some(disagreement) = &diagnosis.disagreement {
             (HealthStatus::NoQuorum, Some(warnings::disagreement(disagreement, tip)), Vec::new())
+        } else if self.has_lost_blocks {
+            (HealthStatus::CatchingUp, Some(LOST_BLOCKS.to_owned()), self.steps())
         } else if node.catching_up || node.highest.0.saturating_sub(tip.height.0) > max_behind() {
             (HealthStatus::CatchingUp, trust.clone().or_else(|| Some(FETCHING.to_owned())), self.steps())
         } else if let Some(lost) = &node.record_lost {
@@ -299,6 +304,7 @@ impl<'a> Facts<'a> {
     }
 }
 
+const LOST_BLOCKS: &str = "This node has lost blocks, so its state may be out of date until it has them again.";
 const FETCHING: &str = "This node lacks committed blocks and is fetching them.";
 
 fn lost_vote_log(why: &str) -> String {

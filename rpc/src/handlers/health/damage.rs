@@ -111,6 +111,20 @@ mod tests {
     }
 
     #[test]
+    fn a_node_that_has_lost_blocks_marks_its_state_as_stale() {
+        let mut chain = TestChain::with(LedgerOptions { background: false, ..LedgerOptions::default() });
+        let validators = vec![Presence { present: true, ..Presence::default() }; 4];
+        let status = watch::channel(NodeStatus { validators, ..NodeStatus::default() }).1;
+        let view = NodeView { status, ..chain.api.view.clone() };
+        assert!(view.follows_a_quorum());
+        chain.ledger.expect_body(Height(3), quorate_types::BlockHash([7; 32]));
+        assert!(!view.follows_a_quorum());
+        assert_eq!(view.health(&Diagnosis::default()).status, HealthStatus::CatchingUp);
+        chain.commit(1);
+        assert!(view.follows_a_quorum());
+    }
+
+    #[test]
     fn a_node_that_knows_of_damage_is_not_healthy() {
         let mut chain = TestChain::with(LedgerOptions { background: false, ..LedgerOptions::default() });
         chain.commit(1);
