@@ -342,6 +342,9 @@ impl Store for SledStore {
     }
 
     fn damaged(&self) -> Option<String> {
+        if files::is_deleted(&self.directory) {
+            return Some("its directory was deleted".to_owned());
+        }
         let mut note = Vec::new();
         let file = File::open(self.directory.join(DAMAGED)).ok()?;
         // The store counts as damaged even if the description cannot be read.

@@ -111,8 +111,18 @@ pub(super) fn snapshot_name(sled: &Path) -> io::Result<Option<OsString>> {
 
 /// Durably marks the store as damaged, so that the next opening rebuilds it.
 pub(super) fn write_damaged(directory: &Path, what: &str) -> io::Result<()> {
+    if is_deleted(directory) {
+        return Ok(());
+    }
     let note: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
     replace(directory, DAMAGED, |mut file| file.write_all(note.as_bytes()))
+}
+
+/// Returns whether the store's directory is gone, so that the next opening rebuilds it without a mark. If its parent is gone
+/// too, the data directory may have been moved, and the node must not start again with an empty one.
+pub(super) fn is_deleted(directory: &Path) -> bool {
+    directory.symlink_metadata().is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
+        && directory.parent().is_some_and(Path::is_dir)
 }
 
 /// Durably writes the checkpoint file. Does nothing if there is no checkpoint yet.

@@ -135,3 +135,11 @@ fn r71_a_segment_without_its_header_is_read_and_one_without_any_intact_record_is
         assert_eq!(segment(node.data.path(), last).with_extension("1.kept").exists(), !is_readable);
     }
 }
+
+#[test]
+fn a_store_whose_directory_is_deleted_counts_as_damaged_so_that_the_node_restarts() {
+    let node = Node::new(3, false);
+    fs::remove_dir_all(node.data.path().join("state")).unwrap();
+    node.opened.ledger.shared.fail("a write has failed");
+    assert!(node.opened.reader.is_store_damaged());
+}
