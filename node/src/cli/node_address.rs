@@ -28,7 +28,7 @@ pub(crate) struct Credentials {
     #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
     token: Option<String>,
     /// Send tokens over plain HTTP to other hosts than loopback too, although the network can read them.
-    #[arg(long, env = "QUORATE_ALLOW_HTTP_TOKEN")]
+    #[arg(long, env = "QUORATE_ALLOW_HTTP_TOKEN", value_parser = clap::builder::BoolishValueParser::new())]
     allow_http_token: bool,
     /// A PEM file with the certificate authority that signed the node's TLS certificate [default: the public
     /// web authorities].
