@@ -23,6 +23,8 @@ use tokio::runtime::Runtime;
 
 /// The interval at which the command checks whether the folder was unmounted from outside.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
+/// The length of the shortest password that a relay accepts, in characters.
+const PASSWORD_CHARS_MIN: usize = 10;
 
 #[derive(Debug, Args)]
 struct RelayArgs {
@@ -71,6 +73,9 @@ pub(crate) struct ServeArgs {
     /// can do without it.
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
+    /// Accept the password over plain HTTP on other addresses than loopback too, although the network can read it.
+    #[arg(long, requires = "password_file")]
+    allow_http_password: bool,
     /// Also serve NFS version 3 on this loopback address, such as 127.0.0.1:26949. Each mount needs a new secret path,
     /// which the command prints.
     #[arg(long, value_name = "ADDRESS:PORT")]
@@ -158,6 +163,12 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
             "every user of this machine could use the relay's keys or API credentials. Protect it with --password-file",
         );
     }
+    if password.is_some() && !args.listen.ip().to_canonical().is_loopback() && !args.allow_http_password {
+        return reject(
+            "the network could read the password, because the relay has no TLS. Listen on a loopback address behind a TLS \
+             reverse proxy, or pass --allow-http-password",
+        );
+    }
     let refused =
         |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen on {address}: {error}"));
     args.relay.run(output, |runtime, relay, rights| {
@@ -203,8 +214,10 @@ fn read_password(path: &Path) -> Result<String, CliError> {
         let why = "every user can read this password. Choose a new one, and protect its file with chmod 600";
         return Err(CliError::in_file(path, why));
     }
-    let password = text.lines().next().filter(|line| !line.is_empty());
-    password
-        .map(str::to_owned)
-        .ok_or_else(|| CliError::in_file(path, "the first line must contain the password, but it is empty"))
+    let password = text.lines().next().unwrap_or_default();
+    if password.chars().count() < PASSWORD_CHARS_MIN {
+        let why = format!("the first line must contain a password of at least {PASSWORD_CHARS_MIN} characters");
+        return Err(CliError::in_file(path, why));
+    }
+    Ok(password.to_owned())
 }
