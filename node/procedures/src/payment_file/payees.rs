@@ -52,13 +52,14 @@ impl PaymentFile {
     pub(super) fn check_payees(&mut self, session: &Session, options: &Options) -> Result<(), Error> {
         let due = || self.rows.iter().filter(|row| row.is_due());
         let payees: BTreeSet<_> = due().map(|row| row.payment.to).collect();
-        let receivers = find_receivers(session, &payees)?;
-        let new_accounts = payees.len() - receivers.len();
+        let Payees { receivers, hidden } = find_payees(session, &payees)?;
+        let new_accounts = payees.len() - receivers.len() - hidden.len();
         let is_open = new_accounts > 0 && ask(&session.node, &ConsensusParams::new())?.value.open;
         for row in due() {
             let (to, receiver) = (row.payment.to, receivers.get(&row.payment.to));
             let refusal = match receiver {
                 Some(receiver) => receiver.refusal(row.payment.asset),
+                None if hidden.contains(&to) => refusal_of_hidden(row, options),
                 None => refusal_to_create(row, is_open, options),
             };
             if let Err(cause) = check_spendable(&row.payment.step().instruction) {
@@ -74,9 +75,22 @@ impl PaymentFile {
                     .push(format!("row {} pays a contract, whose code a transfer does not run", row.number));
             }
         }
+        if !hidden.is_empty() {
+            self.warnings.push(format!(
+                "the API token cannot read {} of the payees' accounts, so it is unknown whether those exist",
+                hidden.len()
+            ));
+        }
         self.new_accounts = new_accounts;
         Ok(())
     }
+}
+
+fn refusal_of_hidden(row: &Row, options: &Options) -> Option<&'static str> {
+    (!row.has_checksum && !options.allow_no_checksum).then_some(
+        "cannot be read with this API token, and the address has no checksum, so a typing error would lose the money. Ask \
+         the payee for the address with a checksum, or pass --allow-no-checksum",
+    )
 }
 
 fn refusal_to_create(row: &Row, is_open: bool, options: &Options) -> Option<&'static str> {
@@ -98,20 +112,25 @@ fn refusal_to_create(row: &Row, is_open: bool, options: &Options) -> Option<&'st
     }
 }
 
-/// Returns those of the payees that exist.
-fn find_receivers(
-    session: &Session,
-    payees: &BTreeSet<AccountId>,
-) -> Result<BTreeMap<AccountId, Receiver>, Error> {
+/// The payees that exist or may exist.
+struct Payees {
+    receivers: BTreeMap<AccountId, Receiver>,
+    /// The accounts that a narrow API token does not cover.
+    hidden: BTreeSet<AccountId>,
+}
+
+fn find_payees(session: &Session, payees: &BTreeSet<AccountId>) -> Result<Payees, Error> {
     let mut answers = session.sdk()?.ask_many(payees.iter().copied().map(Account::new).collect());
     let mut receivers = BTreeMap::new();
+    let mut hidden = BTreeSet::new();
     for payee in payees {
         match run(async { answers.next().await.transpose() }) {
             Err(Error::Client(error)) if error.reason() == Some("not_found") => {}
+            Err(Error::Client(error)) if error.reason() == Some("forbidden") => drop(hidden.insert(*payee)),
             answer => {
                 receivers.extend(answer?.map(|found| (*payee, Receiver::new(&session.node, &found.value))))
             }
         }
     }
-    Ok(receivers)
+    Ok(Payees { receivers, hidden })
 }
