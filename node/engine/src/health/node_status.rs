@@ -278,7 +278,9 @@ impl StatusTask {
                 Participation::Voting | Participation::Unreachable => {}
             }
             diagnosis.duplicated.extend(own.copied.contains(&key).then_some(index));
-            diagnosis.undialable.extend(own.dial_failures.get(&key).map(|why| (index, why.clone())));
+            // The connection to a paused node stays open for a while, and its address is not at fault.
+            let dial_failure = own.dial_failures.get(&key).filter(|_| !matches!(verdict, Participation::Unreachable));
+            diagnosis.undialable.extend(dial_failure.map(|why| (index, why.clone())));
         }
         // Only what f + 1 validators say about this node is trusted.
         let size = Quorum::of(seats.keys().len().max(1));
