@@ -46,7 +46,7 @@ pub(super) fn start(
     }
 }
 
-/// Records each kind of credential once, as soon as the node requires it.
+/// Records each kind of credential as soon as the node requires it, and again after the loss of the data directory.
 struct RequirementRecords {
     data: PathBuf,
     /// The requirements that the node has enforced since its start.
@@ -67,6 +67,10 @@ impl RequirementRecords {
 
     /// Writes the records that are due. One that fails, as on a full disk, stays due for the next call.
     fn write(&mut self, has_tokens: bool) {
+        // An operator deletes only a record to open the API. Without this file, the whole directory was emptied.
+        if !self.data.join("chain").exists() {
+            self.unwritten = Requirement::ALL.into();
+        }
         self.unwritten.retain(|requirement| {
             let is_due = self.enforced.contains(requirement) || (*requirement == Requirement::Tokens && has_tokens);
             if !is_due {
@@ -108,5 +112,31 @@ pub(super) async fn record_uses(home: PathBuf, tokens: LiveTokens, mut stopped: 
             tracing::warn!(%error, "cannot save when the API tokens were last used, so `quorate token list` shows older times");
         }
         has_failed = saved.is_err();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    #[test]
+    fn a_record_returns_after_the_loss_of_the_directory_but_not_after_its_own_deletion() {
+        let data = tempfile::tempdir().unwrap();
+        let mut records = RequirementRecords {
+            data: data.path().to_owned(),
+            enforced: Vec::new(),
+            unwritten: Requirement::ALL.into(),
+            has_failed: false,
+        };
+        fs::write(data.path().join("chain"), "").unwrap();
+        records.write(true);
+        fs::remove_file(data.path().join(Requirement::Tokens.file_name())).unwrap();
+        records.write(true);
+        assert!(!Requirement::Tokens.is_recorded(data.path()));
+
+        fs::remove_file(data.path().join("chain")).unwrap();
+        records.write(true);
+        assert!(Requirement::Tokens.is_recorded(data.path()));
     }
 }
