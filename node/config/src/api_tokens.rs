@@ -1,6 +1,7 @@
 //! API tokens of clients (`HOME/tokens.toml`) and of the operator (`HOME/admin.token`).
 
 use crate::error::ConfigError;
+use crate::required_credentials::Requirement;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
@@ -130,7 +131,8 @@ fn check(rights: &Rights) -> Result<(), String> {
 pub fn add(home: &Path, name: &str, rights: Rights) -> Result<String, ConfigError> {
     check(&rights).map_err(ConfigError::Invalid)?;
     let _lock = lock(home)?;
-    let mut file = file(home)?.unwrap_or_else(|| TokenFile { open: true, token: Vec::new() });
+    let open = !Requirement::Tokens.is_recorded(&home.join("data"));
+    let mut file = file(home)?.unwrap_or_else(|| TokenFile { open, token: Vec::new() });
     file.open = file.is_open() && rights.private.is_some() && !rights.has_public();
     if file.token.iter().any(|entry| entry.token.name == name) {
         return Err(ConfigError::Invalid(format!(
@@ -212,6 +214,17 @@ mod tests {
     use super::*;
     use quorate_rpc::Token;
     use std::os::unix::fs::PermissionsExt;
+
+    #[test]
+    fn a_private_token_does_not_declare_a_closed_api_open() {
+        let home = tempfile::tempdir().unwrap();
+        std::fs::create_dir(home.path().join("data")).unwrap();
+        Requirement::Tokens.record(&home.path().join("data")).unwrap();
+        let mut rights = Rights::new(false, false);
+        rights.private = Some(quorate_rpc::PrivateAccess::new(Collections::All, [quorate_rpc::PrivateRight::Read]));
+        add(home.path(), "private", rights).unwrap();
+        assert!(!is_open(home.path()).unwrap());
+    }
 
     #[test]
     fn tokens_are_made_listed_and_removed() {

@@ -165,6 +165,9 @@ fn list(home: &Path, output: Output) -> Result<(), CliError> {
         object["last_used"] = json!(last_use.map(shown));
         objects.push(object);
     }
+    if lines.is_empty() {
+        lines.push("There are no tokens, because tokens.toml is missing or lists none.".to_owned());
+    }
     Ok(output.answer(&lines.join("\n"), &json!({ "tokens": objects }))?)
 }
 

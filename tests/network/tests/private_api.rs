@@ -422,12 +422,11 @@ fn a_public_permission_closes_the_api(network: &Network, commitment: &Value) -> 
     seller.succeed("get", &get);
     assert_eq!(seller.post("/v1/transactions/decode", "{}").reason(), "forbidden");
 
-    // A file that is created anew says `open = true`, which must not open a running node.
+    // Without the record, a file that is created anew says `open = true`. That opens only the next start.
+    fs::remove_file(home.join("data/requires-tokens")).unwrap();
     fs::remove_file(home.join("tokens.toml")).unwrap();
     let late = network.token("late", "all", "read");
     assert!(!is_served(port, None));
-    // The next start is open again only without the record.
-    fs::remove_file(home.join("data/requires-tokens")).unwrap();
     late
 }
 
