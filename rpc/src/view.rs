@@ -59,7 +59,8 @@ impl NodeView {
     /// Checks whether the node is running, is up to date, and reaches a quorum of validators that vote.
     pub(crate) fn follows_a_quorum(&self) -> bool {
         let quorum = self.reader.tip().validators.quorum().q();
-        let is_whole = self.reader.failure().is_none() && self.reader.journal_damage().set_aside_up_to.is_none();
+        let is_whole =
+            self.reader.failure().is_none() && self.reader.journal_damage().set_aside_up_to.is_none();
         let node = self.status.borrow();
         let present = node.validators.iter().filter(|heard| heard.present).count();
         present >= quorum && !node.catching_up && node.halted.is_none() && is_whole

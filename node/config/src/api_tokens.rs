@@ -221,7 +221,8 @@ mod tests {
         std::fs::create_dir(home.path().join("data")).unwrap();
         Requirement::Tokens.record(&home.path().join("data")).unwrap();
         let mut rights = Rights::new(false, false);
-        rights.private = Some(quorate_rpc::PrivateAccess::new(Collections::All, [quorate_rpc::PrivateRight::Read]));
+        rights.private =
+            Some(quorate_rpc::PrivateAccess::new(Collections::All, [quorate_rpc::PrivateRight::Read]));
         add(home.path(), "private", rights).unwrap();
         assert!(!is_open(home.path()).unwrap());
     }

@@ -141,7 +141,10 @@ fn a_shared_folder_is_neither_published_nor_served_openly_by_omission() {
     workspace
         .assert_rejected(&format!("{serve} --password-file password"), "every user can read this password");
     fs::set_permissions(workspace.0.path().join("password"), PermissionsExt::from_mode(0o600)).unwrap();
-    workspace.assert_rejected(&format!("{serve} --password-file password --listen 0.0.0.0:0"), "--allow-http-password");
+    workspace.assert_rejected(
+        &format!("{serve} --password-file password --listen 0.0.0.0:0"),
+        "--allow-http-password",
+    );
     fs::write(workspace.0.path().join("password"), "a").unwrap();
     workspace.assert_rejected(&format!("{serve} --password-file password"), "at least 10 characters");
 }

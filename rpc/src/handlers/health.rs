@@ -40,7 +40,8 @@ impl NodeView {
         let bases = self.reader.shelf().status();
         let damage = damage::notes(&self.reader, &bases, index);
         let has_lost_blocks = self.reader.journal_damage().set_aside_up_to.is_some();
-        let mut health = Facts { damage, has_lost_blocks, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
+        let mut health =
+            Facts { damage, has_lost_blocks, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
         health.notes.extend(bases.missing_blocks);
         health
@@ -83,7 +84,17 @@ impl<'a> Facts<'a> {
         }
         let size = tip.validators.quorum();
         let (present, quorum) = (size.n() - absent.len(), size.q());
-        Self { node, diagnosis, tip, now, present, absent, quorum, damage: Vec::new(), has_lost_blocks: false }
+        Self {
+            node,
+            diagnosis,
+            tip,
+            now,
+            present,
+            absent,
+            quorum,
+            damage: Vec::new(),
+            has_lost_blocks: false,
+        }
     }
 
     fn judge(self) -> Health {
@@ -304,7 +315,8 @@ impl<'a> Facts<'a> {
     }
 }
 
-const LOST_BLOCKS: &str = "This node has lost blocks, so its state may be out of date until it has them again.";
+const LOST_BLOCKS: &str =
+    "This node has lost blocks, so its state may be out of date until it has them again.";
 const FETCHING: &str = "This node lacks committed blocks and is fetching them.";
 
 fn lost_vote_log(why: &str) -> String {

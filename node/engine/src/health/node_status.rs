@@ -279,7 +279,8 @@ impl StatusTask {
             }
             diagnosis.duplicated.extend(own.copied.contains(&key).then_some(index));
             // The connection to a paused node stays open for a while, and its address is not at fault.
-            let dial_failure = own.dial_failures.get(&key).filter(|_| !matches!(verdict, Participation::Unreachable));
+            let dial_failure =
+                own.dial_failures.get(&key).filter(|_| !matches!(verdict, Participation::Unreachable));
             diagnosis.undialable.extend(dial_failure.map(|why| (index, why.clone())));
         }
         // Only what f + 1 validators say about this node is trusted.

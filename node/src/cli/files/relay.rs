@@ -216,7 +216,8 @@ fn read_password(path: &Path) -> Result<String, CliError> {
     }
     let password = text.lines().next().unwrap_or_default();
     if password.chars().count() < PASSWORD_CHARS_MIN {
-        let why = format!("the first line must contain a password of at least {PASSWORD_CHARS_MIN} characters");
+        let why =
+            format!("the first line must contain a password of at least {PASSWORD_CHARS_MIN} characters");
         return Err(CliError::in_file(path, why));
     }
     Ok(password.to_owned())

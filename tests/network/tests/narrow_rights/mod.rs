@@ -72,7 +72,8 @@ fn a_customer_uses_the_commands_and_the_sdk_with_a_narrow_token() {
     }
 
     let payments = world.shell.0.beside("payments.csv");
-    std::fs::write(&payments, format!("to,amount,asset,reference\n{},1,EUR,first\n", other.bech32m())).unwrap();
+    std::fs::write(&payments, format!("to,amount,asset,reference\n{},1,EUR,first\n", other.bech32m()))
+        .unwrap();
     let (is_success, said) = run(&format!("pay {} --key @customer --check", payments.display()));
     assert!(is_success && said.contains("cannot read 1 of the payees' accounts"), "{said}");
 
