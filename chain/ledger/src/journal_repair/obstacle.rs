@@ -9,7 +9,8 @@ use quorate_types::state::StateError;
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Obstacle {
     #[error(
-        "no connected peer has supplied block {0}. Add a node that has this block with --peer, or restore a backup"
+        "no connected peer has supplied block {0}. Add a node that has this block with --peer, such as an \
+         observer that was restored from a backup"
     )]
     Unavailable(Height),
     #[error(

@@ -1,7 +1,9 @@
 //! The reported state of the journal's repair, and the logging of newly found damage.
 
 use super::Shared;
+use crate::snapshot::End;
 use quorate_types::{Height, TimestampMs};
+use std::sync::Arc;
 
 /// The known damage in a ledger's journal, and the progress of its repair. The default value reports no damage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,6 +41,8 @@ pub(crate) struct RepairStatus {
     pub(crate) set_aside_up_to: Height,
     /// Upper bounds for the height and the time of the committed blocks in the segments that were set aside.
     pub(crate) set_aside_bounds: (Height, TimestampMs),
+    /// The end of the previous epoch, which is written again if the journal loses it.
+    pub(crate) epoch_end: Option<Arc<End>>,
 }
 
 impl Shared {

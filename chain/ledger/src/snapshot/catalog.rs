@@ -259,6 +259,21 @@ impl Shelf {
                 let _ = snapshot.judge::<()>(Err(self.missing(height, kind, height.0)));
             }
         }
+        self.restore_first()
+    }
+
+    /// Durably writes the end of an epoch if its file is missing.
+    pub(crate) fn restore_end(&self, end: &End) -> Result<(), LedgerError> {
+        let epoch = end.0.header.epoch;
+        if self.end(epoch)?.is_none() {
+            self.directory.keep(Kind::End, epoch.0, end)?;
+            self.directory.sync()?;
+        }
+        Ok(())
+    }
+
+    /// Durably writes the marker of a pruned ledger's first block if it is missing.
+    pub(crate) fn restore_first(&self) -> Result<(), LedgerError> {
         if self.is_pruned() && !self.directory.list(Kind::First)?.contains(&self.first().0) {
             self.directory.mark(Kind::First, self.first().0)?;
         }

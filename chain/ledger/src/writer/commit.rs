@@ -75,6 +75,7 @@ impl Ledger {
         certificate: CommitCertificate,
     ) -> Result<Arc<CommittedBlock>, LedgerError> {
         self.bound_unsynced_commits()?;
+        self.checkpoint_after_damage()?;
         let overlay = self.overlays.get(&hash).filter(|overlay| overlay.parent == self.tip.block);
         let overlay = overlay.ok_or(LedgerError::NotExecuted(hash))?;
         self.check_certified(hash, overlay, &path, &certificate)?;

@@ -49,14 +49,6 @@ impl Ledger {
         self.prepare_sync().run().map(drop)
     }
 
-    /// Copies the journal's last segment back if it was deleted. A ledger without new blocks needs this call periodically.
-    ///
-    /// # Errors
-    /// Fails if the segment was moved or cannot be copied. The node must then stop.
-    pub fn keep_journal_in_place(&self) -> Result<(), LedgerError> {
-        Ok(self.journal.keep_in_place()?)
-    }
-
     /// Returns a sync of everything appended so far. Another thread can run it while the ledger goes on executing blocks.
     pub fn prepare_sync(&self) -> JournalSync {
         let shared = Arc::clone(&self.shared);

@@ -16,6 +16,7 @@ mod commit;
 mod compaction;
 #[cfg(debug_assertions)]
 mod injected_bugs;
+mod journal_loss;
 mod journal_sync;
 mod open;
 mod repair;

@@ -143,3 +143,24 @@ fn a_store_whose_directory_is_deleted_counts_as_damaged_so_that_the_node_restart
     node.opened.ledger.shared.fail("a write has failed");
     assert!(node.opened.reader.is_store_damaged());
 }
+
+#[test]
+fn r61_a_pruned_ledger_keeps_what_it_commits_after_its_journal_is_deleted() {
+    let mut node = pruned();
+    let first = node.opened.reader.first_block();
+    let ledger = &mut node.opened.ledger;
+    ledger.journal.start_segment().unwrap();
+    ledger.keep_journal_in_place().unwrap();
+    commit_next(ledger).unwrap();
+    fs::remove_dir_all(node.data.path().join("journal")).unwrap();
+    let block = next_block(ledger);
+    ledger.append_body(&block).unwrap();
+    ledger.sync().unwrap();
+    fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
+
+    let crashed = tempfile::tempdir().unwrap();
+    crate::tests::copy_directory(node.data.path(), crashed.path());
+    let again = Node::open(crashed).opened;
+    assert_eq!(again.ledger.tip().block, block.hash());
+    assert_eq!(again.reader.first_block(), first);
+}

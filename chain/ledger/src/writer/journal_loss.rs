@@ -1,0 +1,45 @@
+//! Keeps the ledger able to open after its journal's directory was deleted under it (R61).
+//!
+//! The journal copies only its last segment back, so the state store is then the only source of the state. To open from it,
+//! the ledger needs a checkpoint within the remaining segments, the marker of its first block, and the end of the previous
+//! epoch. All three are made durable before the next commit.
+
+use super::Ledger;
+use crate::error::LedgerError;
+use quorate_types::Epoch;
+use std::sync::Arc;
+
+impl Ledger {
+    /// Copies the journal's last segment back if it was deleted, with the small files that opening needs. A ledger without new
+    /// blocks needs this call periodically.
+    ///
+    /// # Errors
+    /// Fails if the segment was moved or a file cannot be written. The node must then stop.
+    pub fn keep_journal_in_place(&self) -> Result<(), LedgerError> {
+        self.journal.keep_in_place()?;
+        self.remember_epoch_end();
+        if self.shared.journal.damaged_segments().is_empty() {
+            return Ok(());
+        }
+        self.shared.shelf.restore_first()?;
+        let end = self.shared.repair.lock().epoch_end.clone();
+        end.map_or(Ok(()), |end| self.shared.shelf.restore_end(&end))
+    }
+
+    /// Takes a checkpoint if the next opening would have to replay a segment that is damaged or was copied back.
+    pub(super) fn checkpoint_after_damage(&mut self) -> Result<(), LedgerError> {
+        let Some(last) = self.shared.journal.damaged_segments().pop() else { return Ok(()) };
+        let replayed_from = self.shared.store.applied().map_or(0, |applied| applied.scan_from.segment);
+        if last >= replayed_from { self.checkpoint() } else { Ok(()) }
+    }
+
+    /// Reads the end of the previous epoch while its block can still be read.
+    fn remember_epoch_end(&self) {
+        let known = self.shared.repair.lock().epoch_end.as_ref().map(|end| end.0.header.epoch.next());
+        if known.unwrap_or(Epoch::ZERO) < self.tip.epoch
+            && let Ok(Some(end)) = self.reader.end_of(self.tip.epoch.previous())
+        {
+            self.shared.repair.lock().epoch_end = Some(Arc::new((end.last, end.validators)));
+        }
+    }
+}
