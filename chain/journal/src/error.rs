@@ -208,7 +208,7 @@ impl Error {
     #[must_use]
     pub fn is_damage(&self) -> bool {
         match self {
-            Self::Io { operation: "open" | "read", source, .. } => is_lost_data(source),
+            Self::Io { operation: "open" | "read", source, .. } => !Lack::has_blocked_read(source),
             _ => self.is_corruption(),
         }
     }
@@ -219,9 +219,4 @@ impl Error {
         let Self::Corrupt { path, .. } = self else { return None };
         segment_number(path.file_name()?.to_str()?)
     }
-}
-
-/// Returns whether a read failed because of the file or the medium, and not because a resource is exhausted.
-pub(super) fn is_lost_data(error: &io::Error) -> bool {
-    !Lack::has_blocked_read(error)
 }

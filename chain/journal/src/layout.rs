@@ -45,8 +45,9 @@ impl fmt::Display for Position {
     }
 }
 
-/// Number of the segment with this file name.
-pub(super) fn segment_number(name: &str) -> Option<u64> {
+/// Returns the number of the segment with this file name.
+#[must_use]
+pub fn segment_number(name: &str) -> Option<u64> {
     let digits = name.strip_suffix(".journal")?;
     let number = digits.parse().ok()?;
     (format!("{number:010}") == digits && number > 0).then_some(number)

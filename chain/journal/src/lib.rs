@@ -103,7 +103,7 @@ pub use durability::PendingSync;
 pub use error::{Corruption, Error};
 pub use fs_disk::FsDisk;
 pub use inspection::{Found, Survey};
-pub use layout::{Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION};
+pub use layout::{Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION, segment_number};
 pub use mem_disk::{MemDisk, PowerLoss};
 pub use owner::Owner;
 pub use pruner::Pruner;

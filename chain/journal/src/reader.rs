@@ -7,9 +7,10 @@ use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Form, Segment, Shared, Size};
 use super::disk::{DiskFile, read_exact_at};
-use super::error::{Corruption, Error, is_lost_data};
+use super::error::{Corruption, Error};
 use super::format::{RecordHeader, SegmentHeader, is_zero, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
+use super::resource_shortage::Lack;
 
 /// Bytes a [`Scan`] reads at once.
 pub const SCAN_WINDOW_BYTES: usize = 256 * 1024;
@@ -48,7 +49,7 @@ impl Window {
             self.start = offset;
             if let Err(error) = read_exact_at(file, offset, &mut self.buffer) {
                 self.buffer.clear();
-                if count > length && is_lost_data(&error) {
+                if count > length && !Lack::has_blocked_read(&error) {
                     self.is_exact = true;
                     return self.bytes(file, (offset, length), (chunk, limit));
                 }

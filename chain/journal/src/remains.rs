@@ -8,11 +8,12 @@ use std::sync::Arc;
 use super::catalog::{Form, Segment};
 use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, read_exact_at};
-use super::error::{Error, is_lost_data};
+use super::error::Error;
 use super::format::{RecordHeader, SegmentHeader, is_zero};
 use super::layout::{ALIGNMENT, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, payload, slot};
+use super::resource_shortage::Lack;
 use super::segments::segment_header;
 
 /// Size of a page of the file system, in bytes.
@@ -43,7 +44,7 @@ impl Remains {
     ) -> Result<Self, Error> {
         let opened = match SegmentFile::open(disk, path, &Arc::default()) {
             Ok(opened) => opened,
-            Err(error) if is_lost_data(&error) => {
+            Err(error) if !Lack::has_blocked_read(&error) => {
                 return Ok(Self { file: None, segment: Segment::missing() });
             }
             Err(error) => return Err(Error::io("open", path)(error)),
@@ -89,7 +90,7 @@ impl Remains {
             };
             offset = match next {
                 Ok(next) => next.unwrap_or(self.segment.bytes),
-                Err(error) if is_lost_data(&error) => {
+                Err(error) if !Lack::has_blocked_read(&error) => {
                     is_readable = false;
                     (offset + 1).next_multiple_of(PAGE_BYTES)
                 }

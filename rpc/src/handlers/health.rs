@@ -8,9 +8,9 @@ mod damage;
 mod tests;
 mod topology;
 mod warnings;
+mod words;
 
 pub(super) use damage::IndexCondition;
-mod words;
 
 use super::node::max_behind;
 use super::now;

@@ -9,7 +9,7 @@ use crate::journal_records::{first_commit, front, is_commit, starts_above};
 use crate::replay::damaged;
 use crate::snapshot::{Kind, Shelf};
 use crate::store::SledStore;
-use quorate_journal::{Disk, FsDisk, Owner, Position, Reader, Survey};
+use quorate_journal::{Disk, FsDisk, Owner, Position, Reader, Survey, segment_number};
 use quorate_types::genesis::GenesisState;
 use quorate_types::{BlockHash, Height};
 use std::fs;
@@ -128,7 +128,7 @@ fn is_directory(path: &Path) -> bool {
 /// Returns the names of the segments in a directory, in ascending order.
 fn segment_names(directory: &Path) -> io::Result<Vec<String>> {
     let mut names = FsDisk.list(directory)?;
-    names.retain(|name| name.ends_with(".journal"));
+    names.retain(|name| segment_number(name).is_some());
     names.sort_unstable();
     Ok(names)
 }

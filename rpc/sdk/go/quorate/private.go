@@ -48,7 +48,6 @@ func (c *Client) Vault(node Node, timeout time.Duration) (*Vault, error) {
 	if _, err := run[any](context.Background(), c.driver, "private_connect", object{"vault": settings}); err != nil {
 		return nil, err
 	}
-	// Private records pass a proxy only inside TLS.
 	only, err := newEndpoint(node)
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ use crate::world::suffering::Fault;
 use crate::world::timeline::{count, fail, note, now};
 use quorate_rpc_types::node::{ConsensusState, Health, HealthStatus};
 use quorate_types::Height;
+use quorate_types::quorum::Quorum;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -190,7 +191,7 @@ fn check_absent(
     let names: Vec<_> = down.iter().map(|other| &other.name).collect();
     let is_hidden = health.status == HealthStatus::Ok
         || (health.status == HealthStatus::Degraded
-            && down.len() > (world.plan.validators().len() - 1) / 3
+            && down.len() > Quorum::of(world.plan.validators().len()).f()
             && !world.has_ever_suffered(&[Fault::Reconfigured]))
         || !names.iter().all(|name| health.absent.iter().any(|absent| absent.name == **name));
     if is_hidden {

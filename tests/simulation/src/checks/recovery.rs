@@ -190,8 +190,8 @@ fn require_health(world: &World, node: &Node, height: Height) -> Result {
     let is_excused = health.absent.iter().all(|absent| is_gone(&absent.name))
         && (reports_lasting_damage(node, &health)
             // The check of the history decides whether the node was allowed to lose it.
-            || health.notes.iter().any(|note| note.contains("lacks its history"))
-            || !(health.absent.is_empty() || health.notes.iter().any(|note| note.contains("damaged"))));
+            || reports(&health, "lacks its history")
+            || !(health.absent.is_empty() || reports(&health, "damaged")));
     let is_healthy =
         health.status == HealthStatus::Ok || (health.status == HealthStatus::Degraded && is_excused);
     if is_healthy && health.height >= height { Ok(()) } else { Err(describe(node, &health).into()) }
@@ -222,7 +222,7 @@ fn require_history(world: &World, node: &Node, health: &Health) -> Result {
                 && !other.is_previous()
                 && other.client.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block <= Height(1))
         };
-        world.validators().is_ok_and(|all| all.iter().filter(is_archive).count() > (all.len() - 1) / 3)
+        world.validators().is_ok_and(|all| all.iter().filter(is_archive).count() > Quorum::of(all.len()).f())
     };
     let is_blocked = reports(health, NO_BLOCKS) || reports(health, NO_RECEIPTS);
     let is_pending =

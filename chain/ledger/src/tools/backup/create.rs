@@ -8,6 +8,7 @@ use super::held_files::HeldFiles;
 use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
+use crate::file_errors::failed;
 use crate::journal_records::{self, CommitRecord, front, read_body};
 use crate::snapshot::{Shelf, Snapshot};
 use crate::state_sync::SnapshotVerifier;
@@ -83,7 +84,7 @@ fn requirement_lines(data: &Path) -> Result<String, LedgerError> {
     let mut lines = String::new();
     for name in REQUIREMENT_FILES {
         let path = data.join(name);
-        if path.try_exists().map_err(|source| LedgerError::Io { path, source })? {
+        if path.try_exists().map_err(failed(&path))? {
             lines.extend([name, "\n"]);
         }
     }

@@ -5,6 +5,7 @@ use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
+use crate::file_errors::failed;
 use crate::options::LedgerOptions;
 use crate::snapshot::{BaseId, Shelf};
 use crate::state_sync::{Ask, ChunkWriter, SnapshotVerifier};
@@ -113,7 +114,7 @@ fn restore_requirements(data: &Path, lines: &[u8]) -> Result<(), BackupError> {
         }
         let path = data.join(name);
         let created = FsDisk.create_dir_all(data).and_then(|()| FsDisk.create(&path, 0));
-        created.and_then(|_| FsDisk.sync_dir(data)).map_err(|source| LedgerError::Io { path, source })?;
+        created.and_then(|_| FsDisk.sync_dir(data)).map_err(failed(&path))?;
     }
     Ok(())
 }

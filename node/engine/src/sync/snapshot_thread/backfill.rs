@@ -3,7 +3,7 @@
 use super::{AGAIN_AFTER, Thread};
 use crate::messages::ValidatorKeys;
 use crate::network::wire_format::Request;
-use crate::runtime::cpu_throttle::CoreShare;
+use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::state_sync::FAR_HEIGHTS;
 use quorate_ledger::{Backfill, BackfillStep, LedgerError};
@@ -11,6 +11,7 @@ use quorate_p2p::NetworkKey;
 use quorate_types::Height;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::time::{Duration, Instant};
 
 /// The time for which blocks are fetched before the thread's other work gets a turn.
@@ -43,6 +44,12 @@ pub(super) struct Running {
     waited: BTreeMap<NetworkKey, Duration>,
     blocked_since: Option<Instant>,
     is_worth_restart: bool,
+}
+
+/// Keeps the backfill to a quarter of a core, and ends it when the node stops.
+fn pace(rest: &mut Rest) -> ControlFlow<()> {
+    rest.none()?;
+    rest.share(|| CoreShare::Quarter)
 }
 
 impl Thread {
@@ -138,10 +145,7 @@ impl Thread {
                 charge(peer, asked_at);
                 part?
             };
-            let mut pace = || {
-                rest.borrow().none()?;
-                rest.borrow_mut().share(|| CoreShare::Quarter)
-            };
+            let mut pace = || pace(&mut rest.borrow_mut());
             let step = running.backfill.step(peers.len(), &mut fetch, &mut outcome, &mut pace)?;
             if step == BackfillStep::Fetched {
                 running.blocked_since = None;
@@ -166,11 +170,7 @@ impl Thread {
     /// Lets the next start add the fetched blocks if that is safe, and returns whether the node may restart now.
     fn may_restart(&mut self, running: &mut Running) -> bool {
         let free_bytes = FsDisk.free_bytes(&self.store_directory).unwrap_or_default();
-        let mut pace = || {
-            self.rest.none()?;
-            self.rest.share(|| CoreShare::Quarter)
-        };
-        match running.backfill.prepare(free_bytes, &mut pace) {
+        match running.backfill.prepare(free_bytes, &mut || pace(&mut self.rest)) {
             Ok(is_ready) => is_ready && self.started_at.elapsed() >= SETTLED_AFTER && self.is_restart_turn(),
             Err(error) => {
                 running.is_worth_restart = false;
