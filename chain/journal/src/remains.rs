@@ -71,7 +71,7 @@ impl Remains {
         self.walk_and_report(visit).map(drop)
     }
 
-    /// Walks like [`Self::walk`], and returns whether the whole file could be read.
+    /// Walks like [`Self::walk`], and returns whether everything after the last intact record could be read.
     pub(super) fn walk_and_report(&self, visit: Visit<'_>) -> io::Result<bool> {
         let Some(file) = self.file.as_deref() else { return Ok(false) };
         let mut is_readable = true;
@@ -83,6 +83,7 @@ impl Remains {
                     if visit(offset, &header, payload).is_break() {
                         return Err(io::ErrorKind::Interrupted.into());
                     }
+                    is_readable = true;
                     Ok(Some(offset + header.record_bytes()))
                 }
                 Ok(_) => next_record(file, &self.segment, offset + ALIGNMENT).map(|next| Some(next?.0)),

@@ -111,7 +111,7 @@ pub(super) fn lock_segments(shared: &Shared, held: &mut DiskLock) -> Result<Vec<
 pub(super) struct Contents {
     /// The highest sequence number of an intact record, or 0 if there is none.
     pub(super) last_sequence: u64,
-    /// Whether every read has succeeded. Otherwise the files may have later records.
+    /// Whether every read after that record has succeeded. Otherwise the files may have later records.
     pub(super) is_readable: bool,
 }
 
@@ -129,6 +129,7 @@ pub(super) fn read_segments(shared: &Shared, owner: Owner, numbers: &[u64]) -> R
         };
         let walked = remains.walk_and_report(&mut |_, record, _| {
             contents.last_sequence = contents.last_sequence.max(record.sequence);
+            contents.is_readable = true;
             ControlFlow::Continue(())
         });
         contents.is_readable &= walked.map_err(Error::io("read", &path))?;

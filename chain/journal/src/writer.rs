@@ -378,8 +378,8 @@ impl Journal {
     /// Durably replaces all records with one that sums them up, even if the files are damaged or deleted (R47).
     ///
     /// The record's segment appears in one rename, above every other, and the others are then removed from the oldest on. After
-    /// a failure or a power loss, the files are therefore unchanged, or end with this record. Only files that were read without
-    /// an error and lack the last synced record are removed beforehand, because opening could take them for complete.
+    /// a failure or a power loss, the files are therefore unchanged, or end with this record. Only files whose end was read
+    /// without an error and lacks the last synced record are removed beforehand, because opening could take them for complete.
     ///
     /// # Errors
     /// Returns [`Error::Foreign`], [`Error::Overtaken`] or [`Error::Locked`] without changing a file, or [`Error::Moved`] or

@@ -137,6 +137,19 @@ fn r47_a_vote_log_that_cannot_be_read_stays_until_its_replacement_exists() {
 }
 
 #[test]
+fn r47_an_unreadable_earlier_segment_does_not_save_a_vote_log_that_has_lost_its_end() {
+    let disk = MemDisk::new(1);
+    let mut journal = written(&disk);
+    let older = disk.contents(&segment(3)).unwrap();
+    write(&mut journal, 8..9);
+    disk.damage(&segment(3), 0, &older).unwrap();
+    disk.fail_reads(&segment(1), true).unwrap();
+    disk.fail_writes_after(Some(0));
+    journal.replace_all(1, SUMMARY).unwrap_err();
+    assert!(!has_segment(&disk, Path::new(DIR)));
+}
+
+#[test]
 fn r47_a_vote_log_of_another_key_or_with_later_votes_is_left_as_it_is() {
     for owner in [Owner::Votes([9; 16]), OWNER] {
         let root = tempfile::tempdir().unwrap();
