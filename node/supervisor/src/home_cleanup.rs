@@ -72,30 +72,23 @@ fn retire_index(index: &Path) -> Result<(), SupervisorError> {
     if !index.is_dir() || index.is_symlink() {
         return remove(index);
     }
-    let old = match quorate_history::set_aside(index) {
-        Ok(old) => Some(old),
+    let kept = |outcome: io::Result<Option<PathBuf>>| match outcome {
+        Ok(kept) => Ok(kept),
         Err(error) if Lack::of(&error).is_some_and(Lack::passes) => {
-            return Err(SupervisorError::file("move aside", index)(error));
+            Err(SupervisorError::file("move aside", index)(error))
         }
         // An intruder could otherwise end every recovery.
         Err(error) => {
-            tracing::warn!(%error, "cannot set the index of lists and history aside, so it is removed");
-            None
+            tracing::warn!(%error, "cannot set an index of lists and history aside, so it is removed");
+            Ok(None)
         }
     };
+    let old = kept(quorate_history::set_aside(index).map(Some))?;
+    let damaged = kept(quorate_history::distrust_damaged(index))?;
     // The directory may be a mount point, whose lost+found belongs to root.
-    let is_kept = |path: &PathBuf| path.ends_with("lost+found") || old.as_ref() == Some(path);
-    // After a failure, the damaged indexes may lack the marker that distrusts them.
-    let is_damaged_index = |path: &PathBuf| {
-        old.is_some()
-            && path.ends_with(quorate_history::DAMAGED_DIRECTORY)
-            && path.is_dir()
-            && !path.is_symlink()
-    };
-    listed(index)
-        .iter()
-        .filter(|path| !is_kept(path) && !is_damaged_index(path))
-        .try_for_each(|path| remove(path))
+    let is_kept =
+        |path: &PathBuf| path.ends_with("lost+found") || old.iter().chain(&damaged).any(|kept| kept == path);
+    listed(index).iter().filter(|path| !is_kept(path)).try_for_each(|path| remove(path))
 }
 
 fn listed(folder: &Path) -> Vec<PathBuf> {

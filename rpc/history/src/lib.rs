@@ -46,7 +46,7 @@ pub use damaged_index::DAMAGED_DIRECTORY;
 pub use error::HistoryError;
 pub use follower::Follower;
 pub use legacy_form::LegacyForm;
-pub use old_index::{has_history, set_aside};
+pub use old_index::{distrust_damaged, has_history, set_aside};
 pub use query::LogBlocks;
 pub use query::{PastState, Query};
 

@@ -50,7 +50,7 @@ pub fn has_history(directory: &Path) -> bool {
 
 /// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger and
 /// takes only certified state from it. The index must not be running. Returns the subdirectory that holds the old index, which a pruned ledger needs in order
-/// to keep its history. The indexes in [`DAMAGED_DIRECTORY`](crate::DAMAGED_DIRECTORY) are distrusted in the same way.
+/// to keep its history.
 ///
 /// If an earlier rebuild is unfinished, its old index stays in that subdirectory and nothing is moved. The caller must then
 /// remove the other files.
@@ -60,17 +60,26 @@ pub fn has_history(directory: &Path) -> bool {
 pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
     let old = move_aside(directory)?;
     distrust(&old)?;
-    // The operator may make a damaged index the old one again.
+    Ok(old)
+}
+
+/// Distrusts the damaged indexes in `directory` as [`set_aside`] does the old one, because the operator may put one in its place.
+/// Returns the subdirectory that holds them, if there is one.
+///
+/// # Errors
+/// Fails if that subdirectory cannot be read or written.
+pub fn distrust_damaged(directory: &Path) -> io::Result<Option<PathBuf>> {
     let damaged = directory.join(crate::DAMAGED_DIRECTORY);
-    if is_directory(&damaged) {
-        for entry in fs::read_dir(damaged)? {
-            let kept = entry?.path();
-            if is_directory(&kept) {
-                distrust(&kept)?;
-            }
+    if !is_directory(&damaged) {
+        return Ok(None);
+    }
+    for entry in fs::read_dir(&damaged)? {
+        let kept = entry?.path();
+        if is_directory(&kept) {
+            distrust(&kept)?;
         }
     }
-    Ok(old)
+    Ok(Some(damaged))
 }
 
 /// Durably records that an intruder may have changed the index in this directory.
