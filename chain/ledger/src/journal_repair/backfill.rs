@@ -112,7 +112,8 @@ impl Backfill {
     /// Fails if the ledger's first block cannot be read, or if the disk cannot be written.
     pub fn start(reader: &Reader, options: UpkeepOptions) -> Result<Option<Self>, LedgerError> {
         let shelf = reader.shelf();
-        if !shelf.is_pruned() || (options.is_archive() && !shelf.directory.has(Kind::Gap)?) {
+        let has_loss = shelf.directory.has(Kind::Gap)? || shelf.directory.has(Kind::Blocks)?;
+        if !shelf.is_pruned() || (options.is_archive() && !has_loss) {
             return Self::give_up(shelf).map(|()| None);
         }
         let newest = Lacking::newest(reader)?;
@@ -156,18 +157,11 @@ impl Backfill {
     /// Fails if the disk fails or `pace` cancels.
     pub fn prepare(&mut self, store_free_bytes: u64, pace: Pace<'_>) -> Result<bool, LedgerError> {
         let shelf = self.reader.shelf();
-        if !self.is_ready {
+        // Checking the snapshots reads them whole, so it waits until nothing else is in the way.
+        if !self.is_ready && self.merge_obstacle(store_free_bytes)?.is_none() {
             shelf.check(pace)?;
         }
-        let index_bytes = self.fetched_bytes.saturating_add(self.options.reserve_bytes.saturating_mul(2));
-        let needed = self.disk_bytes_needed();
-        let obstacle = if shelf.is_bare() || self.reader.journal_damage() != JournalDamage::default() {
-            Some("must repair its ledger".to_owned())
-        } else if shelf.directory.free_bytes()? < needed || store_free_bytes < index_bytes {
-            Some(format!("needs {} MiB of free disk space", needed.div_ceil(1 << 20)))
-        } else {
-            None
-        };
+        let obstacle = self.merge_obstacle(store_free_bytes)?;
         if obstacle.is_some() {
             self.is_ready = false;
             shelf.directory.remove_all(Kind::Ready)?;
@@ -184,6 +178,18 @@ impl Backfill {
         };
         self.publish();
         Ok(self.is_ready && !self.has_failed)
+    }
+
+    /// Returns what the node must do before the fetched blocks can be added, if anything.
+    fn merge_obstacle(&self, store_free_bytes: u64) -> Result<Option<String>, LedgerError> {
+        let shelf = self.reader.shelf();
+        if shelf.is_bare() || self.reader.journal_damage() != JournalDamage::default() {
+            return Ok(Some("must repair its ledger".to_owned()));
+        }
+        let index_bytes = self.fetched_bytes.saturating_add(self.options.reserve_bytes.saturating_mul(2));
+        let needed = self.disk_bytes_needed();
+        let lacks_space = shelf.directory.free_bytes()? < needed || store_free_bytes < index_bytes;
+        Ok(lacks_space.then(|| format!("needs {} MiB of free disk space", needed.div_ceil(1 << 20))))
     }
 
     /// Returns the number of blocks that have been fetched.
@@ -220,6 +226,10 @@ impl Backfill {
     ) -> Result<BackfillStep, LedgerError> {
         if !self.is_retained(self.newest) {
             return Self::give_up(self.reader.shelf()).map(|()| BackfillStep::Expired);
+        }
+        // Without its marker, the next start would take the gap for the operator's choice.
+        if !self.reader.shelf().directory.has(Kind::Gap)? {
+            self.reader.shelf().directory.mark(Kind::Gap, 0)?;
         }
         if let Some(lowest) = self.stored.last().copied() {
             self.resume(lowest)?;

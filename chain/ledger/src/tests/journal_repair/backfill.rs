@@ -119,7 +119,9 @@ fn r77_fetched_blocks_wait_for_the_marker_and_are_not_fetched_again() {
     assert!(backfill.prepare(u64::MAX, &mut go_on).unwrap());
     assert!(!backfill.prepare(0, &mut go_on).unwrap());
     assert!(node.missing_blocks().unwrap().contains("free disk space"));
+    assert!(!backfill.prepare(0, &mut || unreachable!("no snapshot is read meanwhile")).unwrap());
     drop(backfill);
+    node.opened.reader.shelf().directory.remove_all(Kind::Gap).unwrap();
     let node = node.restart(|_| {});
     assert_eq!(node.first(), first);
     assert_eq!(node.backfill(UpkeepOptions::default(), &peer, TIP), Some(BackfillStep::Blocked));
