@@ -54,12 +54,13 @@ impl PaymentFile {
         let payees: BTreeSet<_> = due().map(|row| row.payment.to).collect();
         let Payees { receivers, hidden } = find_payees(session, &payees)?;
         let new_accounts = payees.len() - receivers.len() - hidden.len();
-        let is_open = new_accounts > 0 && ask(&session.node, &ConsensusParams::new())?.value.open;
+        let is_open =
+            payees.len() > receivers.len() && ask(&session.node, &ConsensusParams::new())?.value.open;
         for row in due() {
             let (to, receiver) = (row.payment.to, receivers.get(&row.payment.to));
             let refusal = match receiver {
                 Some(receiver) => receiver.refusal(row.payment.asset),
-                None if hidden.contains(&to) => refusal_of_hidden(row, options),
+                None if hidden.contains(&to) => refusal_of_hidden(row, is_open, options),
                 None => refusal_to_create(row, is_open, options),
             };
             if let Err(cause) = check_spendable(&row.payment.step().instruction) {
@@ -86,11 +87,19 @@ impl PaymentFile {
     }
 }
 
-fn refusal_of_hidden(row: &Row, options: &Options) -> Option<&'static str> {
-    (!row.has_checksum && !options.allow_no_checksum).then_some(
-        "cannot be read with this API token, and the address has no checksum, so a typing error would lose the money. Ask \
-         the payee for the address with a checksum, or pass --allow-no-checksum",
-    )
+fn refusal_of_hidden(row: &Row, is_open: bool, options: &Options) -> Option<&'static str> {
+    if !row.has_checksum && !options.allow_no_checksum {
+        Some(
+            "cannot be read with this API token, and the address has no checksum, so a typing error would lose the money. Ask \
+             the payee for the address with a checksum, or pass --allow-no-checksum",
+        )
+    } else if is_open && !options.allow_new_accounts {
+        Some(
+            "cannot be read with this API token, and the payment would create it if it does not exist. If the address is right, pass --allow-new-accounts",
+        )
+    } else {
+        None
+    }
 }
 
 fn refusal_to_create(row: &Row, is_open: bool, options: &Options) -> Option<&'static str> {

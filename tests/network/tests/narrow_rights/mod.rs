@@ -74,7 +74,12 @@ fn a_customer_uses_the_commands_and_the_sdk_with_a_narrow_token() {
     let payments = world.shell.0.beside("payments.csv");
     std::fs::write(&payments, format!("to,amount,asset,reference\n{},1,EUR,first\n", other.bech32m()))
         .unwrap();
-    let (is_success, said) = run(&format!("pay {} --key @customer --check", payments.display()));
+    let check = format!("pay {} --key @customer --check", payments.display());
+    // This refusal repeats the file's address, which `run` would take for a leak.
+    let refused = world.shell.run(&format!("{check} --token {token}"));
+    assert!(!refused.status.success());
+    assert_says(&text(&refused), &["pass --allow-new-accounts"]);
+    let (is_success, said) = run(&format!("{check} --allow-new-accounts"));
     assert!(is_success && said.contains("cannot read 1 of the payees' accounts"), "{said}");
 
     let client = Client::builder([&world.url]).token(token).build().unwrap();
