@@ -11,8 +11,9 @@ use quorate_types::quorum::Quorum;
 use tokio::sync::watch;
 
 /// The length of each validator's slot, in milliseconds. The slots follow each other in the order of the validators.
-const SLOT_MS: u64 = 6_000;
-/// The first part of a slot, in which its validator may restart, in milliseconds. The rest lets the others notice that.
+const SLOT_MS: u64 = 9_000;
+/// The first part of a slot, in which its validator may restart, in milliseconds. The rest lets the others notice that,
+/// although a stopping node votes until its API has finished its requests, for up to five seconds.
 const OPEN_MS: u64 = 2_000;
 
 /// The sources that show whether the other validators can spare this node.
