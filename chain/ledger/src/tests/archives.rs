@@ -160,6 +160,44 @@ fn a_resumed_export_discards_only_blocks_that_the_ledger_can_replace() {
 }
 
 #[test]
+fn a_resumed_export_finds_the_intact_blocks_whatever_the_size_of_the_damage() {
+    let source = source();
+    let archive = exported(&source, Range::default());
+    let mut behind = empty(67);
+    import(&mut behind.ledger, exported(&source, heights(1, 7)).as_slice(), 0, &mut go_on).unwrap();
+    let resume = |ledger: &Opened, before: &[u8]| {
+        let mut file = tempfile::tempfile().unwrap();
+        std::io::Write::write_all(&mut file, before).unwrap();
+        let result = resume_export(&ledger.reader, &genesis(), &mut file, heights(1, 2), &mut go_on);
+        file.rewind().unwrap();
+        let mut after = Vec::new();
+        file.read_to_end(&mut after).unwrap();
+        (result, after)
+    };
+    let end = archive.len() - 32;
+    let eighth = exported(&source, heights(1, 7)).len() - 32;
+    // The damage is shorter or longer than the blocks that it replaces, as if another node had written them.
+    for gap in [vec![0; 1], vec![0; 2 * archive.len()]] {
+        for rest in [&archive[eighth..], &archive[eighth..end], &archive[end..]] {
+            let damaged = [&archive[..100], gap.as_slice(), rest].concat();
+            let (refused, after) = resume(&behind, &damaged);
+            assert!(refused.unwrap_err().to_string().contains("Nothing was changed"));
+            assert!(after == damaged, "block 8 exists only in the archive");
+            let (repaired, after) = resume(&source, &damaged);
+            assert_eq!(repaired.unwrap().last, Height(8));
+            assert!(after == archive, "all blocks are rewritten");
+        }
+    }
+    let mut branch = blocks(&archive);
+    branch[7].block.header.timestamp_ms.0 += 1;
+    let mut forked = written(1, &branch);
+    forked[100] ^= 1;
+    let (refused, after) = resume(&source, &forked);
+    assert!(matches!(refused, Err(ToolError::Fork { height: Height(8), .. })), "{refused:?}");
+    assert!(after == forked, "the other branch exists only in the archive");
+}
+
+#[test]
 fn a_stop_leaves_whole_blocks() {
     let source = source();
     let archive = exported(&source, Range::default());

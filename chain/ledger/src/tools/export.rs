@@ -1,13 +1,13 @@
 //! Exports a ledger's blocks to an archive. Each block is verified before it is written.
 
-use super::archive::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES, RECORD_HEADER_BYTES};
+use super::archive::damaged_tail::DamagedTail;
+use super::archive::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES};
 use super::archive::{ArchiveError, ArchiveFault, ArchiveReader};
 use crate::error::LedgerError;
 use crate::reader::{CommittedBlock, Reader};
 use crate::tools::chain_checks::{Link, LinkError, Proof};
 use crate::tools::error::ToolError;
 use crate::tools::{Progress, Stage, tell};
-use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Height};
 use quorate_types::state::StateError;
@@ -92,7 +92,9 @@ pub fn resume_export(
         return Err(ToolError::Heights { from, to: next.previous(), tip: reader.tip().height });
     }
     let mut blocks = Blocks { reader, first, last: last_height(reader, first, range)?, kept: blocks };
-    blocks.last = blocks.last.max(blocks.last_replacing(genesis, bytes..total, progress)?);
+    let tail = DamagedTail::scan(file, &key, first, bytes..total).map_err(failed(bytes))?;
+    blocks.check_replaceable(genesis, &tail, bytes, progress)?;
+    blocks.last = blocks.last.max(next.previous()).max(tail.last);
     file.set_len(bytes).map_err(failed(bytes))?;
     file.seek(SeekFrom::Start(bytes)).map_err(failed(bytes))?;
     let writer = ArchiveWriter::go_on(BufWriter::new(&*file), key, blocks.kept, bytes);
@@ -155,17 +157,20 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         }
     }
     if let Some((height, archived)) = last {
-        let own = reader.header(height)?.map(|own| own.hash());
-        if own.is_none() && height < reader.first_block() {
-            return Err(reader.lacks(height).into());
-        }
-        let own = own.ok_or(ToolError::Heights { from: height, to: height, tip: reader.tip().height })?;
-        if own != archived {
-            return Err(ToolError::Fork { height, archived, own });
-        }
+        check_same_block(reader, height, archived)?;
     }
     let (first, blocks, bytes) = (archive.first(), archive.blocks(), archive.offset());
     Ok(Some(Begun { first, blocks, bytes, total, key: *archive.key() }))
+}
+
+/// Fails unless the ledger's block at `height` has the hash `archived`.
+fn check_same_block(reader: &Reader, height: Height, archived: BlockHash) -> Result<(), ToolError> {
+    let own = reader.header(height)?.map(|own| own.hash());
+    if own.is_none() && height < reader.first_block() {
+        return Err(reader.lacks(height).into());
+    }
+    let own = own.ok_or(ToolError::Heights { from: height, to: height, tip: reader.tip().height })?;
+    if own == archived { Ok(()) } else { Err(ToolError::Fork { height, archived, own }) }
 }
 
 /// The blocks that an export writes to a block archive.
@@ -216,31 +221,31 @@ impl Blocks<'_> {
         Ok(Exported { first, last, kept, written, bytes })
     }
 
-    /// Verifies the blocks whose records fill the part of the file after its valid prefix, and returns the last one's
-    /// height. Intact records can follow a damaged one, so that part is discarded only if the ledger can replace it.
-    fn last_replacing(
+    /// Verifies that the ledger can replace all blocks of `tail`, which starts at the byte `offset` of the archive.
+    fn check_replaceable(
         &self,
         genesis: &GenesisState,
-        discarded: std::ops::Range<u64>,
+        tail: &DamagedTail,
+        offset: u64,
         progress: &mut dyn Progress,
-    ) -> Result<Height, ToolError> {
+    ) -> Result<(), ToolError> {
+        if tail.last > self.reader.tip().height {
+            let fault = ArchiveFault::Io(io::Error::other(
+                "the archive is damaged here, and this ledger has too few blocks to replace the rest. Nothing \
+                 was changed. Resume on a node that has all blocks of the archive, or export to a new file",
+            ));
+            return Err(ArchiveError { record: self.kept, offset, fault }.into());
+        }
+        if let Some((height, archived)) = tail.intact {
+            check_same_block(self.reader, height, archived)?;
+        }
         let next = Height(self.first.0 + self.kept);
         let mut link = self.link(genesis, next)?;
-        let mut last = next.previous();
-        let mut length = discarded.start + END_BYTES;
-        while length < discarded.end {
-            if last >= self.reader.tip().height {
-                let fault = ArchiveFault::Io(io::Error::other(
-                    "the archive is damaged here, and this ledger has too few blocks to replace the rest. Nothing \
-                     was changed. Resume on a node that has all blocks of the archive, or export to a new file",
-                ));
-                return Err(ArchiveError { record: self.kept, offset: discarded.start, fault }.into());
-            }
-            tell(progress, Stage::Archive, length, discarded.end)?;
-            last = last.next();
-            length += (RECORD_HEADER_BYTES + encode(&self.proven(&mut link, last)?).len()) as u64;
+        for height in next.0..=tail.last.0 {
+            tell(progress, Stage::Archive, height, tail.last.0)?;
+            self.proven(&mut link, Height(height))?;
         }
-        Ok(last)
+        Ok(())
     }
 
     /// Returns the parent block and validator set against which the block at `next` is verified.

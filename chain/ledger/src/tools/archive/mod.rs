@@ -13,9 +13,11 @@
 //!
 //! | file | content |
 //! | --- | --- |
+//! | `damaged_tail.rs` | the search for intact records after a damaged one |
 //! | `format.rs` | the binary format, and [`ArchiveWriter`] |
 //! | `reader.rs` | [`ArchiveReader`], which decodes untrusted archives |
 
+pub(super) mod damaged_tail;
 pub(super) mod format;
 mod reader;
 
