@@ -2,13 +2,14 @@
 //! The same task follows the evidence of double signing.
 
 use super::double_signing::EvidenceWatch;
+use crate::network::former_keys::FormerKey;
 use crate::runtime::clock::now;
 use quorate_config::{NodeConfig, TokenSuspension};
 use quorate_governance::evidence_files;
 use quorate_ledger::Reader;
 use quorate_p2p::{Network, NetworkKey, OTHER_KEY};
 use quorate_platform::certificate_expiry::{Bundle, of_file, warn_if_near};
-use quorate_types::{Epoch, PublicKey, TimestampMs};
+use quorate_types::{PublicKey, TimestampMs};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -16,11 +17,6 @@ use tokio::sync::watch;
 
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 const WARN_EVERY: Duration = Duration::from_hours(24);
-/// The number of past epochs whose network keys are recognised.
-const PAST_EPOCHS: u64 = 256;
-/// A validator's former network key is admitted as a peer for ten minutes without any setting (R50). If it is
-/// still admitted after this time, in milliseconds, a stale setting must name it.
-const STALE_AFTER_MS: u64 = 660_000;
 
 /// The results of the configuration checks: certificates' expiry times, peers whose keys have changed, and
 /// memory warnings.
@@ -43,10 +39,8 @@ pub(crate) struct ConfigurationChecks {
     reloaded: Vec<(&'static str, PathBuf, Bundle)>,
     /// The expiry times of the certificates that are read only when the node starts.
     fixed: BTreeMap<String, TimestampMs>,
-    /// The network keys of past epochs, each with its validator's name and the time at which its last epoch ended.
-    former: BTreeMap<NetworkKey, (String, TimestampMs)>,
-    /// The first epoch whose network keys have not been added to the keys of past epochs (`former`) yet.
-    next_epoch: Epoch,
+    /// The keys in settings and files that belonged to a validator, as the allowlist has found them.
+    outdated: watch::Receiver<BTreeMap<PublicKey, FormerKey>>,
     evidence: EvidenceWatch,
     tokens: TokenSuspension,
 }
@@ -66,6 +60,7 @@ impl ConfigurationChecks {
         network: Network,
         reader: Reader,
         signer_expiry: Option<TimestampMs>,
+        outdated: watch::Receiver<BTreeMap<PublicKey, FormerKey>>,
     ) -> Self {
         let reloaded = config.api_certificate_files();
         let mut fixed =
@@ -73,16 +68,7 @@ impl ConfigurationChecks {
         fixed.extend(signer_expiry.map(|expires| ("signer".to_owned(), expires)));
         let evidence = EvidenceWatch::new(config.home.join(evidence_files::DIRECTORY), config.audit.clone());
         let tokens = config.token_watcher.suspension();
-        Self {
-            network,
-            reader,
-            reloaded,
-            fixed,
-            former: BTreeMap::new(),
-            next_epoch: Epoch::ZERO,
-            evidence,
-            tokens,
-        }
+        Self { network, reader, reloaded, fixed, outdated, evidence, tokens }
     }
 
     /// Repeats the checks for expiring certificates and outdated peer keys until nobody reads their results
@@ -114,47 +100,28 @@ impl ConfigurationChecks {
         (self, Findings { certificates, stale_peers, double_signing, suspended_tokens, memory: Vec::new() })
     }
 
-    /// Finds the admitted peers that are not validators, are not connected, and evidently have another key by now.
-    fn stale_peers(&mut self) -> BTreeMap<PublicKey, String> {
+    /// Finds the listed peers that are not validators, are not connected, and evidently have another key by now.
+    fn stale_peers(&self) -> BTreeMap<PublicKey, String> {
         let (tip, connected, unreached) =
             (self.reader.tip(), self.network.connected(), self.network.unreached());
         let is_validator =
             |key: NetworkKey| tip.validators.validators().iter().any(|seat| seat.network.0 == key.0);
         let mut others: Vec<_> = self.network.admitted().into_iter().map(|peer| peer.key).collect();
+        let outdated = self.outdated.borrow().clone();
+        others.extend(outdated.keys().map(|key| NetworkKey(key.0)));
         others.retain(|key| {
             !is_validator(*key) && !connected.contains(key) && *key != self.network.present_key()
         });
-        if !others.is_empty() {
-            self.learn_former_keys(tip.epoch);
-        }
         let why = |key: &NetworkKey| {
-            let former =
-                self.former.get(key).filter(|(_, ended)| ended.0.saturating_add(STALE_AFTER_MS) < now().0);
-            let former = former.map(|(name, _)| {
-                format!("its key is a former network key of {name}, and this node still admits it")
+            let former = outdated.get(&PublicKey(key.0)).map(|FormerKey { name, is_rotated }| {
+                let admits = if *is_rotated { "no longer admits" } else { "still admits" };
+                format!("its key is a former network key of {name}, and this node {admits} it")
             });
             former.or_else(|| {
                 unreached.get(key).filter(|why| why.ends_with(OTHER_KEY)).map(|why| format!("at {why}"))
             })
         };
         others.iter().filter_map(|key| Some((PublicKey(key.0), why(key)?))).collect()
-    }
-
-    fn learn_former_keys(&mut self, current: Epoch) {
-        for epoch in (self.next_epoch.0.max(current.0.saturating_sub(PAST_EPOCHS))..current.0).map(Epoch) {
-            let (Ok(Some(end)), Ok(Some(set))) =
-                (self.reader.end_of(epoch), self.reader.validators_of(epoch))
-            else {
-                continue;
-            };
-            for seat in set.validators() {
-                self.former.insert(
-                    NetworkKey(seat.network.0),
-                    (seat.name.to_string(), end.last.header.timestamp_ms),
-                );
-            }
-        }
-        self.next_epoch = current;
     }
 }
 
@@ -167,25 +134,25 @@ mod tests {
 
     #[tokio::test]
     async fn a_configured_key_is_stale_once_its_validator_has_rotated_it() {
-        let ((network, _events), mut chain) = (lone().await, Chain::open());
-        let (old, observer) = (card(3, 3).validator.network, card(9, 9).validator.network);
-        network.set_peers(
-            [old, observer].map(|key| PeerAddress { key: NetworkKey(key.0), address: None }).into(),
-        );
-        let (reader, fixed, former) = (chain.reader.clone(), BTreeMap::new(), BTreeMap::new());
-        let mut checks = ConfigurationChecks {
+        let (network, _events) = lone().await;
+        let chain = Chain::open();
+        let old = card(3, 13).validator.network;
+        let observer = card(9, 9).validator.network;
+        network.set_peers(vec![PeerAddress { key: NetworkKey(observer.0), address: None }]);
+        let (allowlist, outdated) = watch::channel(BTreeMap::new());
+        let checks = ConfigurationChecks {
             network,
-            reader,
+            reader: chain.reader.clone(),
             reloaded: Vec::new(),
-            fixed,
-            former,
-            next_epoch: Epoch::ZERO,
+            fixed: BTreeMap::new(),
+            outdated,
             evidence: EvidenceWatch::default(),
             tokens: TokenSuspension::default(),
         };
         assert_eq!(checks.stale_peers(), BTreeMap::new());
-        chain.change_seat(Some(3), Some((3, 13)));
-        let stale = checks.stale_peers();
-        assert!(stale.len() == 1 && stale[&old].contains("former network key of validator-3"), "{stale:?}");
+        let former = FormerKey { name: "validator-3".to_owned(), is_rotated: true };
+        allowlist.send_replace(BTreeMap::from([(old, former)]));
+        let why = "its key is a former network key of validator-3, and this node no longer admits it";
+        assert_eq!(checks.stale_peers(), BTreeMap::from([(old, why.to_owned())]));
     }
 }

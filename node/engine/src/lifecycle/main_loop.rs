@@ -141,7 +141,7 @@ impl Run {
             startup::network(config, &held, &tip.validators, admission.admitted(now())).await?;
         let signer_expiry = stored.signer.certificate_expiry();
         let tasks = Tasks::wire(config, stored, network, events, fatal)?;
-        tasks.start_checks(config, signer_expiry);
+        tasks.start_checks(config, signer_expiry, &admission);
         vault_relay::start(config, &held, tasks.reader.clone(), tasks.core.context.clone()).await?;
         tasks.follow_seats(config, admission, held, fatal);
         tokio::spawn(tasks.core.votes.clone().ping());

@@ -274,11 +274,21 @@ impl Tasks {
     }
 
     /// Starts the checks of the validators' addresses and of this node's configuration. They end with the status task.
-    pub(super) fn start_checks(&self, config: &NodeConfig, signer_expiry: Option<TimestampMs>) {
+    pub(super) fn start_checks(
+        &self,
+        config: &NodeConfig,
+        signer_expiry: Option<TimestampMs>,
+        admission: &Admission,
+    ) {
         let (failures, findings) = self.checks.clone();
         tokio::spawn(address_probe::run(self.network.clone(), self.core.status.clone(), failures));
-        let checks =
-            ConfigurationChecks::new(config, self.network.clone(), self.reader.clone(), signer_expiry);
+        let checks = ConfigurationChecks::new(
+            config,
+            self.network.clone(),
+            self.reader.clone(),
+            signer_expiry,
+            admission.outdated(),
+        );
         tokio::spawn(checks.run(findings));
     }
 

@@ -2,8 +2,9 @@
 //!
 //! The list has the current validators, those of the last ten minutes, newcomers and observers with a file in
 //! `HOME/peers/`, configured peers, and during a recovery the peers that the supervisor names. It follows changes of all
-//! of these while the node runs.
+//! of these while the node runs. A setting or file does not admit a key that its validator has rotated.
 
+use super::former_keys::{FormerKey, FormerKeys};
 use crate::runtime::clock;
 use quorate_config::{NodeConfig, Notice, PeerConfig, PeerWatcher, add_peer, newcomers_folder};
 use quorate_consensus::message::EpochContext;
@@ -46,6 +47,9 @@ pub(crate) struct Admission {
     /// The validators' network keys of earlier epochs, each with the time at which its last epoch ended.
     former: BTreeMap<PublicKey, TimestampMs>,
     newcomers: Newcomers,
+    former_keys: FormerKeys,
+    /// The keys in settings and files that belonged to a validator, and that the chain no longer admits.
+    outdated: watch::Sender<BTreeMap<PublicKey, FormerKey>>,
 }
 
 impl Admission {
@@ -76,7 +80,14 @@ impl Admission {
             present: Vec::new(),
             former: BTreeMap::new(),
             newcomers: Newcomers { folder, ..Newcomers::default() },
+            former_keys: FormerKeys::default(),
+            outdated: watch::channel(BTreeMap::new()).0,
         }
+    }
+
+    /// Subscribes to the keys in settings and files that belonged to a validator, and that the chain no longer admits.
+    pub(crate) fn outdated(&self) -> watch::Receiver<BTreeMap<PublicKey, FormerKey>> {
+        self.outdated.subscribe()
     }
 
     /// Returns all peers that may connect at the time `now`.
@@ -97,10 +108,18 @@ impl Admission {
         if !tip.ends_epoch {
             self.former.retain(|_, ended| is_recent(*ended, now));
         }
+        let listed = self.configured.iter().chain(&cards).map(|peer| peer.network).collect();
+        let mut outdated = self.former_keys.among(listed, &self.reader, tip.epoch);
+        outdated.retain(|key, _| {
+            !self.former.contains_key(key) && self.present.iter().all(|peer| peer.network != *key)
+        });
         // Nobody dials them: at their address another key may answer by now.
         let former = self.former.keys().map(|network| PeerConfig { network: *network, address: None });
         let mut peers = self.configured.clone();
         self.present.iter().cloned().chain(cards).chain(former).for_each(|peer| add_peer(&mut peers, peer));
+        // A removed member's last key stays, because the operator may have listed it as an observer.
+        peers.retain(|peer| outdated.get(&peer.network).is_none_or(|key| !key.is_rotated));
+        self.outdated.send_replace(outdated);
         if let Some(Ok(notice)) = self.clean.as_deref().map(Notice::read) {
             let is_new = |named: &PeerConfig| peers.iter().all(|peer| peer.network != named.network);
             let named: Vec<_> =

@@ -4,6 +4,7 @@
 
 pub(crate) mod address_probe;
 pub(crate) mod allowlist;
+pub(crate) mod former_keys;
 pub(crate) mod link_limits;
 pub(crate) mod peer_reports;
 pub(crate) mod peer_status;

@@ -63,3 +63,28 @@ fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_writ
     std::fs::remove_file(&path).unwrap();
     assert_eq!(admitted(&mut admission, 1), [0, 1, 2, 3]);
 }
+
+#[test]
+fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe() {
+    let mut chain = Chain::open();
+    let folder = tempfile::tempdir().unwrap();
+    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
+    let key = |number| network_key(number).public();
+    let later = 2 * FORMER_MS;
+    // Key 13 is a `--peer` from an epoch that this node has not reached yet.
+    admission.configured = [2, 3, 13].map(|number| PeerConfig { network: key(number), address: None }).into();
+    assert_eq!(admitted(&mut admission, later), [0, 1, 2, 3, 13]);
+    chain.change_seat(Some(2), Some((4, 4)));
+    chain.change_seat(Some(1), Some((1, 11)));
+    chain.change_seat(Some(3), Some((3, 13)));
+    assert_eq!(admitted(&mut admission, later), [0, 2, 3, 4, 11, 13], "until the epoch has a block");
+    chain.commit(Vec::new());
+    assert_eq!(admitted(&mut admission, FORMER_MS), [0, 2, 3, 4, 11, 13]);
+    assert_eq!(admitted(&mut admission, later), [0, 2, 4, 11, 13]);
+    std::fs::write(folder.path().join("old.peer"), key(1).to_string()).unwrap();
+    assert_eq!(admitted(&mut admission, later), [0, 2, 4, 11, 13]);
+    let former =
+        |number, is_rotated| (key(number), FormerKey { name: format!("validator-{number}"), is_rotated });
+    let outdated = admission.outdated().borrow().clone();
+    assert_eq!(outdated, BTreeMap::from([former(1, true), former(2, false), former(3, true)]));
+}
