@@ -13,6 +13,7 @@ use quorate_ledger::{Reader, Tip};
 use quorate_p2p::{Network, NetworkKey, PeerAddress};
 use quorate_platform::files::read_text;
 use quorate_rpc::audit::{AuditLog, Event};
+use quorate_types::decision::APPROVAL_MS;
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::validator::Validator;
 use quorate_types::{Epoch, PublicKey, TimestampMs};
@@ -196,22 +197,30 @@ struct PeerFile {
     peer: PeerConfig,
     /// The consensus key, if the file is a validator descriptor.
     consensus: Option<PublicKey>,
+    modified: SystemTime,
 }
 
 impl PeerFile {
     /// Reads a validator descriptor (`*.json`), or a file with one `KEY` or `KEY@HOST:PORT` (`*.peer`).
-    fn load(path: &Path) -> Result<Self, String> {
+    fn load(path: &Path, modified: SystemTime) -> Result<Self, String> {
         // Opening a pipe would block the node.
         if !path.is_file() {
             return Err("it is not a regular file".to_owned());
         }
         if path.extension() == Some("peer".as_ref()) {
             let text = read_text(path).map_err(|error| error.to_string())?;
-            return Ok(Self { peer: text.trim().parse()?, consensus: None });
+            return Ok(Self { peer: text.trim().parse()?, consensus: None, modified });
         }
         let card = member::load_card(path).map_err(|error| error.to_string())?;
         let peer = PeerConfig { network: card.validator.network, address: Some(card.address.to_string()) };
-        Ok(Self { peer, consensus: Some(card.validator.consensus) })
+        Ok(Self { peer, consensus: Some(card.validator.consensus), modified })
+    }
+
+    /// Checks whether the file is a descriptor whose approval has expired at `block_time` (R53). The node's clock
+    /// is not used, because a node that is behind may need a newcomer that has joined since.
+    fn has_lapsed(&self, block_time: TimestampMs) -> bool {
+        let written = self.modified.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        self.consensus.is_some() && u128::from(block_time.0) >= written.as_millis() + u128::from(APPROVAL_MS)
     }
 }
 
@@ -255,14 +264,24 @@ impl Newcomers {
 
     fn look(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
         self.refresh();
+        let block_time = reader.tip().timestamp_ms;
         // Ignore a descriptor once its validator has joined. It would otherwise admit those keys forever.
         self.admitted.retain(|path, file| {
             let seated =
                 file.consensus.is_some_and(|key| matches!(reader.get(&StateKey::Seated(key)), Ok(Some(_))));
             if seated {
                 let _ = std::fs::remove_file(path);
+                return false;
             }
-            !seated
+            let has_lapsed = file.has_lapsed(block_time);
+            if has_lapsed {
+                tracing::warn!(
+                    file = %path.display(),
+                    "a validator descriptor in the peers/ directory is more than 30 days old, so it no longer \
+                     admits its node. Remove the file, or approve the validator again"
+                );
+            }
+            !has_lapsed
         });
         self.admitted.values().map(|file| file.peer.clone())
     }
@@ -277,8 +296,8 @@ impl Newcomers {
             );
         }
         let mut before = std::mem::take(&mut self.admitted);
-        for (path, ..) in self.files.iter().take(CARDS_MAX) {
-            let loaded = PeerFile::load(path).inspect_err(|problem| {
+        for (path, _, modified) in self.files.iter().take(CARDS_MAX) {
+            let loaded = PeerFile::load(path, *modified).inspect_err(|problem| {
                 let file = path.display();
                 tracing::warn!(
                     %file,

@@ -304,7 +304,7 @@ fn admit(card: &Card, home: Option<&Path>) -> Result<String, Error> {
     FsDisk.create_dir_all_with_mode(&folder, 0o777).map_err(Error::file("create the directory", &folder))?;
     let path = folder.join(file_name(&card.validator.name, "card.json"));
     replace(&path, &member::card_json(card)?)?;
-    Ok(format!("your node accepts the new node's connections while {} exists", path.display()))
+    Ok(format!("your node accepts the new node's connections for 30 days, while {} exists", path.display()))
 }
 
 /// Builds a file name from a validator's name, so that the name cannot point into another directory.

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::test_support::Chain;
+use quorate_ledger::fixture::{commit, next_block};
 use quorate_types::validator::fixture::{card, network_key};
 
 /// Returns which of the fixture's keys are on the allowlist at the given time.
@@ -87,4 +88,32 @@ fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe(
         |number, is_rotated| (key(number), FormerKey { name: format!("validator-{number}"), is_rotated });
     let outdated = admission.outdated().borrow().clone();
     assert_eq!(outdated, BTreeMap::from([former(1, true), former(2, false), former(3, true)]));
+}
+
+#[test]
+fn r50_a_descriptor_lapses_with_its_approval_by_block_time() {
+    let mut chain = Chain::open();
+    let folder = tempfile::tempdir().unwrap();
+    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
+    let write = |name: &str, content: &[u8], at_ms| {
+        let path = folder.path().join(name);
+        std::fs::write(&path, content).unwrap();
+        let file = std::fs::File::options().write(true).open(path).unwrap();
+        file.set_modified(SystemTime::UNIX_EPOCH + Duration::from_millis(at_ms)).unwrap();
+    };
+    let mut commit_at = |at_ms| {
+        let mut block = next_block(&chain.ledger, Vec::new());
+        block.header.timestamp_ms = TimestampMs(at_ms);
+        commit(&mut chain.ledger, &block, &[0, 1, 2]).unwrap();
+    };
+    let descriptor = member::card_json(&card(4, 4)).unwrap();
+    let clock = 3 * APPROVAL_MS;
+    write("candidate.json", descriptor.as_ref(), 1000);
+    write("auditor.peer", network_key(7).public().to_string().as_bytes(), 1000);
+    commit_at(APPROVAL_MS + 999);
+    assert_eq!(admitted(&mut admission, clock), [0, 1, 2, 3, 4, 7], "a node that is behind");
+    commit_at(APPROVAL_MS + 1000);
+    assert_eq!(admitted(&mut admission, clock), [0, 1, 2, 3, 7]);
+    write("candidate.json", descriptor.as_ref(), APPROVAL_MS);
+    assert_eq!(admitted(&mut admission, clock), [0, 1, 2, 3, 4, 7], "approved again");
 }
