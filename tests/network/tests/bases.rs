@@ -185,11 +185,10 @@ fn r77_a_validator_that_lost_its_ledger_regains_the_blocks_that_it_retains() {
     wait_until("it reports the missing blocks", || {
         devnet.node(3).health().is_ok_and(|health| health.notes.concat().contains("lacks blocks below"))
     });
-    wait_until("it has the retained blocks", || {
-        let sync = devnet.node(3).ask(&SyncOf {});
-        sync.is_ok_and(|sync| {
-            sync.height > oldest && sync.first_block <= oldest && sync.missing_blocks.is_none()
-        })
+    // The node waits for its turn to restart.
+    wait_for_within(2 * DEADLINE, "it has the retained blocks", || {
+        let sync = devnet.node(3).ask(&SyncOf {}).ok()?;
+        (sync.height > oldest && sync.first_block <= oldest && sync.missing_blocks.is_none()).then_some(())
     });
     assert_says(&devnet.log(3), &["loading a state snapshot", "adding the fetched earlier blocks"]);
     assert_eq!(devnet.node(3).block(Some(oldest)).unwrap().transactions, transactions);
