@@ -285,6 +285,10 @@ type SyncView struct {
 	// The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is blocked.
 	Waits *string `json:"waits"`
 
+	// A report on the blocks below `first_block` that the node lacks although its retention settings cover them, or `null`
+	// if it lacks none. It gives the progress of fetching them, or the reason why that is impossible.
+	MissingBlocks *string `json:"missing_blocks"`
+
 	// The peers that failed during the last snapshot download since the node started, as a map from network key to cause.
 	Blamed map[string]string `json:"blamed"`
 

@@ -197,6 +197,8 @@ export interface SyncView {
   work: WorkView | null;
   /** The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is blocked. */
   waits: string | null;
+  /** A report on the blocks below `first_block` that the node lacks although its retention settings cover them, or `null` if it lacks none. It gives the progress of fetching them, or the reason why that is impossible. */
+  missing_blocks: string | null;
   /** The peers that failed during the last snapshot download since the node started, as a map from network key to cause. */
   blamed: Record<string, unknown>;
   /** Always `node`, because this response has no proof and you must trust the node. */

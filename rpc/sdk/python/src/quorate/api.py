@@ -243,6 +243,9 @@ class SyncView(TypedDict):
     waits: str | None
     """The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is
     blocked."""
+    missing_blocks: str | None
+    """A report on the blocks below `first_block` that the node lacks although its retention settings cover them, or
+    `null` if it lacks none. It gives the progress of fetching them, or the reason why that is impossible."""
     blamed: dict[str, Any]
     """The peers that failed during the last snapshot download since the node started, as a map from network key to
     cause."""

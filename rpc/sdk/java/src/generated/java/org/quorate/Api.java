@@ -7683,6 +7683,14 @@ public final class Api {
             return find("waits", String.class);
         }
 
+        /**
+         * A report on the blocks below <code>first_block</code> that the node lacks although its retention settings cover them, or
+         * <code>null</code> if it lacks none. It gives the progress of fetching them, or the reason why that is impossible.
+         */
+        public Optional<String> missingBlocks() {
+            return find("missing_blocks", String.class);
+        }
+
         /** The peers that failed during the last snapshot download since the node started, as a map from network key to cause. */
         public JsonObject blamed() {
             return get("blamed", JsonObject.class);
