@@ -92,14 +92,14 @@ pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 pub use index_runs::fuzzing::decode_store_files;
 #[cfg(any(test, debug_assertions))]
 pub use index_runs::legacy::move_runs_to_table;
-pub use journal_repair::{Backfill, BackfillStep, JournalRepair, OutcomePart, UnverifiedBlock};
+pub use journal_repair::{Backfill, BackfillStep, JournalRepair, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;
 pub use quorate_types::genesis::GenesisState;
 pub use reader::{
     AccountRecord, BlockCache, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, MerklePaths,
-    Reader, Recorded, StateAt, StateProof, StoreUsage, TransactionRecord,
+    OutcomePart, Reader, Recorded, StateAt, StateProof, StoreUsage, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
 pub use shared::{JournalDamage, LedgerMemory, VersionReader};

@@ -1,7 +1,7 @@
 //! API tokens of clients (`HOME/tokens.toml`) and of the operator (`HOME/admin.token`).
 
 use crate::error::ConfigError;
-use crate::required_credentials::Requirement;
+use crate::requirement::Requirement;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;

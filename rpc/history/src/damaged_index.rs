@@ -5,11 +5,12 @@
 
 use crate::Options;
 use crate::old_index::{self, is_directory};
-use crate::store::{Coverage, Store};
+use crate::store::{Coverage, Store, has_runs};
 use quorate_ledger::Reader;
 use quorate_types::Height;
 use std::fs::{self, File};
 use std::io;
+use std::path::{Path, PathBuf};
 
 /// The name of the subdirectory of the index that holds the damaged indexes.
 pub const DAMAGED_DIRECTORY: &str = "damaged";
@@ -27,7 +28,7 @@ pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Res
     if !options.history
         || floor <= first_block
         || old_index::must_stay(&old, options, reader)
-        || !Store::recorded_coverage(&old).map_or_else(|| old_index::has_runs(&old), has_more)
+        || !Store::recorded_coverage(&old).map_or_else(|| has_runs(&old), has_more)
     {
         return Ok(());
     }
@@ -45,6 +46,25 @@ pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Res
     );
     File::open(damaged)?.sync_all()?;
     File::open(&options.directory)?.sync_all()
+}
+
+/// Distrusts the damaged indexes in `directory` as [`set_aside`](crate::set_aside) does the old one, because the operator may put one in its place.
+/// Returns the subdirectory that holds them, if there is one.
+///
+/// # Errors
+/// Fails if that subdirectory cannot be read or written.
+pub fn distrust_damaged(directory: &Path) -> io::Result<Option<PathBuf>> {
+    let damaged = directory.join(DAMAGED_DIRECTORY);
+    if !is_directory(&damaged) {
+        return Ok(None);
+    }
+    for entry in fs::read_dir(&damaged)? {
+        let kept = entry?.path();
+        if is_directory(&kept) {
+            old_index::distrust(&kept)?;
+        }
+    }
+    Ok(Some(damaged))
 }
 
 /// Removes the damaged indexes once the index with `coverage` has no gap, or the history is turned off. Returns whether

@@ -42,11 +42,11 @@ mod rows;
 mod store;
 mod terms;
 
-pub use damaged_index::DAMAGED_DIRECTORY;
+pub use damaged_index::{DAMAGED_DIRECTORY, distrust_damaged};
 pub use error::HistoryError;
 pub use follower::Follower;
 pub use legacy_form::LegacyForm;
-pub use old_index::{distrust_damaged, has_history, set_aside};
+pub use old_index::{has_history, set_aside};
 pub use query::LogBlocks;
 pub use query::{PastState, Query};
 

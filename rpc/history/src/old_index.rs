@@ -12,7 +12,7 @@ use crate::error::{HistoryError, Result};
 use crate::keys::{Table, damaged};
 use crate::memory::MemoryLimit;
 use crate::past_tree;
-use crate::store::{MANIFEST_FILES, Store};
+use crate::store::{MANIFEST_FILES, Store, is_run};
 use quorate_ledger::{Lack, Reader};
 use quorate_types::state::tree::Prefix;
 use quorate_types::state::{StateKey, StateValue};
@@ -29,15 +29,6 @@ const UNTRUSTED: &str = "untrusted";
 
 pub(crate) fn is_directory(path: &Path) -> bool {
     path.symlink_metadata().is_ok_and(|found| found.is_dir())
-}
-
-fn is_run(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "run")
-}
-
-/// Returns whether `directory` holds any sorted file of an index.
-pub(crate) fn has_runs(directory: &Path) -> bool {
-    fs::read_dir(directory).into_iter().flatten().flatten().any(|entry| is_run(&entry.path()))
 }
 
 /// Returns whether the index in `directory` has history, also if it is set aside for a rebuild. An index that cannot
@@ -63,27 +54,8 @@ pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
     Ok(old)
 }
 
-/// Distrusts the damaged indexes in `directory` as [`set_aside`] does the old one, because the operator may put one in its place.
-/// Returns the subdirectory that holds them, if there is one.
-///
-/// # Errors
-/// Fails if that subdirectory cannot be read or written.
-pub fn distrust_damaged(directory: &Path) -> io::Result<Option<PathBuf>> {
-    let damaged = directory.join(crate::DAMAGED_DIRECTORY);
-    if !is_directory(&damaged) {
-        return Ok(None);
-    }
-    for entry in fs::read_dir(&damaged)? {
-        let kept = entry?.path();
-        if is_directory(&kept) {
-            distrust(&kept)?;
-        }
-    }
-    Ok(Some(damaged))
-}
-
 /// Durably records that an intruder may have changed the index in this directory.
-fn distrust(index: &Path) -> io::Result<()> {
+pub(crate) fn distrust(index: &Path) -> io::Result<()> {
     // Creating a directory never follows a planted link.
     match fs::create_dir(index.join(UNTRUSTED)) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}

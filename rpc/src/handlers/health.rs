@@ -12,7 +12,6 @@ mod words;
 
 pub(super) use damage::IndexCondition;
 
-use super::node::max_behind;
 use super::now;
 use crate::diagnosis::{Diagnosis, NotVoting};
 use crate::view::{NodeStatus, NodeView};
@@ -25,6 +24,11 @@ use words::{argument, named, span};
 
 /// How long transactions may wait without any commit before the health report mentions it, in milliseconds.
 const STALLED_MS: u64 = 2_000;
+
+/// Returns the number of blocks by which a node may lag and still count as healthy and ready.
+pub(super) const fn max_behind() -> u64 {
+    10
+}
 
 impl NodeView {
     /// Reports whether blocks can be committed, and what is missing if they cannot, with the causes and warnings in `diagnosis`.

@@ -1,7 +1,7 @@
 //! The calls that report the node's own status, health, peers, mempool and consensus state.
 
 use super::Api;
-use super::health::IndexCondition;
+use super::health::{IndexCondition, max_behind};
 use crate::errors::ApiError;
 use crate::view::Question;
 use quorate_ledger::Tip;
@@ -32,10 +32,6 @@ pub(crate) struct Ready {
     /// Whether a quorum of validators must be reachable and voting. Without one, no transaction is committed.
     #[serde(default)]
     pub(crate) quorum: bool,
-}
-
-pub(super) const fn max_behind() -> u64 {
-    10
 }
 
 /// The epoch whose blocks in progress a request has waited for.

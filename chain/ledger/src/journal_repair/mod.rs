@@ -30,8 +30,6 @@ mod set_aside;
 
 pub use backfill::{Backfill, BackfillStep};
 pub use downloads::UnverifiedBlock;
-pub use outcomes::OutcomePart;
-pub(crate) use outcomes::OutcomeUpload;
 
 use crate::error::LedgerError;
 use crate::journal_records::{BODY, CHANGES};

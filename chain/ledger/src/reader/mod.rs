@@ -15,6 +15,7 @@
 //! | `snapshot_entries.rs` | the entries of a state snapshot |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
 //! | `journal_damage.rs` | reports the damage that has been found in the journal |
+//! | `outcome_upload.rs` | [`OutcomePart`]: a block's receipts and state changes for a peer |
 //! | `memory.rs` | reporting and limiting the ledger's memory |
 //! | `nonce_lookup.rs` | finds a transaction by account and nonce |
 //! | `state_proofs.rs` | [`Recorded`]: reads the state, and proves every entry that was read |
@@ -28,6 +29,7 @@ mod journal_damage;
 mod memory;
 mod merkle_paths;
 mod nonce_lookup;
+pub(super) mod outcome_upload;
 mod outline;
 mod pruned_blocks;
 mod snapshot_entries;
@@ -41,6 +43,7 @@ pub use block_cache::BlockCache;
 pub use blocks::{CommittedBlock, TransactionRecord};
 pub use consumers::Consumers;
 pub use merkle_paths::MerklePaths;
+pub use outcome_upload::OutcomePart;
 pub use state_at::{AccountRecord, StateAt, StateProof};
 pub use state_proofs::Recorded;
 pub use store_usage::StoreUsage;
@@ -49,7 +52,6 @@ pub use stream::BlockWithChanges;
 use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
 use crate::journal_records::{CommitRecord, read_body, read_commit};
-use crate::journal_repair::OutcomeUpload;
 use crate::options::IndexLevel;
 use crate::scrub::{Scrub, ScrubStatus};
 use crate::shared::Shared;
@@ -77,7 +79,7 @@ pub struct Reader {
     lookups: Arc<LookupCaches>,
     scrub: Arc<Scrub>,
     executor: Arc<dyn BlockExecutor>,
-    pub(super) outcome_upload: Arc<OutcomeUpload>,
+    outcome_upload: Arc<outcome_upload::OutcomeUpload>,
 }
 
 impl std::fmt::Debug for Reader {
@@ -100,7 +102,7 @@ impl Reader {
             lookups: Arc::default(),
             scrub,
             executor,
-            outcome_upload: Arc::new(OutcomeUpload::new()),
+            outcome_upload: Arc::new(outcome_upload::OutcomeUpload::new()),
         }
     }
 

@@ -4,6 +4,7 @@
 //! is far behind, and fetches the retained blocks that this has skipped. A failure in any of these does not stop the node.
 
 mod backfill;
+mod backfill_state;
 mod catch_up;
 mod journal_repair;
 mod missing_block;
@@ -19,7 +20,7 @@ use crate::messages::CoreStatus;
 use crate::network::peer_status::PeerStatuses;
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
-use backfill::Backfilling;
+use backfill_state::Backfilling;
 use journal_repair::JournalRepairs;
 use missing_block::MissingBlock;
 use pacing::Pacer;

@@ -4,7 +4,6 @@
 use super::checksum::{seal, unseal};
 use super::run::{RunId, unopened};
 use crate::error::{HistoryError, Result};
-use crate::old_index::has_runs;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_ledger::journal::{Disk, read_exact_at, write_all_at};
 use quorate_ledger::sorted_runs::remove_unlisted;
@@ -71,6 +70,15 @@ pub(super) fn has_history(disk: &dyn Disk, directory: &Path) -> Option<bool> {
         Err(HistoryError::Io(error)) if error.kind() != ErrorKind::NotADirectory => None,
         Err(_) => (!has_runs(directory)).then_some(false),
     }
+}
+
+pub(crate) fn is_run(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "run")
+}
+
+/// Returns whether `directory` holds any sorted file of an index.
+pub(crate) fn has_runs(directory: &Path) -> bool {
+    std::fs::read_dir(directory).into_iter().flatten().flatten().any(|entry| is_run(&entry.path()))
 }
 
 /// Returns the manifest's bytes without their checksum.

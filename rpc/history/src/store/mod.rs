@@ -18,7 +18,7 @@ mod scrub;
 mod tests;
 mod values;
 
-pub(crate) use manifest::{Coverage, NAMES as MANIFEST_FILES};
+pub(crate) use manifest::{Coverage, NAMES as MANIFEST_FILES, has_runs, is_run};
 pub(crate) use memtable::Batch;
 pub(crate) use scrub::Scrub;
 

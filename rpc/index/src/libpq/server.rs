@@ -35,7 +35,7 @@ impl Host {
     }
 
     /// Returns whether a connection stays on this machine.
-    pub(super) fn is_local(&self) -> bool {
+    fn is_local(&self) -> bool {
         match self.address.or_else(|| self.name.parse().ok()) {
             Some(address) => address.to_canonical().is_loopback(),
             None => self.is_socket() || self.name.eq_ignore_ascii_case("localhost"),
@@ -67,7 +67,7 @@ impl Server {
         }
         let mut config = session_config(&settings)?;
         configure_tcp(&settings, &mut config)?;
-        let mode = Mode::of(&settings, &hosts)?;
+        let mode = Mode::of(&settings, hosts.iter().all(Host::is_local))?;
         if config.get_ssl_negotiation() == SslNegotiation::Direct && mode < Mode::Require {
             return Err(
                 settings.invalid("sslnegotiation", "is direct, which needs sslmode=require or stronger")

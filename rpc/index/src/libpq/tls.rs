@@ -1,6 +1,5 @@
 //! Turns libpq's `ssl…` settings and the files in `~/.postgresql` into a TLS connector.
 
-use super::server::Host;
 use super::settings::Settings;
 use crate::error::IndexError;
 use quorate_input::{FileKind, pem};
@@ -29,8 +28,8 @@ pub(super) enum Mode {
 }
 
 impl Mode {
-    /// Reads `sslmode`. Unlike in libpq, the default verifies the server unless all `hosts` are on this machine.
-    pub(super) fn of(settings: &Settings, hosts: &[Host]) -> Result<Self, IndexError> {
+    /// Reads `sslmode`. Unlike in libpq, the default verifies the server unless it is on this machine.
+    pub(super) fn of(settings: &Settings, is_local: bool) -> Result<Self, IndexError> {
         let words = [
             ("disable", Self::Disable),
             ("allow", Self::Allow),
@@ -39,7 +38,7 @@ impl Mode {
             ("verify-ca", Self::VerifyCa),
             ("verify-full", Self::VerifyFull),
         ];
-        let verifies = settings.text("sslrootcert") == Some("system") || !hosts.iter().all(Host::is_local);
+        let verifies = settings.text("sslrootcert") == Some("system") || !is_local;
         let default = if verifies { Self::VerifyFull } else { Self::Prefer };
         Ok(settings.choice("sslmode", &words)?.unwrap_or(default))
     }

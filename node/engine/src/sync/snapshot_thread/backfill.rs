@@ -1,5 +1,6 @@
 //! Fetches the retained blocks below the ledger's first one while the node votes, and decides when it restarts to serve them (R77).
 
+use super::backfill_state::{Backfilling, Running};
 use super::{AGAIN_AFTER, Thread};
 use crate::messages::ValidatorKeys;
 use crate::network::wire_format::Request;
@@ -7,7 +8,6 @@ use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::state_sync::FAR_HEIGHTS;
 use quorate_ledger::{Backfill, BackfillStep, LedgerError};
-use quorate_p2p::NetworkKey;
 use quorate_types::Height;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -25,26 +25,6 @@ const GIVE_UP_AFTER: Duration = Duration::from_secs(30);
 /// An incomplete backfill causes a restart only if the ledger has at most this many blocks for each fetched one.
 /// Otherwise a Byzantine validator could cause a restart with each block that it releases.
 const OWN_PER_FETCHED: u64 = 10;
-
-/// The state of the backfill.
-#[derive(Default)]
-pub(super) enum Backfilling {
-    /// The ledger has not been checked for missing blocks yet.
-    #[default]
-    Unchecked,
-    Running(Box<Running>),
-    /// The ledger has all blocks that it should have.
-    Needless,
-}
-
-pub(super) struct Running {
-    backfill: Backfill,
-    /// The time that each validator has taken for its responses. The one with the least is asked first, so a slow
-    /// validator takes no more time than any other.
-    waited: BTreeMap<NetworkKey, Duration>,
-    blocked_since: Option<Instant>,
-    is_worth_restart: bool,
-}
 
 /// Keeps the backfill to a quarter of a core, and ends it when the node stops.
 fn pace(rest: &mut Rest) -> ControlFlow<()> {
@@ -165,6 +145,14 @@ impl Thread {
         self.backfill_at = Instant::now() + (blocked_for / 4).clamp(PAUSES.0, PAUSES.1);
         let own = self.with.reader.tip().height.next().0 - self.with.reader.first_block().0;
         blocked_for >= GIVE_UP_AFTER && running.backfill.fetched_blocks() * OWN_PER_FETCHED >= own.max(1)
+    }
+
+    /// Checks whether the other validators can spare this node now. They can always spare an observer.
+    fn is_restart_turn(&self) -> bool {
+        let tip = self.with.reader.tip();
+        let seat = ValidatorKeys::of(&tip.validators).seat_of(self.with.network.present_key());
+        let own = seat.or(self.with.core.borrow().me);
+        own.is_none_or(|own| self.with.turn.is_now(own, &tip, &self.with.neighbours.borrow()))
     }
 
     /// Lets the next start add the fetched blocks if that is safe, and returns whether the node may restart now.

@@ -1,10 +1,10 @@
 //! Decides when a node may restart for work that can wait, so that the other validators keep a quorum (R77).
 
-use super::Thread;
 use crate::messages::ValidatorKeys;
 use crate::network::peer_reports::OwnReport;
-use crate::network::peer_status;
+use crate::network::peer_status::{self, PeerStatuses};
 use crate::runtime::clock::now;
+use quorate_ledger::Tip;
 use quorate_rpc::Recoveries;
 use quorate_types::ValidatorIndex;
 use quorate_types::quorum::Quorum;
@@ -28,34 +28,29 @@ fn is_turn(own: ValidatorIndex, available: &[ValidatorIndex], size: Quorum, time
     is_own_slot && available.iter().filter(|other| **other != own).count() >= size.q()
 }
 
-impl Thread {
-    /// Checks whether this node may restart now. An observer always may.
-    pub(super) fn is_restart_turn(&self) -> bool {
-        let tip = self.with.reader.tip();
-        let keys = ValidatorKeys::of(&tip.validators);
-        let Some(own) = keys.seat_of(self.with.network.present_key()).or(self.with.core.borrow().me) else {
-            return true;
-        };
-        let report = self.with.turn.report.borrow().clone();
+impl RestartTurn {
+    /// Checks whether the validator `own` may restart now.
+    pub(super) fn is_now(&self, own: ValidatorIndex, tip: &Tip, neighbours: &PeerStatuses) -> bool {
+        let report = self.report.borrow().clone();
         let Some(report) = report.filter(|report| report.common.epoch == tip.epoch) else { return false };
-        let recoveries = self.with.turn.recoveries.borrow().clone();
+        let recoveries = self.recoveries.borrow().clone();
         let is_recovering = |index: ValidatorIndex| {
             let supervised = tip.validators.get(index).and_then(|seat| recoveries.seats.get(&seat.identity));
             supervised.is_some_and(|supervised| supervised.stage.is_some())
         };
         let available: Vec<_> =
             report.common.voting.iter().copied().filter(|index| !is_recovering(*index)).collect();
-        !is_recovering(own) && is_turn(own, &available, tip.validators.quorum(), self.median_time_ms(&keys))
+        let time_ms = median_time_ms(&ValidatorKeys::of(&tip.validators), neighbours);
+        !is_recovering(own) && is_turn(own, &available, tip.validators.quorum(), time_ms)
     }
+}
 
-    /// Returns the median of the validators' clocks, on which they agree even if this node's clock is wrong.
-    fn median_time_ms(&self, keys: &ValidatorKeys) -> u64 {
-        let neighbours = self.with.neighbours.borrow();
-        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| keys.seat_of(*peer).is_some());
-        let mut ahead_ms: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms).chain([0]).collect();
-        ahead_ms.sort_unstable();
-        now().0.saturating_add_signed(ahead_ms[ahead_ms.len() / 2])
-    }
+/// Returns the median of the validators' clocks, on which they agree even if this node's clock is wrong.
+fn median_time_ms(keys: &ValidatorKeys, neighbours: &PeerStatuses) -> u64 {
+    let validators = peer_status::recent(neighbours).filter(|(peer, _)| keys.seat_of(*peer).is_some());
+    let mut ahead_ms: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms).chain([0]).collect();
+    ahead_ms.sort_unstable();
+    now().0.saturating_add_signed(ahead_ms[ahead_ms.len() / 2])
 }
 
 #[cfg(test)]
