@@ -2,7 +2,7 @@
 import http from "node:http";
 import https from "node:https";
 import type { Socket } from "node:net";
-import type { Duplex } from "node:stream";
+import { Duplex } from "node:stream";
 import { type Post, type HttpProxy, RESPONSE_BYTES, type TlsOptions } from "../platform.js";
 
 /** A connection that has been idle for four seconds is closed, before a server or firewall drops it. */
@@ -49,6 +49,9 @@ class TunnelAgent extends https.Agent {
   override createConnection(options: https.RequestOptions, done: (error: Error | null, stream?: Duplex | null) => void): undefined {
     const host = options.host?.includes(":") ? `[${options.host}]` : options.host;
     openTunnel(this.proxy, `${host}:${options.port}`)
+      // Node.js drops a connected socket with unread bytes, such as a prompt answer to the handshake. It does not check other streams.
+      // @ts-expect-error: Node.js documents a pair of its own streams, which its type declarations lack.
+      .then((socket) => Duplex.from({ readable: socket, writable: socket }))
       .then((socket) => super.createConnection({ ...options, socket } as https.RequestOptions))
       .then((stream) => done(null, stream), done);
   }
