@@ -103,7 +103,7 @@ pub use reader::{
 };
 pub use scrub::ScrubStatus;
 pub use shared::{JournalDamage, LedgerMemory, VersionReader};
-pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
+pub use snapshot::{BaseId, BaseStatus, MISSING_BLOCKS_PREFIX, Pace, Shelf, Task, Work};
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 pub use store::{
     Applied, Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, Table, TreeFile,

@@ -15,10 +15,10 @@ use std::path::{Path, PathBuf};
 /// The name of the subdirectory of the index that holds the damaged indexes.
 pub const DAMAGED_DIRECTORY: &str = "damaged";
 
-/// Keeps the previous index if it has history of stored blocks that a new index from `floor` on will lack.
+/// Keeps the previous index if it has history of retained blocks that a new index from `floor` on will lack.
 pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Result<()> {
     let old = options.directory.join(old_index::NAME);
-    let first_block = reader.first_block();
+    let first_block = reader.shelf().first_retained();
     let has_more = |coverage: Coverage| {
         coverage.history
             && coverage.chain == reader.chain()

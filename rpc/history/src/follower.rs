@@ -286,10 +286,10 @@ impl Worker {
         let merge = || {
             let mut scrub = Scrub::new(self.options.scrub_interval);
             while !is_done() {
-                let is_kept =
-                    damaged_index::review(&self.options, store.coverage(), self.reader.first_block());
+                let first_retained = self.reader.shelf().first_retained();
+                let is_kept = damaged_index::review(&self.options, store.coverage(), first_retained);
                 self.keeps_damaged.store(is_kept, Ordering::Relaxed);
-                if !store.merge(self.reader.first_block().previous(), &is_done)? {
+                if !store.merge(first_retained.previous(), &is_done)? {
                     store.repair_manifest();
                     scrub.step(&store)?;
                     thread::park_timeout(scrub.pause().min(Duration::from_secs(1)));

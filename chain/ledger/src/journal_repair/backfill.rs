@@ -10,7 +10,7 @@ use crate::fetched_blocks::{self, Batch, FetchedBlock};
 use crate::journal_records::length;
 use crate::reader::Reader;
 use crate::shared::JournalDamage;
-use crate::snapshot::{Kind, Pace, Shelf, rest};
+use crate::snapshot::{Kind, MISSING_BLOCKS_PREFIX, Pace, Shelf, rest};
 use crate::snapshots_and_pruning::UpkeepOptions;
 use quorate_types::block::Header;
 use quorate_types::execution::Executed;
@@ -345,7 +345,7 @@ impl Backfill {
         let Self { progress, outlook, .. } = self;
         let first = self.newest.height.next();
         let report = format!(
-            "This node lacks blocks below {first} that its retention settings cover. {progress}.{outlook}"
+            "{MISSING_BLOCKS_PREFIX} {first} that its retention settings cover. {progress}.{outlook}"
         );
         self.reader.shelf().report_missing_blocks(Some(report));
     }

@@ -24,6 +24,16 @@ const KEPT: usize = 2;
 /// Interval between two progress messages in the log.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
+/// The first words of every report in [`BaseStatus::missing_blocks`], by which a client finds it among a node's health notes.
+pub const MISSING_BLOCKS_PREFIX: &str = "This node lacks blocks below";
+
+/// Returns the report on a gap below `first` that no [`Backfill`](crate::Backfill) has examined yet.
+fn unexamined_gap(first: Height) -> String {
+    format!(
+        "{MISSING_BLOCKS_PREFIX} {first}, and has not yet checked whether its retention settings cover them."
+    )
+}
+
 /// A complete state snapshot, which was read back and verified once.
 #[derive(Debug)]
 pub(crate) struct Snapshot {
@@ -86,12 +96,13 @@ impl Shelf {
                 snapshots.insert(Height(height), Snapshot::new(id, note));
             }
         }
+        let missing_blocks = directory.has(Kind::Gap)?.then(|| unexamined_gap(Height(first)));
         Ok(Self {
             directory,
             first_validators: genesis.validators.clone(),
             first: AtomicU64::new(first),
             snapshots: Mutex::new(Rank::Snapshots, snapshots),
-            shown: Mutex::new(Rank::Snapshots, BaseStatus::default()),
+            shown: Mutex::new(Rank::Snapshots, BaseStatus { missing_blocks, ..BaseStatus::default() }),
         })
     }
 
@@ -123,6 +134,15 @@ impl Shelf {
     #[must_use]
     pub fn first(&self) -> Height {
         Height(self.first.load(Ordering::SeqCst))
+    }
+
+    /// Returns the lowest height whose block is kept or may be fetched again, which is 1 while the ledger lacks retained
+    /// blocks. Only data about the blocks below it may be deleted.
+    #[must_use]
+    pub fn first_retained(&self) -> Height {
+        // A gap is reported before the first block rises, so this order cannot miss it.
+        let first = self.first();
+        if self.shown.lock().missing_blocks.is_some() { Height(1) } else { first }
     }
 
     /// Returns whether the first blocks are pruned, so that the state cannot be rebuilt from genesis.
@@ -372,6 +392,7 @@ impl Shelf {
     pub(crate) fn skip_to(&self, first: Height) -> Result<(), LedgerError> {
         if first > self.first() {
             self.directory.mark(Kind::Gap, 0)?;
+            self.report_missing_blocks(Some(unexamined_gap(first)));
         }
         self.keep_from(first)
     }

@@ -28,7 +28,7 @@ mod range;
 mod status;
 mod table;
 
-pub use catalog::Shelf;
+pub use catalog::{MISSING_BLOCKS_PREFIX, Shelf};
 pub(crate) use catalog::{Snapshot, Working};
 pub(crate) use file::{SnapshotFile, file_bytes};
 pub use files::Pace;

@@ -472,6 +472,32 @@ fn the_history_returns_with_the_blocks_that_a_backfill_has_fetched() {
 }
 
 #[test]
+fn a_current_index_keeps_its_history_while_the_ledger_lacks_retained_blocks() {
+    let mut chain = pruned_with_history(27);
+    let mut restored = pruned_with_history(27);
+    restored.lose_old_blocks();
+    fs::remove_dir_all(restored.index_directory()).unwrap();
+    fs::rename(chain.index_directory(), restored.index_directory()).unwrap();
+    chain.reader.hold_blocks_from(Some(chain.reader.first_block()));
+    let unmerged = runs(&restored);
+    restored.start_index(true);
+    // Every merge drops the history of pruned blocks.
+    while unmerged.iter().all(|run| run.exists()) {
+        chain.grow(1);
+        restored.grow(1);
+        restored.query();
+    }
+    restored.stop_index();
+    assert!(restored.reader.first_block() > chain.reader.first_block());
+
+    fs::rename(restored.index_directory(), chain.index_directory()).unwrap();
+    chain.start_index(true);
+    let first = chain.reader.first_block().0;
+    assert_eq!(check_pruned(&chain), first);
+    check_states(&chain, first);
+}
+
+#[test]
 fn pruning_waits_for_held_blocks() {
     let mut chain = Chain::pruning(27);
     chain.reader.hold_blocks_from(Some(Height(1)));

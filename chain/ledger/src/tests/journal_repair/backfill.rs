@@ -15,6 +15,20 @@ fn with_gap() -> Node {
     node
 }
 
+#[test]
+fn r77_a_gap_is_reported_before_a_backfill_has_examined_it() {
+    let node = Node::new(3, true);
+    let running = node.opened.reader.shelf();
+    running.skip_to(Height(3)).unwrap();
+    let reopened = Shelf::open(node.data.path(), &genesis()).unwrap();
+    for shelf in [running, &reopened] {
+        assert!(shelf.status().missing_blocks.unwrap().starts_with("This node lacks blocks below 3,"));
+        assert_eq!(shelf.first_retained(), Height(1));
+        Backfill::give_up(shelf).unwrap();
+        assert_eq!(shelf.first_retained(), Height(3));
+    }
+}
+
 impl Node {
     fn first(&self) -> u64 {
         self.opened.reader.first_block().0
