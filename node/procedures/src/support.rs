@@ -5,6 +5,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use quorate_input::FileKind;
 use quorate_journal::{Disk, FsDisk};
+use quorate_ledger::MISSING_BLOCKS_PREFIX;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{read_as, read_text};
@@ -65,7 +66,12 @@ pub fn write_bundle(
 pub fn describe_health(health: &Health) -> String {
     let Health { status, reason, height, quorum, present, absent, notes, .. } = health;
     let total = *present as usize + absent.len();
+    let lacks_blocks = notes.iter().any(|note| note.starts_with(MISSING_BLOCKS_PREFIX));
     let mut lines = vec![match (status, reason) {
+        (HealthStatus::Ok, _) | (_, None) if lacks_blocks => {
+            "The chain is healthy, but this node's ledger is incomplete. Keep any other copy of its earlier blocks."
+                .to_owned()
+        }
         (HealthStatus::Ok, _) if !notes.is_empty() => "Nothing is missing: the chain is healthy.".to_owned(),
         (HealthStatus::Ok, _) | (_, None) => {
             "Nothing is missing: the chain is healthy, and commits transactions as they arrive.".to_owned()
@@ -151,6 +157,25 @@ fn pack(files: &[(&str, String)], into: &mut File) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_that_lacks_retained_blocks_is_not_called_complete() {
+        let with_note = |note: &str| {
+            describe_health(&Health {
+                status: HealthStatus::Ok,
+                reason: None,
+                height: quorate_types::Height(450),
+                timestamp_ms: now(),
+                quorum: 3,
+                present: 4,
+                absent: Vec::new(),
+                notes: vec![note.to_owned()],
+            })
+        };
+        assert!(with_note("A certificate expires soon.").starts_with("Nothing is missing"));
+        let text = with_note(&format!("{MISSING_BLOCKS_PREFIX} 289. It cannot fetch block 288."));
+        assert!(!text.contains("Nothing is missing") && text.contains("cannot fetch block 288"), "{text}");
+    }
 
     #[test]
     fn only_what_is_known_to_be_harmless_is_shown() {
