@@ -160,8 +160,9 @@ impl Shelf {
 
     pub(crate) fn no_snapshot(&self) -> LedgerError {
         let what = "cannot rebuild the state, because earlier blocks are pruned and no state snapshot is intact. \
-             Start the node to fetch a snapshot from its peers. If it has no peers, use `quorate backup \
-             restore`";
+             Start the node to fetch a snapshot from its peers. If it has no peers, keep its data directory, \
+             because a backup lacks the later blocks. Export those with `quorate ledger export`, and import them after the \
+             restore, as docs/operating/ledger-tools.md#recover-a-node-without-snapshots-or-peers describes";
         LedgerError::Damaged { height: self.first(), what: what.into() }
     }
 

@@ -389,6 +389,17 @@ fn a_pruned_ledger_without_peers_commits_and_knows_its_losses_when_its_directory
     let shelf = node.opened.reader.shelf();
     shelf.look_for_deleted_files().unwrap();
     assert!(shelf.is_bare());
+    let refusal = crate::tools::create_backup(
+        node.data.path(),
+        &genesis(),
+        Vec::new(),
+        &mut |_: crate::tools::Stage, _: u64, _: u64| go_on(),
+    );
+    let advice = refusal.unwrap_err().to_string();
+    assert!(
+        advice.contains("quorate ledger export") && !advice.contains("quorate backup restore"),
+        "{advice}"
+    );
     assert!(node.repair(&[]).obstacle.is_some());
     let Node { opened, data } = node;
     drop(opened);

@@ -78,7 +78,8 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
         let why = why.unwrap_or_else(|| if is_refused { newer } else { "no peer offers one" }.to_owned());
         let why = format!(
             "the pruned ledger cannot be opened without an intact state snapshot, and {why}. Add more peers \
-             with --peer, or restore a backup with `quorate backup restore`"
+             with --peer. A backup lacks the later blocks, so keep this ledger and read \
+             docs/operating/ledger-tools.md#replace-a-ledger before you restore one"
         );
         host.notify(NotifyState::Status(&why));
         shelf.wait(Some(why));

@@ -259,7 +259,8 @@ impl Thread {
             self.make_at = Instant::now() + AGAIN_AFTER;
         } else if self.with.reader.shelf().is_bare() {
             self.failed = Some(
-                "no local state snapshot is intact and no peer has sent one, so pruning is paused".to_owned(),
+                "no local state snapshot is intact and no peer has sent one, so pruning is paused and no backup can be \
+                 created. Without peers, follow docs/operating/ledger-tools.md#recover-a-node-without-snapshots-or-peers".to_owned(),
             );
         }
         made.unwrap_or(false)

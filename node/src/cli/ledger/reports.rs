@@ -88,8 +88,8 @@ const fn remedy(findings: &Findings) -> &'static str {
         Remedy::Import => {
             "start the node, which repairs the journal from its peers. If no peer has the blocks, \
              replace the ledger. Get an archive from another node (`quorate ledger export`), move \
-             data/journal/chain and data/state elsewhere, and run `quorate ledger import`. Leave the vote \
-             log in data/journal/votes in place"
+             data/journal/chain and data/state elsewhere, and run `quorate ledger import`. Keep the moved \
+             files, which may have blocks that the archive lacks. Leave the vote log in data/journal/votes in place"
         }
         Remedy::NewKeys => {
             "the vote log is damaged, so its key must not vote again. Give the validator new keys with \

@@ -49,7 +49,7 @@ fn stranded_because(offers: &Offers, tip: Height, is_lost: bool, other_way: &str
         return is_lost.then(|| {
             format!(
                 "no peer has supplied block {}, and their copies may be damaged. Add a node that has it with \
-                 --peer, restore a backup, or {other_way}",
+                 --peer, import an archive that has it, or {other_way}",
                 tip.next()
             )
         });
