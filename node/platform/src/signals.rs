@@ -2,6 +2,8 @@
 
 use crate::error::ErrorContext;
 use crate::error::PlatformError;
+use std::io::{self, IsTerminal};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -9,6 +11,16 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(25);
 /// The time that an exiting process waits for background work whose result is no longer needed.
 pub const LEFT_OVER_TIMEOUT: Duration = Duration::from_millis(200);
+
+/// Whether SIGHUP leaves this process running.
+static IS_SERVICE: AtomicBool = AtomicBool::new(false);
+
+/// Makes every [`StopSignals`] of this process ignore SIGHUP, unless a standard stream is a terminal. On a terminal, that signal
+/// means that the terminal was closed. A service receives it from tools such as logrotate, which expect it to keep running.
+pub fn ignore_hangup_without_terminal() {
+    let has_terminal = io::stdin().is_terminal() || io::stdout().is_terminal() || io::stderr().is_terminal();
+    IS_SERVICE.store(!has_terminal, Ordering::Relaxed);
+}
 
 /// Exits the process after [`STOP_TIMEOUT`], even if a thread is blocked on a disk or a stopped terminal. Everything that
 /// was acknowledged is already durable.
@@ -30,6 +42,7 @@ pub fn end_soon() {
 }
 
 /// A listener for Ctrl-C, SIGTERM and SIGHUP. SIGHUP is left out if the process was started to ignore it (`nohup`).
+/// See also [`ignore_hangup_without_terminal`].
 pub struct StopSignals {
     interrupt: Signal,
     terminate: Signal,
@@ -70,15 +83,15 @@ impl StopSignals {
     pub async fn received(self) {
         let Self { mut interrupt, mut terminate, mut hangup } = self;
         let hung_up = async {
-            match &mut hangup {
-                Some(hangup) => hangup.recv().await,
-                None => std::future::pending().await,
+            let Some(hangup) = &mut hangup else { return std::future::pending().await };
+            while hangup.recv().await.is_some() && IS_SERVICE.load(Ordering::Relaxed) {
+                tracing::info!("ignoring SIGHUP, because this process has no terminal. SIGTERM stops it");
             }
         };
         tokio::select! {
             _ = interrupt.recv() => (),
             _ = terminate.recv() => (),
-            _ = hung_up => (),
+            () = hung_up => (),
         }
     }
 }

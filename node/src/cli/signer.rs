@@ -10,7 +10,7 @@ use quorate_platform::certificate_expiry::{of_file, warn_if_near};
 use quorate_platform::clock::now;
 use quorate_platform::data_permissions::restrict_data;
 use quorate_platform::ownership::OwnerGuard;
-use quorate_platform::signals::stop_signals;
+use quorate_platform::signals::{ignore_hangup_without_terminal, stop_signals};
 use quorate_signer::{SecretSource, SignerAddress, SignerServer};
 use std::convert::Infallible;
 use std::path::PathBuf;
@@ -68,6 +68,7 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
         .map_or(SecretSource::Unattended, |path| SecretSource::File(args.home.join(path)));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.map_err(CliError::system("cannot start the async runtime"))?.block_on(async {
+        ignore_hangup_without_terminal();
         let stop = stop_signals()?;
         let server = SignerServer::bind(&link, &args.home, chain, pin).await?;
         tracing::info!(%link, %chain, keys = keys.len(), "waiting for `quorate node --signer` to connect");

@@ -10,7 +10,7 @@ use quorate_engine::Options;
 use quorate_engine::process::run_until;
 use quorate_platform::ErrorContext;
 use quorate_platform::ownership::OwnerGuard;
-use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
+use quorate_platform::signals::{LEFT_OVER_TIMEOUT, ignore_hangup_without_terminal, stop_signals};
 use quorate_procedures::file_permissions;
 use quorate_procedures::node::load_config;
 use quorate_rpc::audit::{self, AuditLog, Event};
@@ -292,6 +292,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let runtime = Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(CliError::system("cannot start the async runtime"))?;
     let ended = runtime.block_on(async {
+        ignore_hangup_without_terminal();
         let stop = stop_signals()?;
         tokio::spawn(log.follow(quorate_logging::signals().map_err(CliError::other)?, configured_in));
         let reloads = quorate_logging::signals().map_err(CliError::other)?;

@@ -14,6 +14,7 @@ use quorate_genesis::KeyFile;
 use quorate_platform::clock::now;
 use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
+use quorate_platform::signals::ignore_hangup_without_terminal;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery, Supervised};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::validator::VALIDATORS_MAX;
@@ -110,6 +111,7 @@ impl Supervisor {
     /// Runs and recovers the node until a shutdown signal arrives or a failure needs the operator.
     pub fn run(orders: Options, folder: Directory) -> Result<(), SupervisorError> {
         let genesis = load_genesis(&folder.clean())?.0;
+        ignore_hangup_without_terminal();
         let stop = stop_flag()?;
         let mut this = Self {
             memory: Memory::load(&folder, &orders.cell.home, &genesis)?,

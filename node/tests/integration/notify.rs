@@ -1,6 +1,7 @@
 //! Tests how a node interacts with its service manager.
 
-use std::io::Write;
+use rustix::process::{Pid, Signal, kill_process};
+use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixDatagram;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -108,4 +109,39 @@ fn a_node_whose_log_nobody_reads_serves_and_stops() {
     let node = Managed::start(log);
     while node.hear() != "READY=1\n" {}
     assert!(node.stop());
+}
+
+/// Returns whether this process ignores SIGHUP, as under `nohup`. A node inherits that, and then never receives the signal.
+fn ignores_hangup() -> bool {
+    Command::new("/bin/sh").args(["-c", "kill -HUP $$"]).status().unwrap().success()
+}
+
+#[test]
+fn a_node_without_a_terminal_keeps_running_after_sighup() {
+    let (log, writer) = std::io::pipe().unwrap();
+    let mut node = Managed::start(writer);
+    while node.hear() != "READY=1\n" {}
+    let mut lines = BufReader::new(log).lines().map(Result::unwrap);
+    for _ in 0..2 {
+        kill_process(Pid::from_child(&node.node), Signal::HUP).unwrap();
+        assert!(ignores_hangup() || lines.any(|line| line.contains("ignoring SIGHUP")));
+    }
+    assert!(node.node.try_wait().unwrap().is_none());
+    assert!(node.stop());
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_node_on_a_terminal_stops_at_sighup_unless_it_runs_under_nohup() {
+    let terminal = std::fs::File::options().read(true).write(true).open("/dev/ptmx").unwrap();
+    let mut node = Managed::start_with(Stdio::null(), |node| {
+        node.stdout(terminal);
+    });
+    while node.hear() != "READY=1\n" {}
+    kill_process(Pid::from_child(&node.node), Signal::HUP).unwrap();
+    if ignores_hangup() {
+        drop(node.node.stdin.take());
+    }
+    while node.hear() != "STOPPING=1\n" {}
+    assert!(node.node.wait().unwrap().success());
 }
