@@ -148,10 +148,22 @@ fn remove(home: &Path, supervisor: Option<&Path>, name: &str) -> Result<(), CliE
         }
         None => false,
     };
-    if is_revoked && api_tokens::entries(home)?.iter().all(|entry| entry.token.name != name) {
-        return Ok(());
-    }
-    Ok(api_tokens::remove(home, name)?)
+    if is_revoked { remove_revoked(home, name) } else { Ok(api_tokens::remove(home, name)?) }
+}
+
+/// Removes a token that the supervisor has revoked from the node's own file, if that lists it.
+fn remove_revoked(home: &Path, name: &str) -> Result<(), CliError> {
+    let removed = api_tokens::entries(home).and_then(|entries| {
+        let is_listed = entries.iter().any(|entry| entry.token.name == name);
+        if is_listed { api_tokens::remove(home, name) } else { Ok(()) }
+    });
+    removed.or_else(|error| {
+        reject(format!(
+            "the token is revoked in the supervisor's copy, but could not be removed from the node's own tokens.toml. \
+             Correct that file and run this command again, or else `quorate supervise --accept tokens` makes the token \
+             valid again. The cause: {error}"
+        ))
+    })
 }
 
 fn list(home: &Path, output: Output) -> Result<(), CliError> {
@@ -194,6 +206,14 @@ fn shown(time: SystemTime) -> String {
 mod tests {
     use super::*;
     use std::time::Duration;
+
+    #[test]
+    fn a_typo_in_the_nodes_own_file_does_not_hide_a_revocation() {
+        let home = tempfile::tempdir().unwrap();
+        std::fs::write(home.path().join("tokens.toml"), "[[token").unwrap();
+        let error = remove_revoked(home.path(), "a").unwrap_err().to_string();
+        assert!(error.starts_with("the token is revoked") && error.contains("TOML"), "{error}");
+    }
 
     #[test]
     fn an_expiry_is_a_duration_a_day_or_a_time() {
