@@ -259,12 +259,24 @@ fn intended_variable(name: &str) -> Option<String> {
     }
     let command = NodeArgs::augment_args(clap::Command::new("node"));
     let known = command.get_arguments().filter_map(|option| option.get_env()?.to_str());
-    let (distance, nearest) = known.map(|known| (strsim::osa_distance(known, name), known)).min()?;
-    // Without a setting of these groups, the node would admit clients or delete blocks, so any unknown name counts.
-    let is_critical = setting.starts_with("TLS_") || setting.starts_with("RETAIN_");
+    let known: Vec<_> = known.map(|known| (strsim::osa_distance(known, name), known)).collect();
+    let (distance, nearest) = *known.iter().min()?;
     // Two edits turn a short word into another, such as HOME into HOST.
     let edits = if setting.len() < 8 { 1 } else { 2 };
-    (distance > 0 && (is_critical || distance <= edits)).then(|| nearest.to_owned())
+    if distance <= edits {
+        return (distance > 0).then(|| nearest.to_owned());
+    }
+    // Without a setting of these groups, the node would admit clients or delete blocks, so any unknown name counts.
+    let words: Vec<_> = setting.split('_').collect();
+    if !matches!(words[..], ["TLS", _, ..] | ["RETAIN" | "RETENTION", ..] | ["CLIENT", "CA" | "CRL", ..]) {
+        return None;
+    }
+    // A word that was left out or shortened costs many edits, so the shared words count first.
+    let unshared = |known: &str| words.iter().filter(|word| !known.contains(&format!("_{word}"))).count();
+    let in_groups = known.iter().filter(|(_, known)| known.contains("_TLS_") || known.contains("_RETAIN_"));
+    in_groups
+        .min_by_key(|(distance, known)| (unshared(known), *distance))
+        .map(|(_, known)| (*known).to_owned())
 }
 
 /// Runs a node until a shutdown signal arrives or the node fails.
@@ -366,11 +378,19 @@ mod tests {
     #[test]
     fn only_a_near_miss_of_a_setting_counts_as_misspelt() {
         assert_eq!(intended_variable("QUORATE_COMPACT_JOURNALS").as_deref(), Some("QUORATE_COMPACT_JOURNAL"));
-        for misspelt in ["TLS_CLIENT_CLR", "TLS_CRL", "RETAIN_DAYS", "PEER"] {
+        for (misspelt, meant) in [
+            ("TLS_CRL", "TLS_CLIENT_CRL"),
+            ("TLS_CERT", "TLS_CERTIFICATE"),
+            ("CLIENT_CA", "TLS_CLIENT_CA"),
+            ("RETENTION_TIME", "RETAIN_TIME"),
+        ] {
+            assert_eq!(intended_variable(&format!("QUORATE_{misspelt}")), Some(format!("QUORATE_{meant}")));
+        }
+        for misspelt in ["TLS_CLIENT_CLR", "RETAIN_DAYS", "PEER"] {
             assert!(intended_variable(&format!("QUORATE_{misspelt}")).is_some(), "{misspelt}");
         }
         let of_kubernetes = ["PORT", "SERVICE_HOST", "RPC_PORT", "TLS_SERVICE_HOST", "TLS_PORT_443_TCP"];
-        for other in of_kubernetes.into_iter().chain(["COMPACT_JOURNAL", "HOST", "SEEDS"]) {
+        for other in of_kubernetes.into_iter().chain(["COMPACT_JOURNAL", "HOST", "SEEDS", "CLIENT_ID"]) {
             assert_eq!(intended_variable(&format!("QUORATE_{other}")), None);
         }
     }
