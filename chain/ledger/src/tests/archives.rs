@@ -121,6 +121,7 @@ fn what_is_cut_short_or_stopped_goes_on() {
         let done =
             resume_export(&source.reader, &genesis(), &mut file, Range::default(), &mut go_on).unwrap();
         assert_eq!(done.kept + done.written, 8);
+        assert_eq!(done.repaired_from, None, "cut at {length}");
         file.rewind().unwrap();
         let mut resumed = Vec::new();
         file.read_to_end(&mut resumed).unwrap();
@@ -153,9 +154,25 @@ fn a_resumed_export_discards_only_blocks_that_the_ledger_can_replace() {
         assert!(refused.unwrap_err().to_string().contains("Nothing was changed"));
         for range in [Range::default(), heights(1, 2)] {
             let (repaired, after) = resume(&source, &damaged, range);
-            assert_eq!(repaired.unwrap().last, Height(8));
+            let repaired = repaired.unwrap();
+            assert_eq!(repaired.last, Height(8));
+            assert!(repaired.repaired_from.unwrap() <= place as u64);
             assert!(after == archive, "damage at {place}");
         }
+    }
+    assert_eq!(resume(&source, &archive, Range::default()).0.unwrap().repaired_from, None);
+
+    source.reader.shelf().keep_from(Height(8)).unwrap();
+    for place in [100, archive.len() / 2] {
+        let mut damaged = archive.clone();
+        damaged[place] ^= 1;
+        let (refused, after) = resume(&source, &damaged, Range::default());
+        let refusal = refused.unwrap_err().to_string();
+        assert!(
+            refusal.contains("is damaged here") && refusal.contains("pruned the blocks below 8"),
+            "{refusal}"
+        );
+        assert!(after == damaged, "the pruned blocks exist only in the archive");
     }
 }
 

@@ -41,6 +41,9 @@ pub struct Exported {
     pub written: u64,
     /// Length of the archive, bytes.
     pub bytes: u64,
+    /// The byte offset from which a resumed archive was damaged and has been rewritten. An end that was merely cut off is
+    /// no damage.
+    pub repaired_from: Option<u64>,
 }
 
 /// Writes an archive of the heights in `range`.
@@ -86,19 +89,36 @@ pub fn resume_export(
         let blocks = Blocks { reader, first, last, kept: 0 };
         return blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data());
     };
-    let Begun { first, blocks, bytes, total, key } = begun;
+    let Begun { first, blocks, last, has_bad_record, bytes, total, key } = begun;
     let next = Height(first.0 + blocks);
     if let Some(from) = range.from.filter(|from| *from != first) {
         return Err(ToolError::Heights { from, to: next.previous(), tip: reader.tip().height });
     }
-    let mut blocks = Blocks { reader, first, last: last_height(reader, first, range)?, kept: blocks };
     let tail = DamagedTail::scan(file, &key, first, bytes..total).map_err(failed(bytes))?;
-    blocks.check_replaceable(genesis, &tail, bytes, progress)?;
+    // A damaged length looks like a cut, except that intact records follow it.
+    let is_damaged = has_bad_record || tail.last >= next;
+    let explained = |error| if is_damaged { explain_pruned(error, blocks, bytes) } else { error };
+    if let Some((height, archived)) = last {
+        check_same_block(reader, height, archived).map_err(explained)?;
+    }
+    let mut blocks = Blocks { reader, first, last: last_height(reader, first, range)?, kept: blocks };
+    blocks.check_replaceable(genesis, &tail, bytes, progress).map_err(explained)?;
     blocks.last = blocks.last.max(next.previous()).max(tail.last);
     file.set_len(bytes).map_err(failed(bytes))?;
     file.seek(SeekFrom::Start(bytes)).map_err(failed(bytes))?;
     let writer = ArchiveWriter::go_on(BufWriter::new(&*file), key, blocks.kept, bytes);
-    blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data())
+    let exported = blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data())?;
+    Ok(Exported { repaired_from: is_damaged.then_some(bytes), ..exported })
+}
+
+/// Names the damage at `record` and `offset` of an archive if `error` means that the blocks to repair it are pruned.
+fn explain_pruned(error: ToolError, record: u64, offset: u64) -> ToolError {
+    let ToolError::Ledger(LedgerError::Pruned { first, .. }) = error else { return error };
+    let fault = ArchiveFault::Io(io::Error::other(format!(
+        "the archive is damaged here, and this ledger cannot repair it, because it has pruned the blocks below {first}. \
+         Nothing was changed. Keep the archive. Resume on a node that has the earlier blocks, or export to a new file"
+    )));
+    ArchiveError { record, offset, fault }.into()
 }
 
 fn first_height(reader: &Reader, range: Range) -> Result<Height, LedgerError> {
@@ -124,6 +144,10 @@ fn failed(offset: u64) -> impl Fn(io::Error) -> ToolError {
 struct Begun {
     first: Height,
     blocks: u64,
+    /// The height and the hash of the prefix's last block.
+    last: Option<(Height, BlockHash)>,
+    /// Whether an invalid record follows the prefix, as opposed to the archive's end or a cut.
+    has_bad_record: bool,
     bytes: u64,
     /// The length of the whole file, in bytes.
     total: u64,
@@ -144,23 +168,20 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         return Err(ToolError::OtherChain { expected, found });
     }
     let mut last: Option<(Height, BlockHash)> = None;
-    loop {
+    let has_bad_record = loop {
         tell(progress, Stage::Archive, archive.offset(), total)?;
         match archive.next_block() {
             Ok(Some(archived)) => last = Some((archived.block.header.height, archived.block.hash())),
-            Ok(None) => break,
+            Ok(None) => break false,
             // Any error other than I/O is a torn or damaged record, so the valid prefix ends there.
             Err(ArchiveError { fault: ArchiveFault::Io(error), .. }) => {
                 return Err(failed(archive.offset())(error));
             }
-            Err(_) => break,
+            Err(error) => break !matches!(error.fault, ArchiveFault::Cut),
         }
-    }
-    if let Some((height, archived)) = last {
-        check_same_block(reader, height, archived)?;
-    }
+    };
     let (first, blocks, bytes) = (archive.first(), archive.blocks(), archive.offset());
-    Ok(Some(Begun { first, blocks, bytes, total, key: *archive.key() }))
+    Ok(Some(Begun { first, blocks, last, has_bad_record, bytes, total, key: *archive.key() }))
 }
 
 /// Fails unless the ledger's block at `height` has the hash `archived`.
@@ -218,7 +239,7 @@ impl Blocks<'_> {
         let at = writer.bytes();
         let bytes = at + END_BYTES;
         writer.end().and_then(|mut sink| sync(&mut sink)).map_err(failed(at))?;
-        Ok(Exported { first, last, kept, written, bytes })
+        Ok(Exported { first, last, kept, written, bytes, repaired_from: None })
     }
 
     /// Verifies that the ledger can replace all blocks of `tail`, which starts at the byte `offset` of the archive.

@@ -145,19 +145,25 @@ fn export(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     }
     let exported = exported?;
     let (first, last) = (exported.first, exported.last);
-    let rows = [
+    let mut rows = vec![
         ("archive", args.to.display().to_string()),
         ("heights", format!("{first} to {last}")),
         ("blocks", format!("{} written, {} already present", exported.written, exported.kept)),
         ("length", bytes(exported.bytes)),
     ];
+    rows.extend(exported.repaired_from.map(|offset| {
+        (
+            "repaired",
+            format!("the archive was damaged at byte {offset}, and is rewritten from there. Check its disk"),
+        )
+    }));
     if to_stdout {
         output.progress(table(&rows).trim_end());
         return Ok(());
     }
     let json = json!({
         "archive": args.to, "first_height": first, "last_height": last, "blocks_written": exported.written,
-        "blocks_kept": exported.kept, "bytes": exported.bytes,
+        "blocks_kept": exported.kept, "bytes": exported.bytes, "repaired_from_byte": exported.repaired_from,
     });
     Ok(output.answer(&table(&rows), &json)?)
 }
