@@ -4,7 +4,7 @@
 //! the same bytes. One of them is honest, which also bounds the length of the download.
 
 use crate::error::LedgerError;
-use crate::reader::outcome_upload::OutcomePart;
+use crate::reader::outcome_upload::{OutcomePart, PART_BYTES_MAX};
 use crate::snapshot::{Pace, rest};
 use quorate_types::block::BlockResult;
 use quorate_types::codec::decode;
@@ -87,7 +87,6 @@ fn proven(whole: &[u8], certified: ResultHash) -> Option<Outcome> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::reader::outcome_upload::PART_BYTES_MAX;
     use std::ops::ControlFlow;
 
     #[test]
