@@ -49,13 +49,11 @@ impl Replica {
         (self.within_window(height) && free).then_some(parent)
     }
 
-    /// Returns whether a block is needed at a height that this primary may have proposed before it
+    /// Returns whether the next block has a height that this primary may have proposed before it
     /// restarted, and so cannot propose again (R58).
     fn is_barred(&self) -> bool {
-        let (inherited, is_wanted) = (self.view.proposing.inherited, self.pending != Pending::Nothing);
-        inherited > self.epoch.tip.height
-            && (is_wanted || self.is_opening())
-            && self.parent().is_some_and(|parent| parent.height < inherited)
+        let inherited = self.view.proposing.inherited;
+        inherited > self.epoch.tip.height && self.parent().is_some_and(|parent| parent.height < inherited)
     }
 
     /// Proposes the next block if it is allowed and due. With no block in flight, pending
@@ -64,7 +62,14 @@ impl Replica {
     pub(super) fn propose(&mut self) {
         self.epoch.timers.next_block = None;
         if self.is_barred() {
-            return self.give_view_up();
+            let idle_at = self.idle_block_at();
+            let is_idle_due = idle_at.is_some_and(|at| at <= self.now.time);
+            if self.pending != Pending::Nothing || self.is_opening() || is_idle_due {
+                self.give_view_up();
+            } else {
+                self.epoch.timers.next_block = idle_at;
+            }
+            return;
         }
         let Some(parent) = self.next_parent() else { return };
         if self.view.proposing.batch_requested == Some(parent.block) {
@@ -123,10 +128,14 @@ impl Replica {
     fn heartbeat_at(&self) -> Option<Time> {
         let untried = self.view.number > View::ZERO && self.epoch.commit_view < Some(self.view.number);
         let tail = untried.then(|| self.view.entered_at + IDLE_STATUS_FACTOR * self.settings.status_ms);
-        let idle_since = self.epoch.tip_at.max(self.view.entered_at);
-        let idle = (self.settings.max_idle_ms > 0).then(|| idle_since + self.settings.max_idle_ms);
         let opening = self.is_opening().then_some(self.view.entered_at);
-        [opening, tail, idle].into_iter().flatten().min()
+        [opening, tail, self.idle_block_at()].into_iter().flatten().min()
+    }
+
+    /// Returns the time at which `max_idle_ms` calls for an empty block, if that is set.
+    fn idle_block_at(&self) -> Option<Time> {
+        let idle_since = self.epoch.tip_at.max(self.view.entered_at);
+        (self.settings.max_idle_ms > 0).then(|| idle_since + self.settings.max_idle_ms)
     }
 
     /// Returns whether a durable reservation of heights to propose (a lease) covers this height. Writes a

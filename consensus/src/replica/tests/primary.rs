@@ -104,6 +104,19 @@ fn an_idle_chain_has_heartbeats_only_if_it_asks_for_them() {
 }
 
 #[test]
+fn r58_a_restarted_primary_gives_up_its_view_when_an_idle_block_is_due() {
+    let mut rig = Rig::new(0, 1);
+    let effects = rig.step(pending());
+    rig.settle(effects);
+    rig.config.max_idle_ms = TIMEOUT_MS / 4;
+    let mut rig = rig.restart().0;
+    assert_eq!(rig.persisted(1), []);
+    assert_eq!(rig.replica.deadline(), Some(rig.now.time + TIMEOUT_MS / 4));
+    rig.wait(TIMEOUT_MS / 4);
+    assert!(rig.replica.is_handing_over());
+}
+
+#[test]
 fn a_view_without_a_certificate_gets_one_by_a_heartbeat_then_no_more() {
     let mut rig = Rig::new(1, 1);
     let all = rig.enter(&new_view_of(1, None, None));
