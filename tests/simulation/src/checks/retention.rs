@@ -154,7 +154,9 @@ fn time_ms(chain: &Chain, height: Height) -> Option<u64> {
 /// Fails if a node lacks a block that it once had and that its settings cover, unless it reports that it cannot fetch it.
 fn check_kept(node: &Node, samples: &[Sample], chain: &Chain) {
     // An archive node uses state sync only if its operator gives the earlier blocks up.
-    let has_consent = node.setting("state_transfer") == true || node.has_synced_state(Duration::ZERO);
+    let has_consent = node.setting("state_transfer") == true
+        || node.has_synced_state(Duration::ZERO)
+        || node.has_ever_suffered(&[Fault::PrunedOnRequest]);
     if node.is_previous() || (!node.prunes() && has_consent) {
         return;
     }

@@ -100,6 +100,7 @@ impl Activity for StateSync {
         let mut arguments = format!("{} --state-transfer", usual.arguments);
         if self.situation == Situation::Outdated {
             arguments += " --retain-blocks 1";
+            drop(node.suffer(Fault::PrunedOnRequest));
         } else {
             move_ledger_aside(node)?;
             height = Height::ZERO;

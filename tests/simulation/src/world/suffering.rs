@@ -63,6 +63,8 @@ pub enum Fault {
     VaultMismatch,
     /// An operator deleted or replaced the ledger.
     LedgerReplaced,
+    /// An operator started the node with a shorter retention than its settings have.
+    PrunedOnRequest,
     /// An operator changed the node's keys, its role or its program.
     Reconfigured,
     /// An operator turned the history on or off.
