@@ -64,7 +64,7 @@ impl Lacking {
         match reader.header(newest.height)? {
             Some(header) => newest.time = header.timestamp_ms,
             // Without a recorded gap, the block was pruned because it had expired.
-            None if !reader.shelf().directory.has(Kind::Gap)? => newest.time = TimestampMs(0),
+            None if !reader.shelf().directory.has_gap()? => newest.time = TimestampMs(0),
             None => {}
         }
         Ok(newest)
@@ -112,8 +112,7 @@ impl Backfill {
     /// Fails if the ledger's first block cannot be read, or if the disk cannot be written.
     pub fn start(reader: &Reader, options: UpkeepOptions) -> Result<Option<Self>, LedgerError> {
         let shelf = reader.shelf();
-        let has_loss = shelf.directory.has(Kind::Gap)? || shelf.directory.has(Kind::Blocks)?;
-        if !shelf.is_pruned() || (options.is_archive() && !has_loss) {
+        if !shelf.is_pruned() || (options.is_archive() && !shelf.directory.has_gap()?) {
             return Self::give_up(shelf).map(|()| None);
         }
         let newest = Lacking::newest(reader)?;

@@ -96,7 +96,7 @@ impl Shelf {
                 snapshots.insert(Height(height), Snapshot::new(id, note));
             }
         }
-        let missing_blocks = directory.has(Kind::Gap)?.then(|| unexamined_gap(Height(first)));
+        let missing_blocks = directory.has_gap()?.then(|| unexamined_gap(Height(first)));
         Ok(Self {
             directory,
             first_validators: genesis.validators.clone(),

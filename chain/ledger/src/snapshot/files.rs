@@ -146,6 +146,11 @@ impl SnapshotDirectory {
         self.sync()
     }
 
+    /// Checks whether a loss of retained blocks is recorded. Fetched blocks show it too, in case its marker was deleted.
+    pub(crate) fn has_gap(&self) -> Result<bool, LedgerError> {
+        Ok(self.has(Kind::Gap)? || self.has(Kind::Blocks)?)
+    }
+
     /// Checks whether there is a file of one kind.
     pub(crate) fn has(&self, kind: Kind) -> Result<bool, LedgerError> {
         Ok(!self.list(kind)?.is_empty())

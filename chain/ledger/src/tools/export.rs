@@ -71,7 +71,7 @@ pub fn export<W: Write>(
 /// # Errors
 /// Fails like [`export`]. After [`ToolError::OtherChain`], [`ToolError::Fork`] or an error in the existing
 /// archive's header, the file is unchanged. It is also unchanged, and the call fails, if the ledger cannot supply
-/// the blocks that replace a damaged part, because the archive may be their only copy.
+/// the blocks that the intact records after a damaged part hold or count, because the archive may be their only copy.
 pub fn resume_export(
     reader: &Reader,
     genesis: &GenesisState,

@@ -137,6 +137,7 @@ fn r77_fetched_blocks_wait_for_the_marker_and_are_not_fetched_again() {
     drop(backfill);
     node.opened.reader.shelf().directory.remove_all(Kind::Gap).unwrap();
     let node = node.restart(|_| {});
+    assert!(node.missing_blocks().is_some(), "the fetched blocks show the gap");
     assert_eq!(node.first(), first);
     assert_eq!(node.backfill(UpkeepOptions::default(), &peer, TIP), Some(BackfillStep::Blocked));
     assert_eq!(node.restart(|_| {}).assert_whole(&peer).first(), 3);
