@@ -268,7 +268,7 @@ fn intended_variable(name: &str) -> Option<String> {
     }
     // Without a setting of these groups, the node would admit clients or delete blocks, so any unknown name counts.
     let words: Vec<_> = setting.split('_').collect();
-    if !matches!(words[..], ["TLS", _, ..] | ["RETAIN" | "RETENTION", ..] | ["CLIENT", "CA" | "CRL", ..]) {
+    if !matches!(words[..], ["TLS" | "RETAIN" | "RETENTION", ..] | ["CLIENT", "CA" | "CRL", ..]) {
         return None;
     }
     // A word that was left out or shortened costs many edits, so the shared words count first.
