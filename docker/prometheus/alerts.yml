@@ -215,7 +215,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} cannot write its audit log, so it serves no private records. Check its disk and its log."
+          summary: "{{ $labels.instance }} cannot write its audit log, so it may serve no private records. Check its disk and its log."
       - alert: AuditLogDamaged
         expr: quorate_audit_damaged == 1
         labels: { severity: warning }

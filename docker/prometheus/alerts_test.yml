@@ -553,7 +553,7 @@ tests:
         alertname: AuditLogFailing
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "a cannot write its audit log, so it serves no private records. Check its disk and its log." }
+            exp_annotations: { summary: "a cannot write its audit log, so it may serve no private records. Check its disk and its log." }
       - eval_time: 20m
         alertname: AuditLogDamaged
         exp_alerts:
