@@ -95,7 +95,8 @@ fn refusal_of_hidden(row: &Row, is_open: bool, options: &Options) -> Option<&'st
         )
     } else if is_open && !options.allow_new_accounts {
         Some(
-            "cannot be read with this API token, and the payment would create it if it does not exist. If the address is right, pass --allow-new-accounts",
+            "cannot be read with this API token, and the payment would create it if it does not exist. If the address is \
+             right, pass --allow-new-accounts",
         )
     } else {
         None

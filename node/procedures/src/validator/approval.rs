@@ -296,7 +296,8 @@ impl<'a> Member<'a> {
 /// admitted (R50).
 fn admit(card: &Card, home: Option<&Path>) -> Result<String, Error> {
     let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
-        return Ok("not yet. To let the new node connect, copy its descriptor into your node's HOME/peers/. It counts for 30 days from the file's modification time"
+        return Ok("not yet. To let the new node connect, copy its descriptor into your node's HOME/peers/. It counts \
+                   for 30 days from the file's modification time"
             .to_owned());
     };
     let folder = newcomers_folder(home);
