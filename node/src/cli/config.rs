@@ -1,7 +1,8 @@
 //! `quorate config`.
 
+use super::misspelt_variables;
 use super::shortage::start_log;
-use super::start_node::{NodeArgs, flags, reject_misspelt_variables};
+use super::start_node::{NodeArgs, flags};
 use crate::error::{CliError, reject};
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Subcommand};
@@ -40,7 +41,7 @@ pub(crate) fn run(command: ConfigCommand, output: Output) -> Result<(), CliError
     let settings = ConfigFile::load(&home)?.overridden_by(flags(*node)?);
     // This checks the log filter, and shows the warnings that a start would log.
     let _log = start_log(&settings)?;
-    reject_misspelt_variables()?;
+    misspelt_variables::check::<NodeArgs>()?;
     let mut findings = check(&home, &settings)?;
     findings.retain(|finding| !allow.iter().any(|name| name == finding.name));
     let rows: Vec<_> = findings.iter().map(|finding| (finding.name, finding.message.clone())).collect();

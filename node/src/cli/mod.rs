@@ -23,6 +23,7 @@ mod inbox;
 mod index;
 mod keys;
 mod ledger;
+mod misspelt_variables;
 mod node_address;
 mod parsing;
 mod pay;

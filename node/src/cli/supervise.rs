@@ -1,9 +1,10 @@
 //! `quorate supervise`.
 
+use super::misspelt_variables;
 use super::node_address::Credentials;
 use super::parsing::{gist, without_empty};
 use super::shortage::start_log;
-use super::start_node::{NodeArgs, flags, reject_misspelt_variables};
+use super::start_node::{NodeArgs, flags};
 use crate::error::{CliError, reject};
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
@@ -200,7 +201,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         let why = "--every, --key, either --identity or --sign-with, and the node's command after -- are all required";
         return reject(why);
     };
-    reject_misspelt_variables()?;
+    misspelt_variables::check::<NodeArgs>()?;
     let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
     let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
     let home = found(&node.home)?;
