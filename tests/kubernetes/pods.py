@@ -220,6 +220,7 @@ def main() -> None:
             use(cluster)
         except BaseException:
             print(run("kubectl", "get", "pods"), run("kubectl", "get", "events", "--field-selector=type=Warning"))
+            print(run("kubectl", "logs", "--selector=app", "--all-containers", "--prefix", "--ignore-errors", "--tail=5"))
             raise
         finally:
             # Only containerd removes the containers' control groups.
