@@ -121,8 +121,13 @@ impl Sqlite {
         // cannot be created, SQLite reports the cause.
         let _ = File::options().write(true).create_new(true).mode(0o600).open(path);
         // Without the leading directory, SQLite gives names such as `:memory:` a special meaning.
-        let connection =
-            Connection::open(Path::new(".").join(path)).map_err(|error| failure(&description, &error))?;
+        let located = Path::new(".").join(path);
+        let connection = Connection::open(&located).map_err(|error| failure(&description, &error))?;
+        // A migration needs temporary files, and a container may have no other writable directory. If this one is not writable
+        // either, the next statement reports that.
+        if let Some(directory) = located.parent().and_then(Path::to_str) {
+            let _ = connection.pragma_update(None, "temp_store_directory", directory);
+        }
         let mut store =
             Self { connection, description, path: path.to_owned(), lock: None, files: Vec::new() };
         store.with(|connection| connection.busy_timeout(LOCK_WAIT))?;
