@@ -69,10 +69,10 @@ provide_c_compiler() {
         *) zig_target=${1/-unknown/} ;;
     esac
     install_zig || return
-    # The cc crate passes the target in LLVM's spelling, which Zig rejects, so the wrapper removes that option.
+    # Zig rejects the spelling of the target by the cc crate, and of the architecture by mimalloc, so the wrapper removes both options.
     write_script "cc-$1" "for argument; do
     shift
-    case \$argument in --target=*) ;; *) set -- \"\$@\" \"\$argument\" ;; esac
+    case \$argument in --target=* | -march=*) ;; *) set -- \"\$@\" \"\$argument\" ;; esac
 done
 exec '$zig' cc -target $zig_target -idirafter '$PWD/tests/platforms/include' \"\$@\"" || return
     write_script ar "exec '$zig' ar \"\$@\"" || return
