@@ -76,11 +76,14 @@ impl Api {
         let (height, quorum) = (tip.height, tip.validators.quorum().q());
         let heard = node.validators.iter().filter(|heard| heard.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
+        // The highest height needs f + 1 validators, which an observer may not be connected to.
+        let has_peer_with_blocks =
+            node.peers.iter().filter_map(|peer| peer.said.as_ref()).any(|said| said.height > Height::ZERO);
         if let Some(halted) = node.halted.or_else(|| self.view.ledger_failure()) {
             Some(format!("the node has halted: {halted}"))
         } else if self.view.reader.journal_damage().set_aside_up_to.is_some() {
             Some(format!("the node is at height {height}, and is restoring later blocks after damage"))
-        } else if height == Height::ZERO && (behind > 0 || heard < quorum) {
+        } else if height == Height::ZERO && (behind > 0 || has_peer_with_blocks || heard < quorum) {
             Some("the node has no block, and no quorum has confirmed that the chain has none".to_owned())
         } else if behind > wanted.max_behind {
             Some(format!("the node is at height {height}, which is {behind} blocks behind the chain"))

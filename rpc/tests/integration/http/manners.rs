@@ -134,6 +134,26 @@ fn probes_are_answered_whoever_asks_and_whatever_the_load() {
 }
 
 #[test]
+fn a_node_without_blocks_is_not_ready_while_one_peer_has_some() {
+    let node = Node::start();
+    assert_eq!(get(&node, "/readyz").status, 200);
+    let said = quorate_rpc_types::node::PeerSaid {
+        at_ms: quorate_types::TimestampMs(1),
+        height: quorate_types::Height(44),
+        version: "1".to_owned(),
+        round_trip_us: 900,
+        clock_ahead_ms: 0,
+    };
+    let peer = quorate_rpc::PeerInfo {
+        network: quorate_types::PublicKey([1; 32]),
+        validator: None,
+        said: Some(said),
+    };
+    node.status.send_modify(|status| status.peers.push(peer));
+    assert_eq!(get(&node, "/readyz").status, 503);
+}
+
+#[test]
 fn a_node_with_blocks_is_ready_without_a_quorum_unless_the_probe_asks_for_one() {
     let node = Node::with_block(|_| {}, vec![payment(0, 1)]);
     node.status
