@@ -125,7 +125,9 @@ impl Sqlite {
         let connection = Connection::open(&located).map_err(|error| failure(&description, &error))?;
         // A migration needs temporary files, and a container may have no other writable directory. If this one is not writable
         // either, the next statement reports that.
-        if let Some(directory) = located.parent().and_then(Path::to_str) {
+        if std::env::var_os("SQLITE_TMPDIR").is_none()
+            && let Some(directory) = located.parent().and_then(Path::to_str)
+        {
             let _ = connection.pragma_update(None, "temp_store_directory", directory);
         }
         let mut store =
