@@ -83,7 +83,9 @@ impl Api {
             Some(format!("the node has halted: {halted}"))
         } else if self.view.reader.journal_damage().set_aside_up_to.is_some() {
             Some(format!("the node is at height {height}, and is restoring later blocks after damage"))
-        } else if height == Height::ZERO && (behind > 0 || has_peer_with_blocks || heard < quorum) {
+        } else if height == Height::ZERO && (behind > 0 || has_peer_with_blocks) {
+            Some("the node has no block, but a peer reports that the chain has some".to_owned())
+        } else if height == Height::ZERO && heard < quorum {
             Some("the node has no block, and no quorum has confirmed that the chain has none".to_owned())
         } else if behind > wanted.max_behind {
             Some(format!("the node is at height {height}, which is {behind} blocks behind the chain"))
