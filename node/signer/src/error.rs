@@ -25,9 +25,13 @@ pub enum SignerError {
     #[error(
         "this consensus key has voted on the chain {found}, so it cannot vote on the chain {expected}. \
          Restore the correct genesis.json. If the members are starting a new chain, create new keys and a \
-         new validator descriptor in another directory with `quorate keys new`"
+         new validator descriptor in another directory with `quorate keys new`. If the two ids differ in only a few \
+         characters, {} is damaged, so write the second id into it",
+        marker.display()
     )]
     VotedElsewhere {
+        /// The file that names the key's chain.
+        marker: std::path::PathBuf,
         /// The chain on which the key has voted.
         found: String,
         /// The chain of the genesis document.

@@ -100,9 +100,9 @@ impl VoteJournal {
     /// that names the chain cannot be read or cannot be written.
     fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
         let (path, ours) = (folder.join(CHAIN), chain.to_string());
-        let found = match std::fs::read_to_string(&path) {
-            Ok(found) if found == ours => return Ok(()),
-            Ok(found) => Some(found),
+        let found = match std::fs::read(&path) {
+            Ok(found) if found.trim_ascii() == ours.as_bytes() => return Ok(()),
+            Ok(found) => Some(String::from_utf8_lossy(&found).into_owned()),
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 new.then(|| "that data/ previously belonged to".to_owned())
             }
@@ -110,7 +110,7 @@ impl VoteJournal {
         };
         match found {
             Some(found) if !self.state.is_unused() => {
-                Err(SignerError::VotedElsewhere { found, expected: chain })
+                Err(SignerError::VotedElsewhere { marker: path, found, expected: chain })
             }
             _ => Ok(files::replace(&path, ours.as_bytes())?),
         }

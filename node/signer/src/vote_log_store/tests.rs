@@ -21,6 +21,12 @@ fn a_key_that_has_voted_stays_on_its_chain() {
     let refused =
         |new| matches!(votes.belong_to(folder.path(), wrong, new), Err(SignerError::VotedElsewhere { .. }));
     assert!(refused(true) && refused(false));
+    let marker = folder.path().join("CHAIN");
+    std::fs::write(&marker, b"\x80202").unwrap();
+    let advice = votes.belong_to(folder.path(), right, false).unwrap_err().to_string();
+    assert!(advice.contains(&format!("{} is damaged", marker.display())), "{advice}");
+    std::fs::write(&marker, format!("{right}\n")).unwrap();
+    votes.belong_to(folder.path(), right, false).unwrap();
     // Simulate a vote log that does not name its chain.
     std::fs::remove_file(folder.path().join("CHAIN")).unwrap();
     assert!(refused(true));
