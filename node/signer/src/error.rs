@@ -25,8 +25,8 @@ pub enum SignerError {
     #[error(
         "this consensus key has voted on the chain {found}, so it cannot vote on the chain {expected}. \
          Restore the correct genesis.json. If the members are starting a new chain, create new keys and a \
-         new validator descriptor in another directory with `quorate keys new`. If the two ids differ in only a few \
-         characters, {} is damaged, so write the second id into it",
+         new validator descriptor in another directory with `quorate keys new`. If the first id is only a damaged \
+         copy of the second, write the second into {}",
         marker.display()
     )]
     VotedElsewhere {

@@ -24,7 +24,7 @@ fn a_key_that_has_voted_stays_on_its_chain() {
     let marker = folder.path().join("CHAIN");
     std::fs::write(&marker, b"\x80202").unwrap();
     let advice = votes.belong_to(folder.path(), right, false).unwrap_err().to_string();
-    assert!(advice.contains(&format!("{} is damaged", marker.display())), "{advice}");
+    assert!(advice.ends_with(&format!("write the second into {}", marker.display())), "{advice}");
     std::fs::write(&marker, format!("{right}\n")).unwrap();
     votes.belong_to(folder.path(), right, false).unwrap();
     // Simulate a vote log that does not name its chain.
