@@ -63,7 +63,9 @@ pub(crate) fn judge(node: &Node, status: ExitStatus, started: Duration) -> Next 
     let ever = |fault| node.has_ever_suffered(&[fault]);
     let has_failed = status.code() == Some(1);
     record_unrepaired_votes(node, status, started);
-    if has_failed && damaged_node::put_back_named(node, started) {
+    if has_failed
+        && (damaged_node::put_back_named(node, started) || damaged_node::correct_chain_marker(node, started))
+    {
         return Next::Continue;
     }
     if has_failed

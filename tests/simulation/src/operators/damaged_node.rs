@@ -23,6 +23,10 @@ const PEER: &str = "newcomer";
 const ERROR: &str = "error: ";
 /// The errors for which the manual blames the genesis document, although they do not name it.
 const OTHER_GENESIS: [&str; 3] = ["holds the chain", "has voted on the chain", "not in the genesis document"];
+/// The advice of a node whose vote log names another chain. The path of that file follows it.
+const CORRECT_MARKER: &str = "write the second into ./";
+/// The words before the id of the node's own chain in that message.
+const OWN_CHAIN: &str = "cannot vote on the chain ";
 /// The message of a pruned node that cannot continue without deleting blocks.
 const NEEDS_CONSENT: &str = "peers offer only snapshots that are newer";
 /// The health report of a node that finds no copy of a block.
@@ -46,6 +50,20 @@ pub(crate) fn put_back_named(node: &Node, started: Duration) -> bool {
         or_fail("putting files back", node.put_back(&named));
     }
     !named.is_empty()
+}
+
+/// Writes the chain's id into the vote log again if a node has refused its damaged copy. Returns whether that was the case.
+pub(crate) fn correct_chain_marker(node: &Node, started: Duration) -> bool {
+    let error = node.logged(CORRECT_MARKER, started).unwrap_or_default();
+    let after = |text| error.split_once(text).map(|(_, rest)| rest.trim_end());
+    let marker = after(CORRECT_MARKER).filter(|marker| node.has_suffered_in(marker));
+    let (Some(marker), Some((id, _))) = (marker, after(OWN_CHAIN).and_then(|rest| rest.split_once('.')))
+    else {
+        return false;
+    };
+    count("operator: corrected the vote log's chain");
+    or_fail("correcting the vote log's chain", node.write_durably(&node.home.join(marker), id.as_bytes()));
+    true
 }
 
 /// Exports the blocks of a stopped single validator. Returns whether that worked.

@@ -21,19 +21,25 @@ impl Node {
         lock(&self.spares).keys().cloned().collect()
     }
 
-    /// Puts the copies of these files back durably. It waits while the disk fails.
+    /// Puts the copies of these files back durably.
     pub(crate) fn put_back(&self, paths: &[PathBuf]) -> Result {
         for path in paths {
             let Some(contents) = lock(&self.spares).get(path).cloned() else { continue };
-            retry(SPACE_LIMIT, || {
-                fs::create_dir_all(path.parent().unwrap_or(path))?;
-                files::replace(path, &contents)
-            })?;
+            self.write_durably(path, &contents)?;
             lock(&self.spares).remove(path);
             let name = self.relative(path);
             note(format_args!("{} gets {name} back", self.name));
             count(format_args!("operator: put back {}", files::family(&name)));
         }
+        Ok(())
+    }
+
+    /// Replaces one of the node's files. It waits while the disk fails.
+    pub(crate) fn write_durably(&self, path: &Path, contents: &[u8]) -> Result {
+        retry(SPACE_LIMIT, || {
+            fs::create_dir_all(path.parent().unwrap_or(path))?;
+            files::replace(path, contents)
+        })?;
         request(&self.name, &Request::Sync)?;
         Ok(())
     }

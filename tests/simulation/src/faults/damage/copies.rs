@@ -63,8 +63,9 @@ impl Copies {
         Ok(Self(replicas))
     }
 
-    /// Returns the same copies as they are in an archive, which no damage reaches.
+    /// Returns the copies that an archive has, which no damage reaches. It lacks the blocks that are only prepared.
     pub(super) fn exported(mut self) -> Self {
+        self.0.retain(|replica| replica.certified_at.is_some());
         self.0.iter_mut().for_each(|replica| replica.segments.clear());
         self
     }
