@@ -6,12 +6,15 @@ use super::journal::GENESIS;
 use super::script::Script;
 use quorate_journal::MemDisk;
 use quorate_ledger::fixture::without_threads;
-use quorate_ledger::tools::{ArchiveReader, ArchiveWriter, ArchivedBlock, Range, Stage, export, import};
+use quorate_ledger::tools::{
+    ArchiveReader, ArchiveWriter, ArchivedBlock, Range, Stage, export, import, resume_export,
+};
 use quorate_ledger::{MemoryStore, Opened};
 use quorate_types::block::{PROTOCOL_VERSION, transactions_root};
 use quorate_types::certificate::{CommitVote, fixture::commit_certificate};
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::{Block, BlockHash, Header, Height, TimestampMs, ValidatorIndex, View};
+use std::io::{Seek, Write};
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
@@ -157,4 +160,22 @@ pub fn archive(data: &[u8]) {
     }
     import(&mut opened.ledger, HONEST.bytes.as_slice(), 0, &mut go_on).expect("the honest archive");
     assert_eq!(opened.ledger.tip().block, HONEST.hashes[BLOCKS]);
+    resume(&opened, &bytes);
+}
+
+/// Resumes the export of the genuine chain into an archive, which must then end with that chain's tip or be unchanged.
+fn resume(whole: &Opened, bytes: &[u8]) {
+    let mut file = tempfile::NamedTempFile::new().expect("a temporary file");
+    file.write_all(bytes).expect("it has space");
+    file.as_file_mut().rewind().expect("it is a file");
+    let resumed = resume_export(&whole.reader, &GENESIS, file.as_file_mut(), Range::default(), &mut go_on);
+    let after = std::fs::read(file.path()).expect("it still exists");
+    match resumed {
+        Ok(exported) => {
+            let blocks = read(&after).1;
+            assert_eq!(blocks.len() as u64, exported.kept + exported.written);
+            assert_eq!(blocks.last().map(|last| last.block.hash()), Some(HONEST.hashes[BLOCKS]));
+        }
+        Err(error) => assert_eq!(after, bytes, "changed despite: {error}"),
+    }
 }
