@@ -56,7 +56,9 @@ pub(crate) fn put_back_named(node: &Node, started: Duration) -> bool {
 pub(crate) fn correct_chain_marker(node: &Node, started: Duration) -> bool {
     let error = node.logged(CORRECT_MARKER, started).unwrap_or_default();
     let after = |text| error.split_once(text).map(|(_, rest)| rest.trim_end());
-    let marker = after(CORRECT_MARKER).filter(|marker| node.has_suffered_in(marker));
+    // A running node has to repair the file by itself.
+    let was_unable = node.has_ever_suffered(&[Fault::MarkerDamage]) || node.may_have_lost_votes();
+    let marker = after(CORRECT_MARKER).filter(|marker| was_unable && node.has_suffered_in(marker));
     let (Some(marker), Some((id, _))) = (marker, after(OWN_CHAIN).and_then(|rest| rest.split_once('.')))
     else {
         return false;

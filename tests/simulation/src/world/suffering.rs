@@ -45,6 +45,8 @@ pub enum Fault {
     VoteLogDamage,
     /// The vote log was damaged while the node had it open, so the node can write it again.
     OpenVoteLogDamage,
+    /// The file that names the vote log's chain was damaged on a stopped node, which has lost no vote by that.
+    MarkerDamage,
     /// A validator's key file was damaged, and its operator has no copy.
     KeyDamage,
     /// Another file of the ledger was damaged, such as a journal segment, a state snapshot or the index of the history.

@@ -46,6 +46,10 @@ impl Limits {
         let fault = match Fault::damage_to(file) {
             Fault::VoteLogDamage if node.is_in_service() => Fault::OpenVoteLogDamage,
             Fault::VoteLogDamage | Fault::KeyDamage if !self.is_replaceable(node) => Fault::SetupDamage,
+            // A supervisor replaces the keys instead.
+            Fault::VoteLogDamage if file.ends_with("CHAIN") && node.launch().supervisor.is_none() => {
+                Fault::MarkerDamage
+            }
             fault => fault,
         };
         if fault == Fault::SetupDamage && file.is_file() {
