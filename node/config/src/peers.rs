@@ -4,6 +4,7 @@ use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use quorate_genesis::is_host_port;
 use quorate_types::PublicKey;
+use quorate_types::crypto::check_registrable;
 use std::str::FromStr;
 
 /// The maximum number of peers that the configuration may add.
@@ -30,6 +31,8 @@ impl FromStr for PeerConfig {
         let network = key.parse().map_err(|error| {
             format!("peer {text:?} has an invalid network key: {error}. Write KEY or KEY@HOST:PORT")
         })?;
+        check_registrable(network)
+            .map_err(|error| format!("peer {text:?} has a mistyped network key: {error}. Copy it again"))?;
         match &address {
             Some(address) if !is_host_port(address) => {
                 Err(format!("peer {text:?} has an invalid address. Write KEY@HOST:PORT"))
@@ -49,7 +52,8 @@ pub(crate) fn configured(settings: &ConfigFile) -> Result<Vec<PeerConfig>, Confi
     }
     let mut peers = Vec::new();
     for text in texts {
-        let peer: PeerConfig = text.parse().map_err(ConfigError::Invalid)?;
+        let peer: PeerConfig =
+            text.parse().map_err(|error| ConfigError::Invalid(format!("`peers`: {error}")))?;
         add_peer(&mut peers, peer);
     }
     Ok(peers)
@@ -78,6 +82,14 @@ mod tests {
         assert_eq!(key.to_string().parse(), Ok(PeerConfig { network: key, address: None }));
         assert!("bank.example:26601".parse::<PeerConfig>().is_err());
         assert!(format!("{key}@bank.example").parse::<PeerConfig>().is_err());
+    }
+
+    #[test]
+    fn a_mistyped_key_is_refused_with_the_name_of_its_setting() {
+        let mistyped = PublicKey([2; 32]).to_string();
+        let settings = ConfigFile { peers: Some(vec![mistyped.clone()]), ..ConfigFile::default() };
+        let error = configured(&settings).unwrap_err().to_string();
+        assert!(error.starts_with("`peers`") && error.contains(&mistyped), "{error}");
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! The `[vault]` table of `config.toml`, which makes a node store an organisation's private data.
 
 use crate::error::ConfigError;
-use quorate_genesis::{KeyFile, KeyKind, is_host_port};
+use crate::peers::PeerConfig;
+use quorate_genesis::{KeyFile, KeyKind};
 use quorate_types::crypto::SecretKey;
 use quorate_types::{OrganisationId, PublicKey};
 use serde::Deserialize;
@@ -205,12 +206,10 @@ fn relays(texts: &[String]) -> Result<BTreeMap<PublicKey, String>, ConfigError> 
         )));
     }
     let parse = |text: &String| {
-        let parts = text.split_once('@').filter(|(_, address)| is_host_port(address));
-        let relay =
-            parts.and_then(|(key, address)| Some((key.parse::<PublicKey>().ok()?, address.to_owned())));
-        relay.ok_or_else(|| {
-            invalid(format_args!("`relays` has the invalid entry {text:?}. Write KEY@HOST:PORT"))
-        })
+        let relay: PeerConfig = text.parse().map_err(|error| invalid(format_args!("`relays`: {error}")))?;
+        let lacks_address =
+            || invalid(format_args!("`relays`: {text:?} has no address. Write KEY@HOST:PORT"));
+        Ok((relay.network, relay.address.ok_or_else(lacks_address)?))
     };
     texts.iter().map(parse).collect()
 }
