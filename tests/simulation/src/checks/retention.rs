@@ -4,6 +4,7 @@ use super::chain::Chain;
 use super::recovery::{self, LACKS_BLOCKS};
 use crate::Result;
 use crate::faults::damage::JOURNAL;
+use crate::workloads::webhook;
 use crate::world::World;
 use crate::world::files::list;
 use crate::world::log::BACKFILLED;
@@ -74,7 +75,10 @@ pub(crate) fn check(mut samples: Samples, world: &World, chain: &Chain) -> Resul
             }
             pruned
         });
-        if let Err(why) = pruned {
+        // The same holds for one that has lost its cursor, and starts again below the first kept block.
+        if let Err(why) = pruned
+            && !(has_webhook && webhook::cannot_deliver(node))
+        {
             fail("not-pruned", format_args!("{name} has {:?} and {:?}, but {why}", last.policy, last.sync));
         }
     }

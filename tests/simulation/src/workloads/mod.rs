@@ -18,7 +18,7 @@ mod slips;
 mod subscriber;
 mod swaps;
 mod version4;
-mod webhook;
+pub(crate) mod webhook;
 
 use crate::activity::Kind;
 

@@ -115,7 +115,7 @@ impl Activity for Webhook {
 }
 
 /// Checks whether the node lacks blocks for a reason that the manual gives, and reports that.
-fn cannot_deliver(node: &Node) -> bool {
+pub(crate) fn cannot_deliver(node: &Node) -> bool {
     if !node.is_in_service() || recovery::has_lasting_damage(node) {
         return true;
     }
