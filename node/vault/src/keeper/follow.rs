@@ -24,6 +24,7 @@ impl Keeper {
             self.store.bind(self.directory.own, self.chain, |earlier| self.continues(earlier))?;
         self.store.prepare_keys()?;
         (self.is_level, self.scan) = (false, None);
+        self.has_old_organisations = self.height > Some(self.host.tip().height);
         self.comparing.clear();
         self.directory.collections.clear();
         self.directory.organisations.clear();
@@ -62,6 +63,9 @@ impl Keeper {
         if self.height != Some(self.tip.height) {
             return Ok(self.height < Some(self.tip.height));
         }
+        if self.has_old_organisations {
+            self.transact(true, Self::refresh_all)?;
+        }
         (self.is_level, self.applied_ms) = (self.host.is_current(), self.applied_ms.max(self.tip.time_ms));
         if !self.comparing.is_empty() {
             self.transact(false, Self::compare)?;
@@ -82,10 +86,7 @@ impl Keeper {
             self.adopt_current_terms(id)?;
             self.start_comparing(id)?;
         }
-        for organisation in self.directory.organisations.keys().copied().collect::<Vec<_>>() {
-            self.refresh(organisation)?;
-        }
-        self.publish_peers();
+        self.refresh_all()?;
         self.height = Some(scan.height);
         self.store.set_position(self.height, self.applied_ms)
     }
@@ -263,6 +264,15 @@ impl Keeper {
         let is_active = entry.as_ref().is_some_and(|entry| entry.status == AccountStatus::Active);
         let name = entry.map(|entry| entry.name.to_string()).unwrap_or_default();
         self.directory.organisations.insert(id, Organisation { name, is_active, descriptor, replaced_ms });
+        Ok(())
+    }
+
+    fn refresh_all(&mut self) -> Result<()> {
+        for organisation in self.directory.organisations.keys().copied().collect::<Vec<_>>() {
+            self.refresh(organisation)?;
+        }
+        self.has_old_organisations = false;
+        self.publish_peers();
         Ok(())
     }
 

@@ -52,6 +52,8 @@ pub(crate) struct Keeper {
     pub(super) tip: Position,
     /// Whether the vault has applied its node's latest block, and the node has caught up with the network.
     pub(super) is_level: bool,
+    /// Whether the organisations were read from a ledger below `height`. The vault does not apply the blocks in between again.
+    pub(super) has_old_organisations: bool,
     pub(super) scan: Option<CollectionScan>,
     /// The collections whose records are being compared with the chain state, each with the part of its
     /// on-chain record list that remains once its comparison has begun.
@@ -78,6 +80,7 @@ impl Keeper {
                 height: None,
                 applied_ms: TimestampMs::ZERO,
                 is_level: false,
+                has_old_organisations: false,
                 scan: None,
                 comparing: BTreeMap::new(),
                 failure: None,

@@ -299,6 +299,24 @@ async fn p16_a_frozen_member_gets_its_records_only_when_it_is_active_again() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn p16_a_vault_that_starts_on_an_older_ledger_keeps_no_status_from_it() {
+    let (mut world, id) = World::with_collection(3, 3, 1).await;
+    world.set_status(1, AccountStatus::Frozen);
+    let backup = world.chain.height();
+    world.set_status(1, AccountStatus::Active);
+    world.set_status(2, AccountStatus::Frozen);
+    let record = world.write(0, id, "1").await;
+    world.sites[0].stop().await;
+    world.node(0).restore(backup);
+    world.sites[0].start();
+    settle().await;
+    world.node(0).catch_up();
+    settle().await;
+    assert!(!world.serves(0, world.key(2), id, record).await, "it serves a frozen member");
+    assert!(world.serves(0, world.key(1), id, record).await, "it refuses an active member");
+}
+
+#[tokio::test(start_paused = true)]
 async fn p16_a_member_of_one_collection_gets_nothing_of_another() {
     let (world, id) = World::with_collection(4, 2, 2).await;
     let other = world.create(terms([0, 2], 2));
