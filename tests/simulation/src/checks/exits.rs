@@ -199,6 +199,8 @@ fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
             (suffered(&[Fault::IoError, Fault::Threads, Fault::Memory]) && (has_cause || was_stopped))
                 || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
                 || cannot_rebuild
+                // The files have changed in the middle of the start. The next one has to cope with them.
+                || (suffered(Fault::DAMAGE) && !has_logged(SERVING))
         }
         _ => status.success() && was_stopped,
     }
