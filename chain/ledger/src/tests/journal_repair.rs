@@ -407,6 +407,26 @@ fn a_pruned_ledger_without_peers_commits_and_knows_its_losses_when_its_directory
 }
 
 #[test]
+fn a_pruned_ledger_without_snapshots_asks_for_one_whatever_its_store_has_lost() {
+    for is_marked in [false, true] {
+        let Node { mut opened, data } = pruned();
+        opened.ledger.checkpoint().unwrap();
+        if is_marked {
+            opened.ledger.shared.store.mark_damaged("a file is missing").unwrap();
+        }
+        drop(opened);
+        fs::remove_file(data.path().join("state/applied")).unwrap();
+        let files = fs::read_dir(data.path().join("journal/chain/bases")).unwrap();
+        let paths = files.map(|file| file.unwrap().path());
+        for path in paths.filter(|path| path.extension().is_some_and(|end| end == "base" || end == "note")) {
+            fs::remove_file(path).unwrap();
+        }
+        let refusal = options().open_for_repair(data.path(), &genesis()).unwrap_err();
+        assert!(refusal.to_string().contains("no state snapshot is intact"), "{refusal}");
+    }
+}
+
+#[test]
 fn a_damaged_uncommitted_body_is_stored_again_with_its_commit() {
     let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
     let block = next_block(&node.opened.ledger);

@@ -364,7 +364,11 @@ fn bring_up(
         }),
     };
     match found.map_err(|error| cause(store.as_ref(), error)) {
-        Err(error) if error.is_of_store() && !(store.applied().is_none() && sources.shelf.is_bare()) => {
+        // A rebuild would only move one more store aside. This error makes a node fetch a snapshot.
+        Err(error) if error.is_of_store() && store.applied().is_none() && sources.shelf.is_bare() => {
+            Err(sources.shelf.no_snapshot())
+        }
+        Err(error) if error.is_of_store() => {
             tracing::warn!(
                 %error,
                 "the state store is damaged or does not match the journal, so it is being rebuilt"
