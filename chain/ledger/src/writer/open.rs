@@ -366,6 +366,9 @@ fn bring_up(
     match found.map_err(|error| cause(store.as_ref(), error)) {
         // A rebuild would only move one more store aside. This error makes a node fetch a snapshot.
         Err(error) if error.is_of_store() && store.applied().is_none() && sources.shelf.is_bare() => {
+            if !matches!(error, LedgerError::Damaged { .. }) {
+                tracing::warn!(%error, "the state store is damaged");
+            }
             Err(sources.shelf.no_snapshot())
         }
         Err(error) if error.is_of_store() => {
