@@ -195,12 +195,15 @@ fn has_reason(node: &Node, status: ExitStatus, started: Duration) -> bool {
                 && node.logged(STOPPED, started).is_some()
                 && (has_logged(STORE_GONE)
                     || REBUILT.iter().any(|message| node.logged(message, Duration::ZERO).is_some()));
+            // A file has changed in the middle of the start. The next one has to cope with that.
+            let has_lost_file = node.has_suffered(Fault::DAMAGE, executed)
+                && !has_logged(SERVING)
+                && node.logged("error: ", executed).is_some_and(|line| line.contains("data/"));
             // A running node pauses if it lacks space or descriptors.
             (suffered(&[Fault::IoError, Fault::Threads, Fault::Memory]) && (has_cause || was_stopped))
                 || (suffered(&[Fault::FullDisk, Fault::Descriptors]) && (is_starting || was_stopped))
                 || cannot_rebuild
-                // The files have changed in the middle of the start. The next one has to cope with them.
-                || (suffered(Fault::DAMAGE) && !has_logged(SERVING))
+                || has_lost_file
         }
         _ => status.success() && was_stopped,
     }
