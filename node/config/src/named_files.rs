@@ -54,6 +54,6 @@ impl ConfigFile {
         self.check_hosts_and_origins()?;
         self.check_sso()?;
         self.vault_config(Path::new(""))?;
-        configured(self).map(drop)
+        configured(self.peers.as_deref()).map(drop)
     }
 }

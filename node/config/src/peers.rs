@@ -1,6 +1,5 @@
 //! The peers that the configuration admits in addition to the validators.
 
-use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use quorate_genesis::is_host_port;
 use quorate_types::PublicKey;
@@ -42,8 +41,9 @@ impl FromStr for PeerConfig {
     }
 }
 
-pub(crate) fn configured(settings: &ConfigFile) -> Result<Vec<PeerConfig>, ConfigError> {
-    let texts = settings.peers.as_deref().unwrap_or_default();
+/// Parses the entries of the `peers` setting.
+pub(crate) fn configured(setting: Option<&[String]>) -> Result<Vec<PeerConfig>, ConfigError> {
+    let texts = setting.unwrap_or_default();
     if texts.len() > CONFIGURED_PEERS_MAX {
         return Err(ConfigError::Invalid(format!(
             "the `peers` setting lists {} peers, but the maximum is {CONFIGURED_PEERS_MAX}",
@@ -87,8 +87,7 @@ mod tests {
     #[test]
     fn a_mistyped_key_is_refused_with_the_name_of_its_setting() {
         let mistyped = PublicKey([2; 32]).to_string();
-        let settings = ConfigFile { peers: Some(vec![mistyped.clone()]), ..ConfigFile::default() };
-        let error = configured(&settings).unwrap_err().to_string();
+        let error = configured(Some(std::slice::from_ref(&mistyped))).unwrap_err().to_string();
         assert!(error.starts_with("`peers`") && error.contains(&mistyped), "{error}");
     }
 
@@ -97,8 +96,8 @@ mod tests {
         let configured = |count: usize| {
             let key =
                 |i: usize| SecretKey::from_seed(&[(i / 256) as u8, i as u8].repeat(16).try_into().unwrap());
-            let texts = (0..count).map(|i| key(i).public().to_string()).collect();
-            configured(&ConfigFile { peers: Some(texts), ..ConfigFile::default() })
+            let texts: Vec<_> = (0..count).map(|i| key(i).public().to_string()).collect();
+            configured(Some(&texts))
         };
         assert_eq!(configured(CONFIGURED_PEERS_MAX).unwrap().len(), CONFIGURED_PEERS_MAX);
         assert!(matches!(configured(CONFIGURED_PEERS_MAX + 1), Err(ConfigError::Invalid(_))));

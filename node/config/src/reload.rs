@@ -247,7 +247,7 @@ impl PeerWatcher {
     /// Starts watching. Returns `None` if `settings` has other peers than the file, because those take precedence.
     pub(crate) fn new(folder: &Path, settings: &ConfigFile) -> Option<Self> {
         let file = WatchedFile::new(folder.join("config.toml"));
-        let peers = configured(settings).ok()?;
+        let peers = configured(settings.peers.as_deref()).ok()?;
         (load_peers(folder).ok()? == peers).then(|| Self { folder: folder.to_owned(), file, peers })
     }
 
@@ -263,7 +263,7 @@ impl PeerWatcher {
 }
 
 fn load_peers(folder: &Path) -> Result<Vec<PeerConfig>, ConfigError> {
-    configured(&ConfigFile::load(folder)?)
+    configured(ConfigFile::load(folder)?.peers.as_deref())
 }
 
 #[cfg(test)]

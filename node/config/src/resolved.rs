@@ -186,7 +186,7 @@ impl NodeConfig {
             keep_pool: settings.keep_pool.unwrap_or(true),
             relaying: settings.relaying.unwrap_or(true),
             mempool_wait: Duration::from_millis(settings.mempool_wait_ms.unwrap_or(MEMPOOL_WAIT_MS).into()),
-            configured: configured(settings)?,
+            configured: configured(settings.peers.as_deref())?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),
             token_watcher,
             webhook_watcher: WebhookWatcher::new(clean.unwrap_or(home)),
