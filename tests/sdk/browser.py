@@ -39,7 +39,7 @@ class Browser:
 
 
 @contextlib.contextmanager
-def chromium(profile):
+def chromium(profile, more_options=()):
     """Yields a browser with a virtual authenticator that has no passkey yet."""
     port = free_ports()
     browser = Browser(f"http://127.0.0.1:{port}")
@@ -51,6 +51,7 @@ def chromium(profile):
     options = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking"]
     options += ["--disable-component-update", "--disable-sync", f"--user-data-dir={profile}", f"--remote-debugging-port={port + 1}"]
     options += ["--no-sandbox"] * (os.geteuid() == 0)
+    options += more_options
     wanted = {"goog:chromeOptions": {"binary": shutil.which("chromium"), "args": options}, "timeouts": {"script": 180_000}}
     wanted["goog:loggingPrefs"] = {"browser": "SEVERE"}
     with contextlib.ExitStack() as stack:

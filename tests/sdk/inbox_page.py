@@ -2,7 +2,10 @@
 
 import base64
 import contextlib
+import hashlib
 import http.client
+import ssl
+import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import quote, urlsplit
@@ -28,16 +31,30 @@ return account.address;
 """
 
 
+def make_certificate(file, host):
+    """Writes a key and a self-signed certificate to a file, and returns the options with which Chromium finds and trusts that host."""
+    request = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-subj", f"/CN={host}"]
+    request += ["-addext", f"subjectAltName=DNS:{host}", "-keyout", "-"]
+    file.write_bytes(subprocess.check_output(["openssl", "req", "-x509", *request], stderr=subprocess.DEVNULL))
+    public = subprocess.check_output(["openssl", "pkey", "-in", file, "-pubout", "-outform", "DER"])
+    pin = base64.b64encode(hashlib.sha256(public).digest()).decode()
+    return [f"--ignore-certificate-errors-spki-list={pin}", f"--host-resolver-rules=MAP {host} 127.0.0.1", "--no-proxy-server"]
+
+
 class Relay(ThreadingHTTPServer):
     """Forwards the requests below `prefix` to another server, and records them in `seen`.
 
-    `hook(path, body, forward)` returns the body of the response. `forward(path)` fetches the real one.
+    With a `certificate`, it speaks TLS. `hook(path, body, forward)` returns the body of the response. `forward(path)` fetches the real one.
     """
 
     daemon_threads = True
 
-    def __init__(self, upstream, prefix=""):
+    def __init__(self, upstream, prefix="", certificate=None):
         super().__init__(("127.0.0.1", free_ports()), _Handler)
+        if certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(certificate)
+            self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.upstream, self.prefix, self.hook, self.seen = urlsplit(upstream).netloc, prefix, None, []
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
@@ -164,9 +181,9 @@ class Page:
         return self.browser.run(WALLET, secret)
 
     def outcome(self):
-        """Waits for the end of the dialog's action, and returns the page's notice or the dialog's error."""
+        """Waits for the end of the dialog's action, and returns the result on its card or the dialog's error."""
         until(lambda: not self.count("dialog [aria-disabled]"), 120)
-        return self.text("dialog [role=alert]") or self.text("#notice")
+        return self.text("dialog [role=alert]") or self.text("output:focus")
 
     def confirm(self):
         self.click("", "dialog form")

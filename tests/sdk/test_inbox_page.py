@@ -1,6 +1,6 @@
 """The inbox page in Chromium, with a virtual authenticator and a wallet.
 
-A web server offers the page below a path, and a relay stands between the inbox server and the node. Both can be made to lie.
+A TLS proxy offers the page below a path, and a relay stands between the inbox server and the node. Both can be made to lie.
 
 `QUORATE_INBOX_PAYMENTS=50` sets the number of requests that wait at once. `QUORATE_SCREENSHOTS=DIRECTORY` saves the manual's pictures.
 """
@@ -12,6 +12,7 @@ import json
 import os
 import re
 import sys
+import threading
 import urllib.request
 from pathlib import Path
 from types import SimpleNamespace
@@ -20,13 +21,14 @@ import pytest
 from quorate import Address, LocalSigner
 
 from browser import chromium
-from inbox_page import ENTER, ESCAPE, Page, Relay, card
+from inbox_page import ENTER, ESCAPE, Page, Relay, card, make_certificate
 from network import PROGRAM, ROOT, free_ports, link_package, needs, until
 
 # The back office is shared with the command line's tests.
 sys.path.append(str(ROOT / "tests/books"))
 back_office, inbox_scenario = map(importlib.import_module, ("office", "inbox"))
 
+HOST = "pay.test"
 WALLET_SECRET = hashlib.sha256(b"wallet").hexdigest()
 
 
@@ -45,23 +47,25 @@ def ethers(tmp_path_factory):
 @pytest.fixture(scope="module")
 def site(tmp_path_factory, ethers):
     """An office whose payer has a passkey and a wallet besides its three key files, and needs two approvals."""
-    needs("chromium", "chromedriver")
+    needs("chromium", "chromedriver", "openssl")
     directory = tmp_path_factory.mktemp("office")
+    certificate = directory / "proxy.pem"
+    trust = make_certificate(certificate, HOST)
     with back_office.opened(PROGRAM, directory, free_ports()) as office, Relay(office.net.url) as node:
         # Only the second inbox server, which the page uses, reaches the node through the relay.
         direct = office.net.url, office.url
         office.net.url = f"http://127.0.0.1:{node.server_port}"
-        with office.served(free_ports()), Relay(office.url, "/pay") as web, chromium(directory / "profile") as browser:
+        with office.served(free_ports()), Relay(office.url, "/pay", certificate) as web, chromium(directory / "profile", trust) as browser:
             office.net.url, office.url = direct
-            page = Page(browser, f"http://localhost:{web.server_port}/pay/")
+            page = Page(browser, f"https://{HOST}:{web.server_port}/pay/")
             page.open(office.token)
             page.type("#passkey-label", "Alice")
             passkey = page.choose_key("Create a passkey")
             assert passkey in page.text("#your-key")
             keys = [passkey, page.install_wallet(ethers, WALLET_SECRET)]
             office.set_keys(keys)
-            identity = browser.run("return JSON.stringify(localStorage)")
-            yield SimpleNamespace(office=office, node=node, web=web, page=page, passkey=passkey, keys=keys, stored=json.loads(identity))
+            stored = json.loads(browser.run("return JSON.stringify(localStorage)"))
+            yield SimpleNamespace(office=office, node=node, web=web, page=page, passkey=passkey, keys=keys, stored=stored, trust=trust)
 
 
 @pytest.fixture
@@ -119,6 +123,7 @@ def test_a_passkey_approves_with_the_keyboard_and_the_last_approval_pays(site, o
     assert page.outcome() == "Approved: 12.50 EUR. It needs more approvals."
     assert page.approve(last) == "Paid: 3.00 EUR."
     assert (office.balance(payee("a1")), office.balance(payee("a2"))) == (0, 300)
+    page.refresh()
     assert page.text("#empty") == "Nothing awaits you."
     page.show("Waiting for others")
     assert "Approved (you)" in page.text(card(first))
@@ -139,7 +144,7 @@ def test_a_passkey_approves_with_the_keyboard_and_the_last_approval_pays(site, o
 def test_a_fresh_browser_asks_for_the_token_finds_the_passkey_and_declines(site, office, page, tmp_path):
     request = office.request("B-1", "7 EUR", to=payee("b1"))
     (credential,) = page.browser.call(f"{page.browser.authenticator}/credentials")
-    with chromium(tmp_path / "profile") as browser:
+    with chromium(tmp_path / "profile", site.trust) as browser:
         browser.call(f"{browser.authenticator}/credential", credential)
         fresh = Page(browser, page.url)
         fresh.open()
@@ -212,9 +217,63 @@ def test_the_last_approval_of_a_cancellation_cancels_the_payment(office, page):
     page.refresh()
     assert re.search(r"J-1\s+Effect\s+This reference can never be paid", page.text(card(cancellation)))
     assert page.approve(cancellation) == "Done: Cancellation of 1 payment."
-    page.refresh()
+    page.settle()
+    assert not page.count("article button")
     page.show("Finished")
     assert [page.text(f"{card(one)} .title .tag") for one in (request, cancellation)] == ["Cancelled", "Done"]
+
+
+def test_a_cancellation_by_others_removes_the_buttons(office, page):
+    request = office.request("K-1", "1 EUR")
+    page.refresh()
+    cancellation = office.inbox(0, "cancel", request["id"], "--key", office.admin)
+    for key in (0, 1):
+        approve_by_command(office, cancellation, key=key)
+    until(lambda: not page.count("article button"))
+
+
+def test_each_result_stays_with_its_request(office, page):
+    paid, failing = office.request("L-1", "12 EUR"), office.request("L-2", "9000000 EUR")
+    for request in (paid, failing):
+        approve_by_command(office, request)
+    page.refresh()
+    for request in (paid, failing):
+        page.click("Approve", card(request))
+        page.confirm()
+        page.settle()
+    page.press(ESCAPE)
+    assert "Paid" not in page.text("#notice")
+    assert page.text(f"{card(paid)} output") == "Paid: 12.00 EUR."
+    assert "Nothing was submitted" in page.text(f"{card(failing)} output")
+
+
+def test_signing_out_reaches_the_other_tabs(office, page):
+    request = office.request("M-1", "1 EUR")
+    page.refresh()
+    page.click("Approve", card(request))
+    first = page.browser.call("/window")
+    page.browser.call("/window", {"handle": page.browser.call("/window/new", {})["handle"]})
+    try:
+        page.open()
+        page.click("Your passkey")
+        page.click("Sign out")
+        until(lambda: page.text("#token-form"))
+    finally:
+        page.browser.call("/window", method="DELETE")
+        page.browser.call("/window", {"handle": first})
+    until(lambda: page.text("#token-form"))
+    assert not page.text("article, dialog")
+
+
+def test_a_server_that_hangs_is_reported(site, page):
+    release = threading.Event()
+    site.web.hook = lambda path, _, forward: release.wait() and forward(path)
+    try:
+        until(lambda: "out of date" in page.text("#failure"))
+        assert not page.text("#empty")
+    finally:
+        release.set()
+    until(lambda: not page.text("#failure"))
 
 
 def test_exactly_the_approved_requests_are_paid_when_some_are_approved_in_the_browser(site, office, page):
@@ -379,3 +438,14 @@ def test_the_queue_fits_a_desktop_and_a_phone(office, page):
         page.click("Approve", card(file))
         page.click("Show 30 payments", "dialog")
         assert not page.browser.run(overflow)
+
+
+def test_the_longest_values_fit_a_small_phone(office, page):
+    flaws = (ROOT / "tests/browser/layout_flaws.js").read_text() + "return layoutFlaws()"
+    office.request("W" * 116, f"{10**36} EUR", to=payee("wide"), memo="W" * 256)
+    office.request_file([(payee(f"wide {row}"), f"{10**35}.50", "W" * 115 + str(row)) for row in range(2)])
+    for width in (320, 390):
+        page.resize(width, 844)
+        page.open()
+        page.browser.run("for (const fold of document.querySelectorAll('details')) fold.open = true")
+        assert page.count("article") == 2 and page.browser.run(flaws) == []

@@ -13,6 +13,7 @@ import { isOpen } from "./queue.js";
  */
 
 /** @typedef {"approve" | "decline" | "submit"} Action */
+/** @typedef {{ text: string, style: string }} Result What became of an action, and its colour. */
 
 const ROWS_PER_PAGE = 25;
 
@@ -242,9 +243,10 @@ function actions(review, { key }, act) {
 /**
  * @param {Review} review
  * @param {Viewer} viewer
+ * @param {Result | undefined} result
  * @param {(action: Action) => void} act
  */
-export function card(review, viewer, act) {
+export function card(review, viewer, result, act) {
   const titleId = `title-${review.id}`;
   const count = `${review.weight} of ${review.threshold} ${review.weight > review.signed.length ? "by weight" : "approvals"}`;
   const state = stateOf(review);
@@ -255,6 +257,7 @@ export function card(review, viewer, act) {
     "article",
     { class: "card request", "data-id": review.id, "aria-labelledby": titleId },
     element("div", { class: "title" }, element("h2", { id: titleId }, grouped(titleOf(review))), status),
+    result && element("output", { class: `badge ${result.style}`, tabindex: "-1" }, result.text),
     ...warnings(review),
     description(review, viewer),
     element("div", { class: "answers" }, approvers(review, viewer), buttons.length > 0 && element("div", { class: "buttons" }, ...buttons)),

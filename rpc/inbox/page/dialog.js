@@ -3,8 +3,9 @@
 import { description, grouped, stateLabel, stateOf, titleOf, warnings } from "./cards.js";
 import { messageOf } from "./core.js";
 import { button, counted, element, sentence } from "./dom.js";
+import { isOpen } from "./queue.js";
 
-/** @import { Action, Viewer } from "./cards.js" */
+/** @import { Action, Result, Viewer } from "./cards.js" */
 /** @import { Queue, Review, Shown } from "./queue.js" */
 /** @import { KeySignature } from "./signers.js" */
 
@@ -13,7 +14,7 @@ import { button, counted, element, sentence } from "./dom.js";
  * @property {Queue} queue
  * @property {Viewer} viewer
  * @property {(message: string) => Promise<KeySignature>} sign Asks the passkey or the wallet for one signature.
- * @property {(text: string, style: string) => void} report Displays the outcome on the page.
+ * @property {(id: string, result: Result) => void} report Displays the outcome on the request's card.
  * @property {() => void} recheck Compares the list with the chain again.
  */
 
@@ -35,14 +36,15 @@ function explanation(action, { signatures_per_approval: count }) {
  *
  * @param {Action} action
  * @param {Review} review
- * @returns {[string, string]}
+ * @returns {Result}
  */
 function outcome(action, review) {
   const title = titleOf(review);
-  if (action === "decline") return [`Declined: ${title}.`, "ok"];
-  if (review.state === "waiting") return [`Approved: ${title}. It needs more approvals.`, "ok"];
+  if (action === "decline") return { text: `Declined: ${title}.`, style: "ok" };
+  if (review.state === "waiting") return { text: `Approved: ${title}. It needs more approvals.`, style: "ok" };
   const state = stateOf(review);
-  return [[`${stateLabel(state)}: ${title}.`, ...review.warnings].join(" "), state === "paid" || state === "done" ? "ok" : "bad"];
+  const text = [`${stateLabel(state)}: ${title}.`, ...review.warnings].join(" ");
+  return { text, style: state === "paid" || state === "done" ? "ok" : "bad" };
 }
 
 export class ActionDialog {
@@ -112,12 +114,14 @@ export class ActionDialog {
     try {
       const { review } = await this.#perform();
       this.#dialog.close();
-      this.#context.report(...outcome(this.#action, review));
+      this.#context.report(review.id, outcome(this.#action, review));
+      // A payment or a cancellation changes the other requests of its payer too.
+      if (!isOpen(review)) this.#context.recheck();
     } catch (error) {
       const text = `${this.#posted ? "Your approval is saved. " : ""}${sentence(messageOf(error))}`;
       this.#error.textContent = text;
       this.#confirm.textContent = "Try again";
-      if (!this.#dialog.open) this.#context.report(text, "bad");
+      this.#context.report(this.#shown.review.id, { text, style: "bad" });
       this.#context.recheck();
     }
     this.#status.textContent = "";

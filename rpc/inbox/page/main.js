@@ -8,10 +8,13 @@ import { counted, element, localTime, part, sentence } from "./dom.js";
 import { Queue, listOf, withRivals } from "./queue.js";
 import { connectWallet, createPasskey, findPasskey, sign } from "./signers.js";
 
+/** @import { Result } from "./cards.js" */
 /** @import { Shown } from "./queue.js" */
 /** @import { Identity } from "./signers.js" */
 
 const POLL_MS = 10_000;
+/** The time after which the page says that a check in the background has not ended. */
+const SLOW_MS = 5_000;
 /** The number of finished requests that each click on "Show older requests" adds. */
 const OLDER_STEP = 20;
 const EMPTY_LISTS = { awaiting: "Nothing awaits you.", others: "Nothing is waiting for others.", finished: "Nothing is finished." };
@@ -33,6 +36,12 @@ let list = "awaiting";
  * @type {Map<string, { content: string, node: HTMLElement }>}
  */
 let cards = new Map();
+/**
+ * The result of the last action on each request, and the state that it describes. These requests stay in the open list.
+ *
+ * @type {Map<string, Result & { state: string }>}
+ */
+const results = new Map();
 let refreshes = Promise.resolve();
 let pendingRefreshes = 0;
 
@@ -49,17 +58,37 @@ function report(text, style) {
   Object.assign(part("notice"), { textContent: text, className: `badge ${style}` }).focus();
 }
 
+/**
+ * Displays the result of an action on its request's card.
+ *
+ * @param {string} id
+ * @param {Result} result
+ */
+function showResult(id, result) {
+  const review = queue.shown().find((shown) => shown.review.id === id)?.review;
+  if (!review) return report(`Request ${shortId(id)}: ${result.text}`, result.style);
+  results.set(id, { ...result, state: review.state });
+  showQueue();
+  if (!document.querySelector("dialog[open]")) cards.get(id)?.node.querySelector("output")?.focus();
+}
+
 /** @param {Shown} shown */
 function cardOf(shown) {
   const signer = identity;
   const viewer = { key: signer?.key ?? "", visible };
-  const content = JSON.stringify({ ...shown.review, height: 0, timestamp_ms: 0, viewer });
+  const last = results.get(shown.review.id);
+  const result = last?.state === shown.review.state ? last : undefined;
+  const content = JSON.stringify({ ...shown.review, height: 0, timestamp_ms: 0, viewer, result });
   const known = cards.get(shown.review.id);
   if (known?.content === content) return known;
   /** @param {string} message */
   const signOne = (message) => sign(core, /** @type {Identity} */ (signer), message);
-  const context = { queue, viewer, sign: signOne, report, recheck: () => refresh(true) };
-  const node = card(shown.review, viewer, (action) => new ActionDialog(action, shown, context).open());
+  const context = { queue, viewer, sign: signOne, report: showResult, recheck: () => refresh(true) };
+  const node = card(shown.review, viewer, result, (action) => {
+    part("notice").textContent = "";
+    results.set(shown.review.id, { text: "", style: "", state: "" });
+    new ActionDialog(action, shown, context).open();
+  });
   return { content, node };
 }
 
@@ -80,7 +109,7 @@ function showQueue() {
   const requestsIn = (name) => all.filter(({ review }) => listOf(review, identity?.key ?? "") === name);
   for (const name of Object.keys(EMPTY_LISTS)) part(`tab-${name}`).ariaCurrent = name === list ? "page" : null;
   for (const name of ["awaiting", "others"]) part(`count-${name}`).textContent = `${requestsIn(name).length}`;
-  const requests = requestsIn(list);
+  const requests = all.filter(({ review }) => results.has(review.id) || listOf(review, identity?.key ?? "") === list);
   if (list !== "finished") requests.sort((a, b) => a.review.expires_ms - b.review.expires_ms || a.review.id.localeCompare(b.review.id));
   showCards(requests);
   const empty = list === "awaiting" && !identity ? "Choose your key to see what awaits you." : EMPTY_LISTS[list];
@@ -95,17 +124,26 @@ function showQueue() {
   part("problem-list").replaceChildren(...items);
 }
 
+/** @param {string} cause */
+function showFailure(cause) {
+  const text = sentence(`The list may be incomplete or out of date: ${cause}`);
+  // A screen reader announces every assignment.
+  if (part("failure").textContent !== text) part("failure").textContent = text;
+  part("empty").textContent = "";
+}
+
 /** @param {boolean} isForced */
 async function load(isForced) {
+  const slow = setTimeout(() => isForced || showFailure("the latest check has not ended yet"), SLOW_MS);
   try {
     const block = await queue.refresh(isForced);
     part("verified").textContent = `Verified in this browser, at block ${block.height} (${localTime(block.timestamp_ms)}).`;
     part("failure").textContent = "";
   } catch (error) {
     if (error instanceof WrongToken) return askForToken();
-    const text = `The list may be incomplete or out of date: ${messageOf(error)}`;
-    // A screen reader announces every assignment.
-    if (part("failure").textContent !== sentence(text)) part("failure").textContent = sentence(text);
+    showFailure(messageOf(error));
+  } finally {
+    clearTimeout(slow);
   }
   showQueue();
 }
@@ -127,6 +165,7 @@ function askForToken() {
   part("token-error").textContent = board.token ? "The inbox server has rejected this token." : "";
   localStorage.removeItem(STORED.token);
   board.token = "";
+  document.querySelector("dialog")?.close();
   part("inbox").hidden = true;
   part("token-form").hidden = false;
   part("token").focus();
@@ -144,7 +183,9 @@ function useToken(token) {
 /** @param {Identity | null} chosen */
 function useIdentity(chosen) {
   identity = chosen;
-  localStorage.setItem(STORED.identity, JSON.stringify(chosen));
+  results.clear();
+  if (chosen) localStorage.setItem(STORED.identity, JSON.stringify(chosen));
+  else localStorage.removeItem(STORED.identity);
   part("choose-key").hidden = chosen !== null;
   part("your-key").hidden = chosen === null;
   part("key-kind").textContent = `Your ${chosen?.kind ?? "key"}`;
@@ -171,12 +212,20 @@ function followFragment() {
     history.replaceState(null, "", location.pathname);
     useToken(new URLSearchParams(fragment.replaceAll("+", "%2B")).get("token") ?? "");
   }
+  results.clear();
   list = fragment === "others" || fragment === "finished" ? fragment : "awaiting";
   if (list === "finished" && queue.olderWanted === 0) {
     queue.olderWanted = OLDER_STEP;
     if (board.token) refresh(true);
   }
   showQueue();
+}
+
+/** Starts again if another tab has signed in or out, or has chosen another key. */
+function followOtherTabs() {
+  const isSameToken = (localStorage.getItem(STORED.token) ?? "") === board.token;
+  const isSameKey = (localStorage.getItem(STORED.identity) ?? "null") === JSON.stringify(identity);
+  if (!isSameToken || !isSameKey) location.reload();
 }
 
 /**
@@ -212,12 +261,17 @@ function connectControls() {
     for (const name of Object.values(STORED)) localStorage.removeItem(name);
     location.reload();
   });
-  on("refresh", () => part("inbox").ariaBusy || refresh(true));
+  on("refresh", () => {
+    results.clear();
+    if (!part("inbox").ariaBusy) refresh(true);
+  });
   on("older", () => {
     queue.olderWanted += OLDER_STEP;
     refresh(true);
   });
   addEventListener("hashchange", followFragment);
+  addEventListener("storage", followOtherTabs);
+  addEventListener("pageshow", ({ persisted }) => persisted && followOtherTabs());
   document.addEventListener("visibilitychange", poll);
   setInterval(poll, POLL_MS);
 }

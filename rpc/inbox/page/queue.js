@@ -87,8 +87,9 @@ function isDue(entry, version, isForced) {
   if (entry?.version !== version) return true;
   const review = entry.shown?.review;
   if (review && !entry.problem && !isOpen(review)) return false;
-  // A submission changes the chain, but not the board.
-  return isForced || review?.state === "approved" || Date.now() - entry.checkedMs > RECHECK_MS;
+  // A submission and an expiry change the chain, but not the board.
+  const mayHaveEnded = review && (review.state === "approved" || review.expires_ms <= Date.now());
+  return isForced || mayHaveEnded || Date.now() - entry.checkedMs > RECHECK_MS;
 }
 
 export class Queue {
@@ -96,6 +97,8 @@ export class Queue {
   #entries = new Map();
   /** @type {string[]} */
   #order = [];
+  /** Identifies the requests that had ended at the last refresh. */
+  #ended = "";
   #core;
   #board;
   #changed;
@@ -141,10 +144,13 @@ export class Queue {
     this.#order = [...ids];
     for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id);
     const due = listed.filter(({ id, version }) => isDue(this.#entries.get(id), version, isForced));
-    const loader = async () => {
-      for (let next = due.shift(); next; next = due.shift()) await this.#load(next);
-    };
-    await Promise.all(Array.from({ length: LOADERS }, loader));
+    await this.#loadAll(due);
+    // A request that has ended, such as a cancellation, can end others without a change of their files.
+    const ended = JSON.stringify([older[0], this.shown().flatMap(({ review }) => (isOpen(review) ? [] : review.id))]);
+    if (ended !== this.#ended) {
+      await this.#loadAll(listed.filter((one) => !due.includes(one) && isDue(this.#entries.get(one.id), one.version, true)));
+    }
+    this.#ended = ended;
     return block;
   }
 
@@ -185,6 +191,15 @@ export class Queue {
       if (error instanceof Error && error.cause === "not_carried_out") return this.#keep(await this.#review(file));
       throw error;
     }
+  }
+
+  /** @param {Listed[]} requests */
+  async #loadAll(requests) {
+    const remaining = requests.values();
+    const loader = async () => {
+      for (const next of remaining) await this.#load(next);
+    };
+    await Promise.all(Array.from({ length: LOADERS }, loader));
   }
 
   /** @param {Listed} listed */
