@@ -6,7 +6,6 @@
 //! chain can continue after it. The rules that apply a proposal on the chain are in `quorate-types`.
 
 mod chain_state;
-mod compatibility;
 pub mod disaster_recovery;
 pub mod epoch;
 mod error;
@@ -15,7 +14,6 @@ mod quorum_check;
 mod trusted_checkpoint;
 
 pub use chain_state::{ChainState, Rows, describe_quorum, validator_address, validator_names};
-pub use compatibility::can_decode;
 pub use error::GovernanceError;
 pub use quorum_check::Reachability;
 pub use trusted_checkpoint::check_trust;

@@ -3,12 +3,12 @@
 //! Enough validators must be voting to commit the change, and to keep committing after it. Their releases must support it.
 
 use crate::chain_state::{ChainState, validator_names};
-use crate::compatibility::can_decode;
 use crate::error::GovernanceError;
 use quorate_consensus::roll_call::{Missing, Reply, roll_call};
 use quorate_platform::clock::now;
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::node::NetInfo;
+use quorate_rpc_client::types::proposals::can_decode;
 use quorate_types::decision::APPROVAL_AHEAD_MS;
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;

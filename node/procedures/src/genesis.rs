@@ -1,6 +1,6 @@
 //! Creates and checks genesis documents, for a new chain or for the successor of one that has permanently lost its quorum.
 
-use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings, slow_blocks};
+use crate::chain_settings::{changed_parameters, check_new_chain};
 use crate::error::{Error, reject};
 use crate::links;
 use crate::session::User;
@@ -13,6 +13,7 @@ use quorate_platform::files::{check_out, folder_of, write_genesis};
 use quorate_platform::interruption::{Temporary, all_or_nothing, create_file, passively};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_rpc_client::types::proposals::differences;
+use quorate_rpc_client::types::proposals::{contract_warnings, slow_blocks};
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::crypto::KeyKind;
 use quorate_types::parameters::Parameters;

@@ -1,6 +1,6 @@
 //! Creates the genesis files of a chain that continues from the state of an Ethereum chain (V16).
 
-use crate::chain_settings::{changed_parameters, check_new_chain, contract_warnings};
+use crate::chain_settings::{changed_parameters, check_new_chain};
 use crate::error::{Error, reject};
 use crate::genesis::{load_descriptors, missing_admin, publish};
 use crate::session::User;
@@ -8,6 +8,7 @@ use quorate_genesis::{Genesis, GenesisAccount, GenesisError};
 use quorate_import::{Choices, Notice, Snapshot};
 use quorate_platform::files::{check_out, folder_of};
 use quorate_platform::interruption::{Temporary, passively};
+use quorate_rpc_client::types::proposals::contract_warnings;
 use quorate_types::codec::Text;
 use quorate_types::contracts::{CODE_BYTES_MAX, ContractMode, ContractSettings};
 use quorate_types::crypto::SecretKey;

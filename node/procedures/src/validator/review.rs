@@ -2,12 +2,11 @@
 //!
 //! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
 
-use crate::chain_settings::{contract_warnings, missing_chain_id, slow_blocks};
+use crate::chain_settings::missing_chain_id;
 use crate::error::{Error, reject};
 use quorate_genesis::{GenesisError, member};
-use quorate_governance::{ChainState, Reachability, can_decode, describe_quorum, validator_names};
+use quorate_governance::{ChainState, Reachability};
 use quorate_platform::output::quoted;
-use quorate_rpc_client::types::address::visible;
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::Account;
@@ -17,10 +16,8 @@ use quorate_types::decision::Decision;
 use quorate_types::execution::{Rules, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
-use quorate_types::service::ServiceId;
 use quorate_types::state::{AccountStatus, Roles};
-use quorate_types::text::shown;
-use quorate_types::validator::{SeatChange, Validator};
+use quorate_types::validator::SeatChange;
 
 /// Returns all warnings about a governance proposal, and fails as [`review`] and [`review_nodes`] do.
 pub(super) fn review_online(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
@@ -41,21 +38,23 @@ pub(super) fn review<S: Source<Error: Into<Error>>>(
 ) -> Result<Vec<String>, Error> {
     match subject {
         Subject::Decision(Decision::Parameters(parameters, rules)) => {
-            review_parameters(parameters, rules, chain)
+            check_new_parameters(parameters, rules, chain)?;
         }
-        Subject::Decision(Decision::Seat(change)) => review_validator_change(change, chain),
-        Subject::Decision(Decision::Admin(account)) => review_admin(account, chain),
-        Subject::Decision(Decision::Contracts(settings)) => review_contracts(settings, chain),
-        Subject::Setting(setting) => review_setting(setting, chain),
+        Subject::Decision(Decision::Seat(change)) => check_validator_change(change, chain)?,
+        Subject::Decision(Decision::Admin(account)) => check_admin(account, chain)?,
+        Subject::Decision(Decision::Contracts(settings)) => check_contracts(settings, chain)?,
+        Subject::Setting(setting) => check_setting(setting, chain)?,
     }
+    chain.warnings(subject).map_err(Into::into)
 }
 
 /// Returns the warnings about a governance proposal that depend on the validators' nodes. It refuses a service that would stop
 /// the queried node.
 pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
     match subject {
-        Subject::Decision(Decision::Parameters(_, rules)) if rules > chain.rules.version && rules >= 3 => {
-            outdated_validators(chain, rules)
+        Subject::Decision(Decision::Parameters(_, rules)) if rules > chain.rules.version => {
+            let heard = Reachability::ask(chain)?;
+            Ok(chain.governance().outdated_validators(rules, &|seat| heard.program(seat).map(str::to_owned)))
         }
         Subject::Decision(Decision::Seat(change)) => Ok(missing_quorum(change, chain)?.into_iter().collect()),
         Subject::Setting(Setting::Service(id)) if !chain.available_services()?.contains(&id) => {
@@ -125,98 +124,43 @@ pub fn changed_contracts(
     }
 }
 
-fn review_contracts<S: Source<Error: Into<Error>>>(
+fn check_contracts<S: Source<Error: Into<Error>>>(
     settings: ContractSettings,
     chain: &Governance<'_, S>,
-) -> Result<Vec<String>, Error> {
+) -> Result<(), Error> {
     require_contract_support(chain.rules.version)?;
     settings.check().or_else(|error| reject(error.to_string()))?;
     let current = chain.contracts().map_err(Into::into)?;
     if settings == current {
         return reject("nothing would change, because the chain already has these settings");
     }
-    let mut warnings = contract_warnings(current, settings, Some(&chain.parameters));
-    if chain.rules.version >= 4 && !settings.is_enabled() {
-        warnings.push(
-            "while contracts are off, nobody can end an asset's pause or decide a hold. Deadlines pass all the same, so a swap \
-             can settle on one side only"
-                .to_owned(),
-        );
-    }
-    Ok(warnings)
+    Ok(())
 }
 
-fn review_service<S: Source<Error: Into<Error>>>(
-    id: ServiceId,
-    chain: &Governance<'_, S>,
-) -> Result<Vec<String>, Error> {
-    let mut warnings =
-        vec![format!("every node whose program lacks the service {id} will stop until it has it")];
-    let current = chain.service().map_err(Into::into)?;
-    if let Some(old) = current.filter(|old| old.name() != id.name() || old.version() > id.version()) {
-        warnings.push(format!("{id} will get the data that {old} has stored"));
-    }
-    Ok(warnings)
-}
-
-fn review_setting<S: Source<Error: Into<Error>>>(
+fn check_setting<S: Source<Error: Into<Error>>>(
     setting: Setting,
     chain: &Governance<'_, S>,
-) -> Result<Vec<String>, Error> {
+) -> Result<(), Error> {
     let Some(current) = chain.settings().map_err(Into::into)? else {
         return reject("this setting needs protocol version 4. Run `quorate validator upgrade`");
     };
     if current.has(setting) {
         return reject("nothing would change, because the chain already has these settings");
     }
-    let warning = match setting {
-        Setting::Service(id) => return review_service(id, chain),
-        Setting::ExplicitConsent(true) => {
-            "an account's first transaction will no longer be its consent. Organisations that recover keys or freeze accounts \
-             must have new accounts sign their registration or run `quorate tx consent`. On an open chain, accounts without \
-             consent can then transact even if their organisation is frozen"
-        }
-        Setting::ExplicitConsent(false) => {
-            "an organisation's admin will again be able to register a stranger's unused address, and take its money after its \
-             first transaction"
-        }
-        Setting::CodeBytesMax(bytes) if bytes < current.code_bytes_max => {
-            return reject(format!(
-                "code_bytes_max is {}, and cannot be lowered to {bytes}, because the chain may already have such contracts",
-                current.code_bytes_max
-            ));
-        }
-        Setting::CodeBytesMax(_) => "code_bytes_max can never be lowered again",
-        Setting::BlockIntervalMs(ms) if ms > current.block_interval_ms => {
-            "every transaction may wait up to block_interval_ms for its block, unless that block is full"
-        }
-        _ => return Ok(Vec::new()),
-    };
-    Ok(vec![warning.to_owned()])
+    match setting {
+        Setting::CodeBytesMax(bytes) if bytes < current.code_bytes_max => reject(format!(
+            "code_bytes_max is {}, and cannot be lowered to {bytes}, because the chain may already have such contracts",
+            current.code_bytes_max
+        )),
+        _ => Ok(()),
+    }
 }
 
-/// Returns a warning for each validator that would stop at the upgrade to protocol version 3 or 4.
-fn outdated_validators(chain: &ChainState, version: u16) -> Result<Vec<String>, Error> {
-    // See `Instruction::readable_since`.
-    let (generation, release) = if version == 3 { (4, "0.5.0") } else { (5, "0.6.0") };
-    let reachable = Reachability::ask(chain)?;
-    let warning = |seat: &Validator| {
-        let program = reachable.program(seat).filter(|program| !can_decode(program, generation))?;
-        Some(format!(
-            "{} runs release {}, which does not support protocol version {version}. Upgrade it to {release} or later before the \
-             proposal is applied",
-            shown(&seat.name),
-            shown(program)
-        ))
-    };
-    Ok(chain.set.validators().iter().filter_map(warning).collect())
-}
-
-fn review_parameters<S>(
+fn check_new_parameters<S>(
     parameters: &Parameters,
     rules: u16,
     chain: &Governance<'_, S>,
-) -> Result<Vec<String>, Error> {
+) -> Result<(), Error> {
     let (current, version) = (&chain.parameters, chain.rules.version);
     if (parameters, rules) == (current, version) {
         return reject("nothing would change, because the chain already has these settings");
@@ -240,43 +184,13 @@ fn review_parameters<S>(
         }
         return reject(error.to_string());
     }
-    let timing = |of: &Parameters| (of.block_work_max, of.timeout_base_ms);
-    let mut warnings: Vec<_> =
-        slow_blocks(parameters).filter(|_| timing(parameters) != timing(current)).into_iter().collect();
-    warnings.extend(harsh_changes(parameters, current));
-    if rules > version {
-        warnings.push(format!(
-            "a protocol upgrade cannot be reversed, and nodes whose program does not support version {rules} will stop. Check \
-             the programs with `quorate validator status` first"
-        ));
-    }
-    Ok(warnings)
+    Ok(())
 }
 
-/// Returns warnings about proposed chain parameter values that can be voted out again, but make the chain
-/// hard to use until then.
-fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = String> {
-    let changes = [
-        (
-            new.timeout_base_ms > old.timeout_base_ms.max(60_000),
-            "with timeout_base_ms above 60000, each failure of the primary stops the chain for more than a minute",
-        ),
-        (
-            new.max_ahead_ms < old.max_ahead_ms.min(100),
-            "with max_ahead_ms below 100, every small difference between the validators' clocks delays blocks",
-        ),
-        (
-            new.account_state_bytes_max < old.account_state_bytes_max,
-            "accounts that store more than the lower account_state_bytes_max can add no data until they delete some",
-        ),
-    ];
-    changes.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned())
-}
-
-fn review_validator_change<S: Source<Error: Into<Error>>>(
+fn check_validator_change<S: Source<Error: Into<Error>>>(
     change: SeatChange<'_>,
     chain: &Governance<'_, S>,
-) -> Result<Vec<String>, Error> {
+) -> Result<(), Error> {
     if change.is_renewal(&chain.set) {
         return reject(
             "this proposal only rotates a validator's keys, which needs no approval. That member runs \
@@ -295,67 +209,29 @@ fn review_validator_change<S: Source<Error: Into<Error>>>(
             error => error.into(),
         })?;
     }
-    let mut warnings = Vec::new();
-    if next.quorum().f() < chain.set.quorum().f() {
-        warnings.push(format!(
-            "after this change the chain tolerates fewer faults. A quorum is {}",
-            describe_quorum(&next)
-        ));
-    }
-    Ok(warnings)
+    Ok(())
 }
 
 /// Returns a warning if too few validators would be voting after a validator set change.
 pub(super) fn missing_quorum(change: SeatChange<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
-    let (next, heard) = (chain.after(change)?, Reachability::ask(chain)?);
-    let staying = next.validators().iter().filter(|seat| chain.set.validators().contains(seat));
-    let not_voting: Vec<_> = staying.filter(|seat| !heard.votes(seat)).collect();
-    let size = next.quorum();
-    Ok((size.n() - not_voting.len() < size.q()).then(|| {
-        format!(
-            "after this change a quorum is {} of {}, but {} cannot vote now. The change will be refused until that is repaired",
-            size.q(),
-            size.n(),
-            validator_names(not_voting)
-        )
-    }))
+    let heard = Reachability::ask(chain)?;
+    Ok(chain.governance().missing_quorum(change, &|seat| heard.votes(seat))?)
 }
 
-fn review_admin<S: Source<Error: Into<Error>>>(
+fn check_admin<S: Source<Error: Into<Error>>>(
     address: AccountId,
     chain: &Governance<'_, S>,
-) -> Result<Vec<String>, Error> {
+) -> Result<(), Error> {
     let Some(account) = chain.source.state(Account::new(address)).map_err(Into::into)? else {
-        return Ok(vec![format!(
-            "there is no account {}. This proposal creates it as an admin, so check the address with its owner",
-            visible(address)
-        )]);
+        return Ok(());
     };
     if account.organisation.is_some() {
         return reject(format!(
             "the account {address} belongs to an organisation, so it cannot be an admin of the chain"
         ));
     }
-    match account.status {
-        AccountStatus::Closed => {
-            reject(format!("the account {address} is closed, so it cannot be an admin of the chain"))
-        }
-        AccountStatus::Frozen => {
-            Ok(vec![format!("the account {address} is frozen, and this proposal also unfreezes it")])
-        }
-        AccountStatus::Active => Ok(Vec::new()),
+    if account.status == AccountStatus::Closed {
+        return reject(format!("the account {address} is closed, so it cannot be an admin of the chain"));
     }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_change_for_the_worse_is_warned_of() {
-        let old = Parameters::default();
-        let new = Parameters { timeout_base_ms: 600_000, max_ahead_ms: 0, account_state_bytes_max: 0, ..old };
-        let count = |new, old| harsh_changes(new, old).count();
-        assert_eq!([count(&new, &old), count(&new, &new), count(&old, &new)], [3, 0, 0]);
-    }
+    Ok(())
 }

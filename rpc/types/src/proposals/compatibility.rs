@@ -2,6 +2,7 @@
 
 /// Returns whether a program of the given version can decode transactions of the release generation `since`,
 /// as returned by [`quorate_types::Instruction::readable_since`].
+#[must_use]
 pub fn can_decode(program: &str, since: u16) -> bool {
     // Generations 2 and 3 were first released in 0.4.0. Development builds before it had the lower numbers.
     let first: [u64; 3] = match since {
