@@ -48,8 +48,8 @@ pub struct ServerConfig {
     pub stop_timeout: Duration,
     /// How long a client may stop reading a response before its connection is closed.
     pub write_timeout: Duration,
-    /// The maximum number of streams across all connections. Event subscriptions, `poll_events` calls,
-    /// statement downloads and the explorer's live updates all count.
+    /// The maximum number of streams across all connections. Event subscriptions, `poll_events` calls
+    /// and statement downloads all count.
     pub subscriptions_max: usize,
     /// The rate limit per IP address in requests per second, which is also the burst size. 0 disables the
     /// limit. Excess HTTP requests are rejected. Calls in batches and on WebSocket connections are counted

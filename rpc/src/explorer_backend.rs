@@ -17,7 +17,6 @@ use crate::saved_proof;
 use crate::view::Question;
 use axum::Router;
 use axum::http::Extensions;
-use axum::response::{IntoResponse, Response};
 use quorate_explorer::{
     Backend, BlockSigners, CallDescription, DemoAccount, ExplorerConfig, ExplorerError, HistoryJob,
     LedgerJob, Pending, PreviousChain, SecondStats, ValidatorSets, ValidatorStatus,
@@ -34,13 +33,11 @@ use quorate_rpc_types::status::{TxStatus, TxStatusView};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof, Time};
-use quorate_types::rejection::Rejection;
 use quorate_types::{CollectionId, OrganisationId};
-use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId};
+use quorate_types::{Epoch, Instruction, TimestampMs, Transaction, TransactionId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, watch};
 
 /// Starts the explorer and returns its routes.
 pub(crate) fn routes(
@@ -69,7 +66,6 @@ pub(crate) fn routes(
         }),
         calls: calls.entries.values().map(describe).collect(),
         schemas: quorate_rpc_types::schemas::SCHEMAS.named.clone(),
-        commit_timeout: api.commit_timeout,
         search_time: SEARCH_TIME_MAX,
         first_page_search_time: PAGE_TIME_MAX,
         recent_views: VIEWS_MAX,
@@ -94,15 +90,10 @@ fn explorer_error(error: ApiError) -> ExplorerError {
     match error {
         ApiError::NotFound { what, height, .. } => ExplorerError::NotFound { what, height },
         ApiError::BadParameters(message) => ExplorerError::BadParameters(message),
-        error => {
-            let status = error.kind().status();
-            let message = error.object().message().to_owned();
-            if error.is_of_nonce() {
-                ExplorerError::NonceConflict { status, message }
-            } else {
-                ExplorerError::Other { status, message }
-            }
-        }
+        error => ExplorerError::Other {
+            status: error.kind().status(),
+            message: error.object().message().to_owned(),
+        },
     }
 }
 
@@ -263,6 +254,10 @@ impl Backend for ApiBackend {
         pending(self.api.clone().unconfirmed(call))
     }
 
+    fn proposal_warnings(&self, proposal: Instruction) -> Pending<'_, Vec<String>> {
+        pending(self.api.proposal_warnings(proposal))
+    }
+
     fn evidence(&self) -> Pending<'_, Vec<EvidenceView>> {
         pending(self.api.ask(|answer| Question::Convictions { answer }))
     }
@@ -295,20 +290,7 @@ impl Backend for ApiBackend {
     }
 
     fn submit(&self, transaction: Transaction) -> Pending<'_, ()> {
-        pending(async move { self.api.broadcast_commit(transaction).await.map(drop) })
-    }
-
-    fn reserve_stream(&self) -> Result<OwnedSemaphorePermit, ExplorerError> {
-        let permit = Arc::clone(&self.api.subscriptions).try_acquire_owned();
-        permit.map_err(|_| explorer_error(Rejection::Busy.into()))
-    }
-
-    fn stopping(&self) -> watch::Receiver<bool> {
-        self.api.stopping.clone()
-    }
-
-    fn reject_path(&self, message: String) -> Response {
-        ApiError::BadParameters(message).into_response()
+        pending(async move { self.api.broadcast_sync(transaction).await.map(drop) })
     }
 }
 
@@ -322,6 +304,7 @@ mod tests {
     use quorate_ledger::{IndexLevel, LedgerError};
     use quorate_rpc_types::search::Cursor;
     use quorate_types::Height;
+    use quorate_types::rejection::Rejection;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     /// Requests a page over an in-memory connection, and returns the whole HTTP response.
@@ -387,7 +370,6 @@ mod tests {
         for (explorer, api) in pairs {
             assert_eq!(explorer.status(), api.kind().status(), "{api}");
             assert_eq!(explorer.to_string(), api.object().message());
-            assert_eq!(matches!(explorer, ExplorerError::NonceConflict { .. }), api.is_of_nonce(), "{api}");
         }
     }
 }

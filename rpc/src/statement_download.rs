@@ -41,6 +41,17 @@ enum Format {
 }
 
 impl Format {
+    /// Returns the text of the response to `call`, and the request for the next page.
+    fn write_page(
+        self,
+        mut call: StatementOf,
+        answer: StatementAnswer,
+    ) -> Result<(String, Option<StatementOf>), ApiError> {
+        let text = self.write(answer.statement, call.cursor.is_none(), answer.next.is_none())?;
+        call.cursor = answer.next;
+        Ok((text, call.cursor.is_some().then_some(call)))
+    }
+
     /// Writes one page of an account statement, with the beginning or end of the file if it is the first or
     /// last one.
     fn write(self, mut page: Statement, is_first: bool, is_last: bool) -> Result<String, ApiError> {
@@ -73,17 +84,9 @@ pub(crate) fn routes() -> Router<Api> {
         .route("/accounts/{address}/statement.json", route(false))
 }
 
-/// Returns the text of one page of an account statement, and the request for the next one.
-async fn page(
-    api: Api,
-    mut call: StatementOf,
-    format: Format,
-) -> Result<(String, Option<StatementOf>), ApiError> {
-    let request = call.clone();
-    let StatementAnswer { statement, next, .. } = api.indexed(move |query| query.statement(&request)).await?;
-    let text = format.write(statement, call.cursor.is_none(), next.is_none())?;
-    call.cursor = next;
-    Ok((text, call.cursor.is_some().then_some(call)))
+async fn page(api: &Api, call: &StatementOf) -> Result<StatementAnswer, ApiError> {
+    let call = call.clone();
+    api.clone().indexed(move |query| query.statement(&call)).await
 }
 
 async fn download(
@@ -108,7 +111,9 @@ async fn download(
     // Small pages bound the memory that slow clients hold.
     call.limit = Some(STATEMENT_PAGE_MAX / 4);
 
-    let (first, next) = page(api.clone(), call, format).await?;
+    let answer = page(&api, &call).await?;
+    let stem = call.file_stem(&answer.statement.symbol);
+    let (first, next) = format.write_page(call, answer)?;
     let rest = stream::try_unfold(next, move |call| {
         // The closure owns the permit until the response ends.
         let _permit = &stream_permit;
@@ -118,14 +123,13 @@ async fn download(
             if *api.stopping.borrow() {
                 return Err(ApiError::Stopping);
             }
-            page(api, call, format).await.map(Some)
+            let answer = page(&api, &call).await?;
+            format.write_page(call, answer).map(Some)
         }
     });
     let (kind, extension) =
         if is_csv { ("text/csv; charset=utf-8", "csv") } else { ("application/json", "json") };
-    let days = [parameters.from, parameters.to].into_iter().flatten();
-    let days: String = days.map(|time| format!("-{:.10}", time.to_string())).collect();
-    let name = format!("attachment; filename=\"statement-{:.16}{days}.{extension}\"", address.bech32m());
+    let name = format!("attachment; filename=\"{stem}.{extension}\"");
     let headers = [
         (CONTENT_TYPE, kind.to_owned()),
         (CONTENT_DISPOSITION, name),

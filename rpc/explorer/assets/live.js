@@ -1,19 +1,24 @@
 "use strict";
-// What pages gain where scripts run: ages beside times, buttons that copy, and parts that follow the chain.
+// What pages gain where scripts run: ages beside times, buttons that copy, and facts that follow the chain.
 // Everything can be read without it.
 
-const skew = Date.now() - Number(document.documentElement.dataset.now);
+// The pause between two loads of a live page, the age at which its facts are withdrawn, and the time limit of a load.
+const POLL_MS = 1000;
+const STALE_MS = 5000;
+const LOAD_MS = 15000;
+
+let skew = Date.now() - Number(document.documentElement.dataset.now);
 
 function age(ms) {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  if (seconds < 120) return `${seconds} s ago`;
-  if (seconds < 7200) return `${Math.floor(seconds / 60)} min ago`;
-  if (seconds < 172800) return `${Math.floor(seconds / 3600)} h ago`;
-  return `${Math.floor(seconds / 86400)} days ago`;
+  const seconds = Math.round(Math.abs(ms) / 1000);
+  const [size, unit] = [[86400, "days"], [3600, "h"], [60, "min"]].find(([size]) => seconds >= 2 * size) ?? [1, "s"];
+  const span = `${Math.round(seconds / size)} ${unit}`;
+  // A block can be dated a little ahead of this node's clock.
+  return ms > 0 ? `${span} ago` : seconds > 2 ? `in ${span}` : "0 s ago";
 }
 
-function renewAges() {
-  for (const time of document.querySelectorAll("main time")) {
+function renewAges(root) {
+  for (const time of root.querySelectorAll("main time")) {
     let shown = time.nextElementSibling;
     if (!shown?.classList.contains("age")) {
       shown = document.createElement("span");
@@ -39,114 +44,125 @@ async function copy(text) {
 function addCopyButtons(root) {
   for (const hash of root.querySelectorAll("code.hash")) {
     const button = document.createElement("button");
-    const text = hash.title || hash.textContent;
     button.type = "button";
     button.className = "copy";
-    button.setAttribute("aria-label", `Copy ${text.slice(0, 13)}`);
+    button.value = hash.title || hash.textContent;
+    button.setAttribute("aria-label", `Copy ${button.value.slice(0, 13)}`);
     button.title = "Copy to clipboard";
-    button.addEventListener("click", async () => {
-      await copy(text);
-      button.classList.add("done");
-      setTimeout(() => button.classList.remove("done"), 1000);
-    });
     (hash.closest("a") ?? hash).after(button);
   }
 }
 
-// Puts the parts that have changed into their places; whoever reads or selects another part is not disturbed.
-function follow(live) {
-  const known = new Map();
-  const lost = document.createElement("p");
-  lost.className = "badge bad";
-  lost.setAttribute("role", "status");
-  const pause = document.createElement("button");
-  pause.type = "button";
-  pause.className = "pause";
-  pause.textContent = "Pause";
-  live.before(pause);
-  let source, latest, pressed = false, paused = false;
+// A row is recognised by its first cell, so that it keeps its element while newer rows push it down.
+const isRow = (node) => node.matches?.("tr, .transactions tbody");
+const identity = (node) => `${node.nodeName} ${isRow(node) ? node.querySelector("td")?.firstChild?.textContent : node.id}`;
 
-  function renew() {
-    // A click needs the same element under the pointer from its beginning to its end.
-    if (!latest || pressed || paused) return;
-    const template = document.createElement("template");
-    template.innerHTML = JSON.parse(latest);
-    for (const part of [...template.content.children]) {
-      const html = part.outerHTML;
-      const old = part.id && document.getElementById(part.id);
-      if (!old || known.get(part.id) === html) continue;
-      known.set(part.id, html);
-      const places = (of) => [...of.querySelectorAll("a, button")];
-      const focus = places(old).indexOf(document.activeElement);
-      addCopyButtons(part);
-      old.replaceWith(part);
-      places(part)[focus]?.focus({ preventScroll: true });
+// Removes a node and returns the next one. A row with the focus or a selection stays, and is marked as gone.
+function retire(node) {
+  const next = node.nextSibling;
+  const { anchorNode, isCollapsed } = getSelection();
+  const isInUse = node.contains(document.activeElement) || (!isCollapsed && node.contains(anchorNode));
+  if (isRow(node) && isInUse) node.classList.add("gone");
+  else node.remove();
+  return next;
+}
+
+// Makes `old` look like `fresh`. It touches only what differs, which keeps the focus and the selection.
+function morph(old, fresh) {
+  if (old.nodeType !== Node.ELEMENT_NODE) {
+    if (old.data !== fresh.data) old.data = fresh.data;
+    return;
+  }
+  for (const name of new Set([...old.getAttributeNames(), ...fresh.getAttributeNames()])) {
+    const value = fresh.getAttribute(name);
+    if (name === "open" || value === old.getAttribute(name)) continue;
+    if (value === null) old.removeAttribute(name);
+    else old.setAttribute(name, value);
+  }
+  let next = old.firstChild;
+  for (const child of [...fresh.childNodes]) {
+    let match = next;
+    while (match && identity(match) !== identity(child)) match = match.nextSibling;
+    if (!match) {
+      old.insertBefore(child, next);
+      continue;
     }
-    renewAges();
+    while (next !== match) next = retire(next);
+    morph(match, child);
+    next = match.nextSibling;
+  }
+  while (next) next = retire(next);
+}
+
+// Loads this page again. If the session has ended, or the page is no longer a live one, the browser shows what replaces it.
+async function loadAgain() {
+  const response = await fetch(location.href, { cache: "no-store", signal: AbortSignal.timeout(LOAD_MS) });
+  const page = new DOMParser().parseFromString(await response.text(), "text/html");
+  if (page.querySelector("[data-live]")) return page;
+  const isFinal = page.documentElement.dataset.now && [200, 404].includes(response.status);
+  if (isFinal || response.redirected || [401, 403].includes(response.status)) location.reload();
+  return null;
+}
+
+// Keeps a live page up to date, and hides its facts while they are too old to be trusted.
+function follow(live) {
+  const notice = Object.assign(document.createElement("p"), { id: "freshness", role: "status" });
+  const pause = Object.assign(document.createElement("button"), { type: "button", className: "pause", textContent: "Pause" });
+  live.before(pause, notice);
+  const clock = (ms) => `${new Date(ms - skew).toISOString().slice(11, 19)} UTC`;
+  // The start of the last load that succeeded. A response that was long under way is as old as its request.
+  let confirmed = Date.now();
+  let pausedAt = null;
+  let isLoading = false;
+
+  function showFreshness() {
+    const isStale = Date.now() - confirmed > STALE_MS;
+    let text = pausedAt ? `⚠ Paused at ${clock(pausedAt)}. Only the next line is current.` : "";
+    if (isStale) text = `✗ This node has not responded since ${clock(confirmed)}, so its state is unknown. Reconnecting…`;
+    live.parentNode.classList.toggle("stale", isStale);
+    notice.className = text && `badge ${isStale ? "bad" : "warn"}`;
+    if (notice.textContent !== text) notice.textContent = text;
   }
 
-  // A browser has six connections for a site without HTTP/2: tabs that nobody sees give theirs back.
-  function open() {
-    source?.close();
-    if (document.hidden) return;
-    source = new EventSource(live.dataset.live);
-    source.addEventListener("open", () => lost.remove());
-    source.addEventListener("message", (event) => {
-      latest = event.data;
-      renew();
-    });
-    source.addEventListener("error", () => {
-      if (!lost.isConnected) {
-        const time = new Date(Date.now() - skew).toISOString().slice(11, 19);
-        lost.textContent = `✗ Lost the connection to this node at ${time} UTC. The data below may be out of date. Reconnecting…`;
-        live.before(lost);
-      }
-      // A browser comes back by itself only after some errors.
-      if (source.readyState === EventSource.CLOSED) setTimeout(reopen, 2000);
-    });
-  }
-
-  // Once the visitor's session has ended, a reload leads to the login page.
-  async function reopen() {
-    const answer = document.querySelector(".visitor") && await fetch(live.dataset.live, { method: "HEAD" }).catch(() => null);
-    if (answer?.status === 401) location.reload();
-    else open();
+  async function poll() {
+    showFreshness();
+    if (isLoading || document.hidden) return;
+    isLoading = true;
+    const started = Date.now();
+    const page = await loadAgain().catch(() => null);
+    isLoading = false;
+    if (!page) return;
+    skew = started - Number(page.documentElement.dataset.now);
+    renewAges(page);
+    addCopyButtons(page);
+    // A click needs the same element under the pointer from its beginning to its end.
+    const part = pausedAt || live.matches(":active") ? "#health" : "[data-live]";
+    morph(document.querySelector(part), page.querySelector(part));
+    confirmed = started;
+    showFreshness();
   }
 
   pause.addEventListener("click", () => {
-    paused = !paused;
-    pause.textContent = paused ? "Resume" : "Pause";
-    renew();
+    pausedAt = pausedAt ? null : confirmed;
+    pause.textContent = pausedAt ? "Resume" : "Pause";
+    poll();
   });
-  addEventListener("pointerdown", () => { pressed = true; });
-  for (const end of ["pointerup", "pointercancel"]) {
-    addEventListener(end, () => setTimeout(() => { pressed = false; renew(); }));
-  }
-  open();
-  document.addEventListener("visibilitychange", open);
-  addEventListener("pagehide", () => source?.close());
-  addEventListener("pageshow", (event) => { if (event.persisted) open(); });
+  document.addEventListener("visibilitychange", poll);
+  setInterval(poll, POLL_MS);
 }
 
-// Reloads the page of a pending transaction once the node reports another status.
-async function awaitOutcome(url) {
-  try {
-    const { status } = document.hidden ? {} : await (await fetch(url, { cache: "no-store" })).json();
-    if (status && status !== "pending") return location.reload();
-  } catch {
-    // The node is unreachable, so try again later.
-  }
-  setTimeout(awaitOutcome, 2000, url);
-}
-
+document.addEventListener("click", async ({ target }) => {
+  if (!target.matches(".copy")) return;
+  await copy(target.value);
+  target.classList.add("done");
+  setTimeout(() => target.classList.remove("done"), 1000);
+});
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
 }
-const pending = document.querySelector("[data-pending]");
-if (pending) setTimeout(awaitOutcome, 1000, pending.dataset.pending);
 addCopyButtons(document);
-renewAges();
-setInterval(renewAges, 1000);
+renewAges(document);
+setInterval(renewAges, 1000, document);
 const live = document.querySelector("[data-live]");
 if (live) follow(live);

@@ -1,11 +1,12 @@
 // Verifies saved proofs in the browser: the node's own code, compiled to WebAssembly (rpc/verifier).
 //
-//   await quorateVerifier.load(fetch("verifier.wasm"));        // or the bytes themselves
+//   await quorateVerifier.load(bytesOfTheModule);
 //   quorateVerifier.verify(savedText, genesisText);
 //   // { valid: true, chain_id, method, params, value, text, height, timestamp_ms } or { valid: false, chain_id, reason }
 //   quorateVerifier.verify(savedText, genesisText, { pin: "EPOCH:HASH", known });     // `known` of an earlier answer
 //   quorateVerifier.verify(savedText, genesisText, { layout: layoutText, variable: "balances[0x…]" });
 //   // A proof of contract storage then also has `variable` or `variable_problem`.
+//   quorateVerifier.verify(savedText, genesisText, { assets: [assetProofText] });      // adds `facts`, the value in words
 const quorateVerifier = (() => {
   let module = null;
 
@@ -21,16 +22,14 @@ const quorateVerifier = (() => {
   }
 
   return {
-    // Takes the module's bytes, a response that has them, or a promise of either.
-    async load(source) {
-      const given = await source;
-      module = await WebAssembly.compile(given instanceof Response ? await given.arrayBuffer() : given);
+    async load(bytes) {
+      module = await WebAssembly.compile(bytes);
     },
 
-    verify(savedText, genesisText, { pin, known, layout, variable } = {}) {
+    verify(savedText, genesisText, { pin, known, layout, variable, assets } = {}) {
       if (!module) throw new Error("the verifier is not loaded");
       try {
-        return run([savedText, genesisText, pin ?? "", known ?? "", layout ?? "", variable ?? ""]);
+        return run([savedText, genesisText, pin ?? "", known ?? "", layout ?? "", variable ?? "", JSON.stringify(assets) ?? ""]);
       } catch (error) {
         return { valid: false, chain_id: null, reason: `The verifier failed in this browser: ${error.message}. The file may be too large. Try "quorate proof verify" instead.` };
       }

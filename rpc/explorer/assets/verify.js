@@ -1,13 +1,21 @@
 "use strict";
 // The page that verifies: reads the two files, or takes the proof that the address names, and says what follows.
-(async () => {
-  const module = document.currentScript.dataset.verifier;
+(() => {
+  const { verifier: module, chain: nodeChain } = document.currentScript.dataset;
   const at = (id) => document.getElementById(id);
   const PINNED = "quorate-genesis";
-  const loaded = quorateVerifier.load(module ? fetch(module) : Uint8Array.from(atob(quorateModule), (c) => c.charCodeAt(0)));
+  // The time for which a download may bring nothing.
+  const SILENCE_MS = 20000;
+  // The most assets whose proofs are downloaded for one file.
+  const ASSETS_MAX = 20;
   let genesis = null;
   let chain = null;
+  // The proof at hand, and the name of its file.
   let saved = null;
+  let savedName = "";
+  // The proof files of assets, and the assets that the node has been asked for.
+  const assets = [];
+  const askedAssets = new Set();
   let layout = "";
   // What the browser does not keep lasts as long as the page.
   const unkept = new Map();
@@ -20,12 +28,13 @@
     line.className = `badge ${verdict}`;
     word.textContent = title;
     line.append(word, `: ${why}`);
+    if (savedName) line.append(element("small", "line", element("bdi", "", visible(savedName))));
     at("verdict").replaceChildren(line);
-    for (const section of [at("statement"), at("contract")]) {
+    for (const section of [at("facts"), at("statement"), at("contract")]) {
       section.hidden = true;
       section.replaceChildren();
     }
-    at("value").hidden = !detail;
+    at("raw").hidden = !detail;
     at("value").textContent = detail ?? "";
   }
 
@@ -210,7 +219,7 @@
 
   function showCode({ value: { address, code_hash: hash, code: digits } }, when) {
     if (hash === null) show("ok", `there is no contract or linked asset at this address, ${when}.`);
-    else show("ok", `the contract had the code below, ${when}. Compare it with the compiler's deployed bytecode.`, prefixed(digits));
+    else show("ok", `the contract had the code under “Raw result”, ${when}. Compare it with the compiler's deployed bytecode.`, prefixed(digits));
     const size = `${prefixed(digits).length / 2 - 1} bytes`;
     addContract("Code", factList([["Contract", code(address)], ["Code hash", hash ? code(prefixed(hash)) : "None"], ["Size", size]]));
   }
@@ -230,7 +239,7 @@
     return [["Event", code(`${name}(${one}: 0x${first.slice(26)}, ${other}: 0x${second.slice(26)}, ${last}: ${BigInt(number)})`)]];
   }
 
-  // A transaction can have thousands of logs. The JSON below the list has them all.
+  // A transaction can have thousands of logs. The raw result has them all.
   const LOGS_SHOWN = 100;
 
   function showLogs({ receipt }) {
@@ -304,7 +313,8 @@
   function verify() {
     const name = `quorate-known-${chain}`;
     const variable = at("variable").value.trim();
-    const found = quorateVerifier.verify(saved ?? "", genesis, { pin: at("epoch").value.trim(), known: recall(name), layout, variable });
+    const found = quorateVerifier.verify(saved ?? "", genesis, { pin: at("epoch").value.trim(), known: recall(name), layout, variable, assets });
+    at("units").hidden = !found.unknown_assets?.length;
     at("solidity").hidden = found.method !== "contract_storage";
     if (found.known) remember(name, found.known);
     const kept = unkept.has(name) ? "This browser will not remember it, so write it down and enter it next time." : "This browser has saved it for your next visit.";
@@ -321,6 +331,18 @@
     add("a", { href, download: "quorate-fork.json", textContent: "Download the evidence of the fork, and send it to the network's members" });
   }
 
+  const nestedFacts = (facts) => factList(facts.map(([name, value]) => [name, Array.isArray(value) ? nestedFacts(value) : element("bdi", "", value)]));
+
+  function showFacts({ method, params: { prove, ...asked }, value, facts, failure, text }, when) {
+    const subject = method === "tx" ? "transaction" : method.replaceAll("_", " ");
+    const question = Object.entries(asked).map(([name, part]) => `${name.replaceAll("_", " ")} ${visible(String(part))}`).join(", ");
+    if (value === null) return show("ok", `the requested item does not exist, ${when}. Query: ${subject}, ${question}.`);
+    if (failure) show("warn", `${failure}. None of its instructions took effect, ${when}.`, text, "⚠ Verified, but the transaction failed");
+    else show("ok", `the facts below are valid, ${when}. Query: ${[subject, question].filter(Boolean).join(", ")}.`, text);
+    at("facts").append(nestedFacts(Array.isArray(facts) ? facts : [["Value", facts]]));
+    at("facts").hidden = false;
+  }
+
   // Recognises the plain JSON download of a statement, which is easily mistaken for the one with proofs.
   function isStatementWithoutProofs(text) {
     try {
@@ -332,23 +354,42 @@
     }
   }
 
+  const isOtherChain = () => module && chain !== null && chain !== nodeChain;
+  const OTHER_CHAIN = "The browser remembers the genesis document of another chain than the one that this node runs. If the network was created anew, as by “quorate devnet --fresh”, select its genesis document.";
+
   function check() {
     const found = genesis === null ? null : verify();
     if (saved === null) return;
+    showVerdict(found);
+    // A verdict that asks for something leaves the form in view.
+    at("verdict").scrollIntoView({ block: found?.valid ? "start" : "nearest" });
+    if (module) downloadAssets(found?.unknown_assets ?? []);
+  }
+
+  // An amount stays in smallest units if its asset's proof cannot be had.
+  async function downloadAssets(unknown) {
+    const wanted = unknown.slice(0, ASSETS_MAX).filter((id) => !askedAssets.has(id));
+    const before = assets.length;
+    const fetchOne = async (id) => {
+      askedAssets.add(id);
+      assets.push(await (await download(`/explorer/proofs/asset?id=${id}`)).text());
+    };
+    await Promise.allSettled(wanted.map(fetchOne));
+    if (assets.length > before) check();
+  }
+
+  function showVerdict(found) {
     if (found === null) return show("warn", "select a genesis document that you trust.");
     if (found.forked) return showFork(found);
     if (!found.valid && isStatementWithoutProofs(saved)) return show("bad", "this statement has no proofs. Download it as “JSON with proofs”, or save it with “quorate statement --proof FILE”.");
+    if (!found.valid && isOtherChain()) return show("bad", `this is no valid proof for the trusted chain. ${OTHER_CHAIN}`, found.reason, "✗ Not verified");
     if (!found.valid) return show("bad", found.reason);
-    const time = new Date(found.timestamp_ms).toISOString().replace("T", " ").replace("Z", " UTC");
-    const { prove, ...asked } = found.params;
-    const question = [found.method, ...Object.entries(asked).map(([name, value]) => `${name} ${value}`)].join(", ");
-    const answer = found.value === null ? "the requested item does not exist" : "the result below is valid";
-    const when = `as of block ${found.height} (${time})`;
+    const when = `as of block ${found.height} (${utc(found.timestamp_ms)})`;
     if (found.method === "statement") showStatement(found.value);
     else if (found.value?.disclosure) showDisclosure(found, when);
     else if (found.method === "contract_storage" && found.value) showStorage(found, when);
     else if (found.method === "contract_code" && found.value) showCode(found, when);
-    else show("ok", `${answer}, ${when}. Query: ${question}.`, found.value && found.text);
+    else showFacts(found, when);
     if (found.method === "tx" && found.value) showLogs(found.value);
     if (found.ended === undefined) return;
     const textContent = `⚠ This proof was signed in epoch ${found.ended}, which has ended. An attacker who has since stolen that epoch's validator keys could have forged it.`;
@@ -389,6 +430,7 @@
     if (chain && typed) remember(`quorate-epoch-${chain}`, typed);
     at("epoch").value = typed || (recall(`quorate-epoch-${chain}`) ?? "");
     at("pinned").textContent = chain ? `Trusted chain id: ${chain}. Check that it matches the chain id that your organisation was given.` : `${reason} No genesis document is selected.`;
+    if (isOtherChain()) at("pinned").append(element("strong", "line warn", `⚠ ${OTHER_CHAIN}`));
     at("known").textContent = "";
     at("forget").hidden = true;
     check();
@@ -396,28 +438,96 @@
 
   // Windows saves text in two ways that begin with a mark; everything else is UTF-8.
   async function read(file) {
-    await loaded;
     const bytes = new Uint8Array(await file.arrayBuffer());
     const [first, second] = bytes;
     const form = first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
     return new TextDecoder(form).decode(bytes);
   }
 
-  at("genesis").addEventListener("change", async (event) => {
-    const [file] = event.target.files;
-    if (file) pin(await read(file));
-  });
-  at("proof").addEventListener("change", async (event) => {
-    const [file] = event.target.files;
-    if (!file) return;
-    saved = await read(file);
+  // Returns a file of this node as a blob. It fails if the download is cut, or stalls.
+  async function download(url) {
+    const stalled = new AbortController();
+    let timer;
+    const wait = () => {
+      clearTimeout(timer);
+      timer = setTimeout(() => stalled.abort(), SILENCE_MS);
+    };
+    try {
+      wait();
+      const response = await fetch(url, { signal: stalled.signal });
+      if (!response.ok) throw new Error(`the node responded with status ${response.status}`, { cause: response.status });
+      const watched = new TransformStream({ transform: (chunk, next) => (wait(), next.enqueue(chunk)) });
+      return await new Response(response.body.pipeThrough(watched)).blob();
+    } catch (error) {
+      throw error.cause ? error : new Error("the connection to the node was lost");
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  const loaded = (async () => {
+    const bytes = module ? await (await download(module)).arrayBuffer() : Uint8Array.from(atob(quorateModule), (c) => c.charCodeAt(0));
+    await quorateVerifier.load(bytes);
+  })();
+
+  // The last input of each kind. An earlier one that takes longer to arrive must not replace it.
+  const latest = {};
+
+  // Reads an input of the verification and passes it to `use`. Until then no earlier verdict is shown, and a failure is.
+  async function take(kind, source, use) {
+    const turn = (latest[kind] = Symbol());
+    let missing = "the verifier";
+    show("warn", "loading…");
+    try {
+      await loaded;
+      missing = kind;
+      const text = await read(await source());
+      if (latest[kind] !== turn) return;
+      if (saved === null && !savedName) at("verdict").replaceChildren();
+      use(text);
+    } catch (error) {
+      if (latest[kind] !== turn) return;
+      show("bad", `cannot load ${missing}, because ${error.message.replace(/\.$/, "")}. Reload the page, and try again.`, null, "✗ Not verified");
+      at("verdict").scrollIntoView({ block: "nearest" });
+    }
+  }
+
+  function takeProof(name, source) {
+    saved = null;
+    savedName = name;
+    askedAssets.clear();
+    return take("the proof", source, (text) => {
+      saved = text;
+      check();
+    });
+  }
+
+  // A browser reports no change if the same file is chosen again, so the field forgets each file at once.
+  function onFile(id, action) {
+    at(id).addEventListener("change", ({ target }) => {
+      const [file] = target.files;
+      target.value = "";
+      if (file) action(file);
+    });
+  }
+
+  function takeGenesis(source) {
+    // If the new document cannot be read, nothing may be verified with the old one.
+    genesis = null;
+    take("the genesis document", source, pin);
+  }
+
+  onFile("genesis", (file) => takeGenesis(() => file));
+  onFile("proof", (file) => takeProof(`File: ${file.name}`, () => file));
+  onFile("layout", (file) => take("the layout", () => file, (text) => {
+    layout = text;
+    at("layout-name").textContent = `File: ${visible(file.name)}`;
     check();
-  });
-  at("layout").addEventListener("change", async (event) => {
-    const [file] = event.target.files;
-    layout = file ? await read(file) : "";
+  }));
+  onFile("asset", (file) => take("the asset's proof", () => file, (text) => {
+    assets.push(text);
     check();
-  });
+  }));
   at("variable").addEventListener("change", check);
   at("verify").addEventListener("submit", (event) => event.preventDefault());
   at("epoch").addEventListener("change", () => {
@@ -428,28 +538,22 @@
     remember(`quorate-known-${chain}`, null);
     // The file at hand may be the very one that what was known has refused.
     saved = null;
-    at("proof").value = "";
+    savedName = "";
     show("warn", "select a proof file.");
     check();
   });
 
-  await loaded;
   if (!module) return;
+  const trust = Object.assign(element("button", "", "Trust this node's genesis document"), { type: "button", id: "trust" });
+  trust.addEventListener("click", () => takeGenesis(() => download("/v1/genesis")));
+  at("pinned").after(trust);
   const pinned = recall(PINNED);
-  if (pinned) pin(pinned);
-
-  const take = document.createElement("button");
-  take.type = "button";
-  take.textContent = "Trust this node's genesis document";
-  take.addEventListener("click", async () => pin(await (await fetch("/v1/genesis", { cache: "no-store" })).text()));
-  at("pinned").after(take);
+  take("the genesis document", () => new Blob([pinned ?? ""]), (text) => text && pin(text));
   const named = new URLSearchParams(location.search).get("proof");
-  if (named?.startsWith("/explorer/proofs/")) {
-    const answer = await fetch(named);
+  if (!named?.startsWith("/explorer/proofs/")) return;
+  takeProof("Proof from this node", () => download(named).catch((error) => {
     // That page offers the parts of a statement that is too large for one proof, or explains the error.
-    if (answer.status === 400 && named.startsWith("/explorer/proofs/statement?")) return location.replace(named);
-    if (!answer.ok) return show("bad", "this node did not return the requested proof.");
-    saved = await answer.text();
-    check();
-  }
+    if (error.cause === 400 && named.startsWith("/explorer/proofs/statement?")) location.replace(named);
+    throw error;
+  }));
 })();

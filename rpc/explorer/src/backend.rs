@@ -2,7 +2,6 @@
 
 use crate::error::ExplorerError;
 use axum::http::Extensions;
-use axum::response::Response;
 use futures::future::BoxFuture;
 use quorate_ledger::tools::{History, HistoryError};
 use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
@@ -18,11 +17,12 @@ use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof};
 use quorate_types::{CollectionId, OrganisationId};
-use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId, ValidatorIndex, ValidatorSet};
+use quorate_types::{
+    Epoch, Instruction, TimestampMs, Transaction, TransactionId, ValidatorIndex, ValidatorSet,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, watch};
 
 /// The future that an asynchronous [`Backend`] method returns.
 pub type Pending<'a, T> = BoxFuture<'a, Result<T, ExplorerError>>;
@@ -38,7 +38,7 @@ pub type ValidatorSets = BTreeMap<Epoch, ValidatorSet>;
 
 /// The source of all data that the explorer shows.
 ///
-/// The implementation owns the limits on concurrent reads and streams, so the explorer shares them with the API. Methods
+/// The implementation owns the limits on concurrent reads, so the explorer shares them with the API. Methods
 /// that return no future must not block.
 ///
 /// # Errors
@@ -142,6 +142,9 @@ pub trait Backend: Send + Sync + 'static {
     /// Returns one page of the mempool, oldest transaction first.
     fn mempool(&self, call: UnconfirmedTxs) -> Pending<'_, UnconfirmedView>;
 
+    /// Returns the warnings that the commands print about a governance proposal.
+    fn proposal_warnings(&self, proposal: Instruction) -> Pending<'_, Vec<String>>;
+
     /// Returns the stored evidence of double signing.
     fn evidence(&self) -> Pending<'_, Vec<EvidenceView>>;
 
@@ -161,17 +164,8 @@ pub trait Backend: Send + Sync + 'static {
     /// Checks that the request with these extensions is authorised to submit transactions.
     fn check_may_submit(&self, request: &Extensions) -> Result<(), ExplorerError>;
 
-    /// Submits a transaction and waits for its commit. Fails with [`ExplorerError::NonceConflict`] if the nonce was taken.
+    /// Submits a transaction, and waits until the mempool has admitted it.
     fn submit(&self, transaction: Transaction) -> Pending<'_, ()>;
-
-    /// Reserves one of the server's event streams until the permit is dropped. Fails if all are in use.
-    fn reserve_stream(&self) -> Result<OwnedSemaphorePermit, ExplorerError>;
-
-    /// Returns a channel that becomes true, or closes, when the server stops. Live updates end then.
-    fn stopping(&self) -> watch::Receiver<bool>;
-
-    /// Builds the response to a request whose path is not valid UTF-8.
-    fn reject_path(&self, message: String) -> Response;
 }
 
 /// The validator set of the epoch that consensus is in, and the node's view of its members.

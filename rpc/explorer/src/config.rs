@@ -22,10 +22,8 @@ pub struct ExplorerConfig {
     pub calls: Vec<CallDescription>,
     /// The named JSON schemas that the answers of the calls refer to.
     pub schemas: Map<String, Value>,
-    /// The time for which a demo transfer is retried after nonce conflicts.
-    pub commit_timeout: Duration,
     /// The time limit of `Backend::search` for a later page of transactions or for a file's versions, and of
-    /// the search box's scan of past validator sets.
+    /// the pages' own searches, such as those for past validator sets, the latest transactions and ABIs.
     pub search_time: Duration,
     /// The time limit of `Backend::search` for the first page of a transaction list. Lists that come from
     /// `Backend::query` do not use it.

@@ -4,8 +4,9 @@ use crate::account_names::Names;
 use crate::backend::Backend;
 use crate::components::labels::Labels;
 use crate::config::ExplorerConfig;
+use crate::demo_transfers::DemoTransfers;
 use crate::error::ExplorerError;
-use crate::live_pages::Renderings;
+use crate::latest_transactions::EmptyBlocks;
 use maud::Html;
 use quorate_ledger::Reader;
 use quorate_ledger::tools::{History, HistoryError};
@@ -28,7 +29,8 @@ pub(crate) struct Explorer {
     pub(crate) backend: Arc<dyn Backend>,
     pub(crate) config: Arc<ExplorerConfig>,
     pub(crate) names: Arc<Names>,
-    pub(crate) renderings: Arc<Renderings>,
+    pub(crate) empty_blocks: Arc<EmptyBlocks>,
+    pub(crate) demo_transfers: Arc<DemoTransfers>,
     /// Whether the visitor may see only some accounts.
     pub(crate) is_limited: bool,
 }
@@ -36,7 +38,14 @@ pub(crate) struct Explorer {
 impl Explorer {
     pub(crate) fn new(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Self {
         let names = Arc::new(Names::of(&config.genesis_json));
-        Self { backend, config: Arc::new(config), names, renderings: Arc::default(), is_limited: false }
+        Self {
+            backend,
+            config: Arc::new(config),
+            names,
+            empty_blocks: Arc::default(),
+            demo_transfers: Arc::default(),
+            is_limited: false,
+        }
     }
 
     /// Returns the ledger, for reads that take microseconds. Use [`Self::read`] for longer ones.

@@ -21,14 +21,6 @@ pub enum ExplorerError {
         /// The height at which the node looked for the item.
         height: Height,
     },
-    /// Another transaction of the same account used the nonce first. Signing again with the next nonce may succeed.
-    #[error("{message}")]
-    NonceConflict {
-        /// The HTTP status of the error page.
-        status: StatusCode,
-        /// The text of the error page.
-        message: String,
-    },
     /// The node failed, and has logged the cause.
     #[error("the node had an internal error. Its log has the details")]
     Internal,
@@ -50,7 +42,7 @@ impl ExplorerError {
             Self::UnknownPage(_) | Self::NotFound { .. } => StatusCode::NOT_FOUND,
             Self::BadParameters(_) => StatusCode::BAD_REQUEST,
             Self::Internal => StatusCode::INTERNAL_SERVER_ERROR,
-            Self::NonceConflict { status, .. } | Self::Other { status, .. } => *status,
+            Self::Other { status, .. } => *status,
         }
     }
 }

@@ -1,11 +1,9 @@
 //! Parses the path and the query string of a request for the page handlers.
 
 use crate::components::error_page::PageError;
-use crate::context::Explorer;
 use crate::error::ExplorerError;
 use axum::extract::{FromRequestParts, Path, Query};
 use axum::http::request::Parts;
-use axum::response::Response;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
 use std::str::FromStr;
@@ -18,21 +16,34 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for UrlQuery<T> {
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, PageError> {
         let query = Query::from_request_parts(parts, state).await;
-        let Query(query) = query.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
+        let Query(query) = query.map_err(|_| malformed_url())?;
         Ok(Self(query))
     }
 }
 
-/// The only variable segment of the path. One that is not UTF-8 is rejected in the API's error format.
+/// The only variable segment of the path. One that is not UTF-8 is rejected with an error page.
 pub(crate) struct Segment(pub(crate) String);
 
-impl FromRequestParts<Explorer> for Segment {
-    type Rejection = Response;
+impl<S: Send + Sync> FromRequestParts<S> for Segment {
+    type Rejection = PageError;
 
-    async fn from_request_parts(parts: &mut Parts, explorer: &Explorer) -> Result<Self, Response> {
-        let path = Path::<String>::from_request_parts(parts, explorer).await;
-        path.map(|Path(text)| Self(text)).map_err(|error| explorer.backend.reject_path(error.body_text()))
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, PageError> {
+        let Path(text) = Path::from_request_parts(parts, state).await.map_err(|_| malformed_url())?;
+        Ok(Self(text))
     }
+}
+
+/// Returns the error for a URL that no link or form of the explorer produces.
+pub(crate) fn malformed_url() -> ExplorerError {
+    ExplorerError::BadParameters(
+        "the page's address is incomplete or has a mistake. Check the link".to_owned(),
+    )
+}
+
+/// Parses bytes in hexadecimal. The error message starts with `name`.
+pub(crate) fn parse_hex(name: &str, digits: &str) -> Result<Vec<u8>, ExplorerError> {
+    hex::decode(digits)
+        .map_err(|_| ExplorerError::BadParameters(format!("{name}: expected pairs of hex digits")))
 }
 
 /// Parses an address or id. The error message starts with `name`.

@@ -24,7 +24,7 @@
 //! A page that shows contracts first collects their published ABIs with `contract_data/`, and renders with the resulting
 //! `decoder.rs`.
 //!
-//! On the pages listed in `live_pages.rs`, the browser then opens an event stream, which `live_updates.rs` serves.
+//! The browser loads a live page again every second, and `assets/live.js` applies the differences.
 
 mod account_names;
 mod backend;
@@ -33,17 +33,17 @@ mod config;
 mod context;
 mod contract_data;
 mod decoder;
+mod demo_transfers;
 mod error;
 mod extractors;
 mod filters;
-mod limited;
+mod latest_transactions;
 mod listing;
-mod live_pages;
-mod live_updates;
 pub mod login;
 mod pages;
 mod routes;
 mod security_headers;
+mod statement_sums;
 mod static_files;
 mod token_transfers;
 mod usual_asset;

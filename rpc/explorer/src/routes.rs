@@ -13,8 +13,8 @@ use crate::pages::{
     previous_chain, recovery, search, send_transfer, shared_folder, statement, transaction_list, validators,
     verify,
 };
+use crate::security_headers;
 use crate::static_files::{LIVE, MODULE, STYLE, VERIFIER, VERIFY};
-use crate::{limited, live_updates, security_headers};
 use axum::Router;
 use axum::extract::{MatchedPath, Request, State};
 use axum::handler::Handler;
@@ -24,7 +24,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use std::sync::Arc;
 
-/// Builds the explorer's routes, and spawns the task that renders live pages until [`Backend::stopping`] fires.
+/// Builds the explorer's routes.
 ///
 /// Nest the routes under `/explorer`, because links in the pages start with that path. The routes do not check whether a
 /// visitor may read, so the caller must do that first.
@@ -37,14 +37,10 @@ use std::sync::Arc;
 ///     axum::Router::new().nest("/explorer", quorate_explorer::router(backend, config))
 /// }
 /// ```
-///
-/// # Panics
-/// Panics when called outside a Tokio runtime.
 pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S> {
     let calls = Arc::new(api_reference::render(&config.calls, &config.schemas));
     let calls_page = async move || layout::page("API", &calls);
     let explorer = Explorer::new(backend, config);
-    tokio::spawn(live_updates::render_while_watched(explorer.clone()));
     let mut routes = Router::new()
         .route("/", get(overview::page))
         .route("/blocks", get(block_list::page))
@@ -79,8 +75,7 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
         .route("/proofs/{method}", get(verify::proof))
         .route("/send", get(send_transfer::page).post(send_transfer::send))
         .route("/api", get(calls_page))
-        .route("/search", get(search::page))
-        .route("/live/{name}", get(live_updates::stream));
+        .route("/search", get(search::page));
     {
         use crate::pages::contract::{holders, logs, overview, source};
         use crate::pages::private_data::{collection, collection_list, record};
@@ -107,20 +102,21 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
     }
     routes
         .fallback(unknown_page)
-        .layer(from_fn_with_state(explorer.clone(), choose_navigation))
+        .layer(from_fn_with_state(explorer.clone(), serve))
         .layer(map_response(security_headers::add))
         .with_state(explorer)
 }
 
-/// Diverts the request of a visitor who may see only some accounts to [`limited_page`].
-async fn limit_pages(explorer: Explorer, request: Request, next: Next) -> Response {
+/// Tells the layout who asks, and diverts a visitor who may see only some accounts to [`limited_page`].
+async fn serve(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
     let Some(backend) = explorer.backend.limited_to(request.extensions()) else {
-        return next.run(request).await;
+        return layout::EXPLORER.scope(explorer, next.run(request)).await;
     };
-    limited::scope(limited_page(Explorer { backend, is_limited: true, ..explorer }, request, next)).await
+    let explorer = Explorer { backend, is_limited: true, ..explorer };
+    layout::EXPLORER.scope(explorer.clone(), limited_page(explorer, request, next)).await
 }
 
-/// Serves a visitor who may see only some accounts. Every route that is not listed here is refused, including live updates.
+/// Serves a visitor who may see only some accounts. Every route that is not listed here is refused.
 async fn limited_page(explorer: Explorer, request: Request, next: Next) -> Response {
     let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
     let matched = request.extensions().get::<MatchedPath>().filter(|_| is_read).cloned();
@@ -135,11 +131,6 @@ async fn limited_page(explorer: Explorer, request: Request, next: Next) -> Respo
             (StatusCode::FORBIDDEN, layout::message_page("Not available", message)).into_response()
         }
     }
-}
-
-/// Tells the layout which navigation entries apply to the chain, and passes the request to [`limit_pages`].
-async fn choose_navigation(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
-    layout::HAS_PRIVATE_DATA.scope(explorer.has_private_data(), limit_pages(explorer, request, next)).await
 }
 
 async fn unknown_page(uri: Uri) -> PageError {

@@ -285,16 +285,6 @@ impl ApiError {
         }
     }
 
-    /// Returns whether a transaction failed because its nonce is used, is held by a pending transaction, or
-    /// is too far ahead.
-    pub(crate) const fn is_of_nonce(&self) -> bool {
-        matches!(
-            self,
-            Self::Rejected(Rejection::WrongNonce { .. } | Rejection::NonceTaken(_))
-                | Self::CommitTimeout { known: Fate::Never(_), .. }
-        )
-    }
-
     /// Returns the `data` object of the error response, including the field `reason`.
     fn data(&self) -> Value {
         let more = match self {

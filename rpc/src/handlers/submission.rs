@@ -85,7 +85,7 @@ impl Api {
     }
 
     /// Submits a transaction and waits for its admission check.
-    async fn broadcast_sync(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
+    pub(crate) async fn broadcast_sync(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
         let checked = self.hand_over(transaction.clone())?;
         self.verdict_by(&transaction, checked, Instant::now() + self.check_timeout).await?;
         Ok(SubmittedView { id: transaction.id() })

@@ -2,6 +2,10 @@
 
 use quorate_types::AccountId;
 
+/// The fields of instructions, events and responses that hold an account's address.
+pub const ADDRESS_FIELDS: [&str; 9] =
+    ["account", "actor", "from", "holder", "issuer", "namespace", "owner", "sponsor", "to"];
+
 /// Returns the address of an account with a checksum: `0x…` in mixed case (EIP-55) for an Ethereum wallet or a contract, and
 /// `quorate1…` (bech32m) for any other account. [`AccountId`] parses both.
 ///

@@ -8,6 +8,7 @@ mod call_movements;
 mod effects;
 mod names;
 mod net_changes;
+mod requested;
 mod system_logs;
 #[cfg(test)]
 mod tests;

@@ -6,9 +6,8 @@
 use std::cell::RefCell;
 
 thread_local! {
-    /// The six input buffers: the saved proof, the genesis document, the trusted checkpoint, the known
-    /// validator sets, the storage layout and the path of the Solidity variable.
-    static INPUTS: RefCell<[Vec<u8>; 6]> = const { RefCell::new([const { Vec::new() }; 6]) };
+    /// The input buffers, in the order of the arguments of [`crate::verify`] and the fields of [`crate::Wanted`].
+    static INPUTS: RefCell<[Vec<u8>; 7]> = const { RefCell::new([const { Vec::new() }; 7]) };
     static ANSWER: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
@@ -25,10 +24,10 @@ extern "C" fn put(input: u32, byte: u32) {
 /// Verifies the buffered inputs and clears them. Returns the length of the JSON result in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn verify() -> u32 {
-    let [saved, genesis, pin, known, layout, path] = INPUTS.take();
-    let (pin, known) = (String::from_utf8_lossy(&pin), String::from_utf8_lossy(&known));
-    let (layout, path) = (String::from_utf8_lossy(&layout), String::from_utf8_lossy(&path));
-    let answer = crate::verify(&saved, &genesis, &pin, &known, &layout, &path);
+    let [saved, genesis, texts @ ..] = INPUTS.take();
+    let [pin, known, layout, path, assets] = texts.each_ref().map(|bytes| String::from_utf8_lossy(bytes));
+    let wanted = crate::Wanted { layout: &layout, path: &path, assets: &assets };
+    let answer = crate::verify(&saved, &genesis, &pin, &known, wanted);
     let length = answer.len() as u32;
     ANSWER.set(answer);
     length

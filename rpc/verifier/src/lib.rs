@@ -6,12 +6,14 @@
 //!
 //! | File | Contents |
 //! | --- | --- |
+//! | `facts.rs` | a proven value in words |
 //! | `reason.rs` | plain-language explanations of invalid proofs |
 //! | `variable.rs` | the Solidity variable in a proof of contract storage |
 //! | `exports.rs` | the functions that JavaScript calls |
 
 #[cfg(target_arch = "wasm32")]
 mod exports;
+mod facts;
 mod reason;
 mod variable;
 
@@ -50,13 +52,17 @@ use serde_json::{Map, Value, json};
 /// `layout` is the text of solc's storage layout, which a ledger asset's built-in ERC-20 contract does not
 /// need. An empty `path` stands for the one that the file names. The answer then has `variable`, or
 /// `variable_problem` if the proven slots do not show its value.
+///
+/// If `assets` is given, the answer also has the value in words, as `facts`. That is a list of pairs of a label and either a text
+/// or another such list. For a failed transaction, `failure` has the reason. `assets` is a JSON array with the texts of the proof
+/// files of assets, from which amounts get their symbols and decimals. `unknown_assets` lists the ids of those that are missing.
 #[must_use]
-pub fn verify(saved: &[u8], genesis: &[u8], pin: &str, known: &str, layout: &str, path: &str) -> String {
+pub fn verify(saved: &[u8], genesis: &[u8], pin: &str, known: &str, wanted: Wanted<'_>) -> String {
     let mut answer = Answer(Map::new());
     answer.set("chain_id", Value::Null);
     let judged = trust(genesis, pin, known, &mut answer).and_then(|trusted| {
         answer.trusts(&trusted);
-        judge(saved, trusted, Wanted { layout, path }, &mut answer)
+        judge(saved, trusted, wanted, &mut answer)
     });
     answer.set("valid", judged.is_ok().into());
     if let Err(reason) = judged {
@@ -65,11 +71,15 @@ pub fn verify(saved: &[u8], genesis: &[u8], pin: &str, known: &str, layout: &str
     Value::Object(answer.0).to_string()
 }
 
-/// The storage layout and the variable that the user has supplied. Either can be empty.
-#[derive(Clone, Copy)]
-struct Wanted<'a> {
-    layout: &'a str,
-    path: &'a str,
+/// What the user has supplied for reading a proven value. Each can be empty.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Wanted<'a> {
+    /// The text of solc's storage layout.
+    pub layout: &'a str,
+    /// The path of a Solidity variable.
+    pub path: &'a str,
+    /// The proofs of assets.
+    pub assets: &'a str,
 }
 
 /// The JSON result that is being built.
@@ -153,10 +163,14 @@ fn judge(
             Err(problem) => answer.set("variable_problem", problem.into()),
         }
     }
+    // Statements and disclosures have views of their own, and can be very large.
+    let is_disclosure = verified.value.get("disclosure").is_some();
+    if !wanted.assets.is_empty() && !is_disclosure && saved.method != "statement" {
+        facts::add(&saved, &verified.value, facts::Assets::verify(wanted.assets, &trusted), answer);
+    }
     answer.set("method", saved.method.into());
     answer.set("params", saved.params);
-    // The page shows a disclosure from its value, which can take a hundred megabytes.
-    if verified.value.get("disclosure").is_none() {
+    if !is_disclosure {
         answer.set("text", shown_lines(&format!("{:#}", verified.value)).into());
     }
     answer.set("value", verified.value);

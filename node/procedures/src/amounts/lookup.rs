@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::session::Session;
-use quorate_rpc_client::types::address::visible;
+use quorate_rpc_client::types::address::{ADDRESS_FIELDS, visible};
 use quorate_rpc_client::types::amount::Unit;
 use quorate_rpc_client::types::description::AssetLabel;
 use quorate_rpc_client::types::state::{Asset, StateCall};
@@ -10,10 +10,6 @@ use quorate_types::{Amount, AssetId};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-
-/// The fields of instructions, events and responses that hold an account's address.
-const ADDRESS_FIELDS: [&str; 9] =
-    ["account", "actor", "from", "holder", "issuer", "namespace", "owner", "sponsor", "to"];
 
 /// A cached lookup of assets' symbols and decimals.
 pub struct Units {

@@ -161,7 +161,7 @@ fn items<T>(all: &[T], more: &str, show: impl Fn(&T) -> Html) -> Html {
     let (shown, rest) = all.split_at(all.len().min(ITEMS_SHOWN_MAX));
     html! {
         @for item in shown { li { (show(item)) } }
-        @if !rest.is_empty() { li { (count(rest.len(), more)) ", which the API method " code { "tx" } " returns" } }
+        @if !rest.is_empty() { li { (count(rest.len(), more)) ", which the transaction's JSON has" } }
     }
 }
 

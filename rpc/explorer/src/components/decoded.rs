@@ -93,6 +93,16 @@ pub(crate) fn call(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Htm
     show(labels, Some(to), input.len(), |abi| abi.decode_call(input))
 }
 
+/// Names the function of a call without its arguments, if an ABI of `to` or a standard signature fits it.
+pub(crate) fn function_name(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Html> {
+    let (decoded, source) = decode_at(labels, Some(to), input.len(), |abi| abi.decode_call(input))?;
+    let is_checked = |attached: &Attached| attached.matches_hash && !attached.is_borrowed;
+    Some(html! {
+        "Call " bdi.function { (clipped(&decoded.name, NAME_CHARACTERS)) }
+        @if let Source::Published(attached) = source { @if !is_checked(attached) { " " (tag(attached)) } }
+    })
+}
+
 /// Shows the values that a function call returned.
 pub(crate) fn output(labels: &Labels<'_>, to: Address, input: &[u8], output: &[u8]) -> Option<Html> {
     let (decoded, source) =

@@ -49,7 +49,8 @@ pub(crate) fn asset_field(
     any: Option<&str>,
 ) -> Html {
     let chosen = filters.parse::<AssetId>("asset").ok().flatten();
-    let is_listed = |assets: &&[AssetId]| chosen.is_none_or(|chosen| assets.contains(&chosen));
+    let is_listed =
+        |assets: &&[AssetId]| chosen.map_or(!filters.has_any(&["asset"]), |id| assets.contains(&id));
     let Some(assets) = assets.filter(is_listed) else {
         return text_field(filters, "asset", "Asset id", any.unwrap_or("Native asset"));
     };

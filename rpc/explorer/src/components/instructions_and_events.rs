@@ -6,6 +6,7 @@ use crate::components::formatting::{count, full, readable, short, signing_key};
 use crate::components::labels::Labels;
 use crate::components::{contracts, private_data};
 use maud::{Html, html};
+use quorate_types::contracts::EthereumTransaction;
 use quorate_types::contracts::SERVICE;
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
@@ -19,10 +20,17 @@ pub(crate) const CONDITION: &str = "Condition";
 
 /// Returns a short label for an instruction's type, such as "Create asset".
 pub(crate) fn kind(instruction: &Instruction) -> String {
-    if matches!(instruction, Instruction::CallContract { address: SERVICE, .. }) {
-        return "Call service".to_owned();
-    }
-    kind_of_type(serde_json::json!(instruction)["type"].as_str().unwrap_or_default())
+    let words = match instruction {
+        Instruction::CallContract { address: SERVICE, .. } => "call_service",
+        Instruction::Ethereum { raw, .. } => match EthereumTransaction::decode(raw) {
+            Ok(EthereumTransaction { to: None, .. }) => "create_contract",
+            Ok(EthereumTransaction { input: [], .. }) => "transfer",
+            Ok(_) => "call_contract",
+            Err(_) => "ethereum",
+        },
+        _ => return kind_of_type(serde_json::json!(instruction)["type"].as_str().unwrap_or_default()),
+    };
+    kind_of_type(words)
 }
 
 /// Returns the label for an instruction's type in the API, such as "Write data" for `put_data`.

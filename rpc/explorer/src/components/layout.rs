@@ -1,45 +1,19 @@
 //! The HTML frame of every page, with navigation, search box and footer, and the generic sections and tables.
 
-use crate::live_pages::Live;
-use crate::{limited, static_files};
+use crate::components::{health, navigation};
+use crate::context::Explorer;
+use crate::static_files;
+use axum::http::header::CACHE_CONTROL;
+use axum::response::{IntoResponse, Response};
 use maud::{DOCTYPE, Html, html};
 use std::sync::Arc;
 
-/// The title of the navigation entry that appears only on a chain with private data (records that only some
-/// organisations store).
-const COLLECTIONS: &str = "Collections";
-/// The title of the first navigation entry for operators. Those before it are about the ledger.
-const VALIDATORS: &str = "Validators";
-
 tokio::task_local! {
-    /// Whether the chain supports private data. `routes.rs` sets it for each request, so that error pages know it too.
-    pub(crate) static HAS_PRIVATE_DATA: bool;
+    /// The explorer as the visitor may see it. `routes.rs` sets it for each request, so that error pages have it too.
+    pub(crate) static EXPLORER: Explorer;
     /// The name of the visitor. It is set only for a request with a login.
     pub(crate) static VISITOR: Arc<str>;
 }
-
-/// The title and path of each entry in the navigation bar. The current page's entry is highlighted.
-const PLACES: &[(&str, &str)] = &[
-    ("Overview", "/explorer"),
-    ("Blocks", "/explorer/blocks"),
-    ("Transactions", "/explorer/transactions"),
-    ("Accounts", "/explorer/accounts"),
-    ("Assets", "/explorer/assets"),
-    ("Organisations", "/explorer/organisations"),
-    (COLLECTIONS, "/explorer/collections"),
-    ("Verify", "/explorer/verify"),
-    (VALIDATORS, "/explorer/validators"),
-    ("Consensus", "/explorer/consensus"),
-    ("Mempool", "/explorer/mempool"),
-    ("Network", "/explorer/network"),
-    ("Recovery", "/explorer/recovery"),
-    ("Proposals", "/explorer/proposals"),
-    ("Parameters", "/explorer/parameters"),
-    ("API", "/explorer/api"),
-];
-
-/// The navigation bar of a visitor whose rights are limited to some accounts.
-const LIMITED_PLACES: &[(&str, &str)] = &[("Your accounts", "/explorer")];
 
 /// Renders the title, the stylesheet and the other elements that the HTML head of every page has.
 pub(crate) fn metadata(title: &str) -> Html {
@@ -53,12 +27,30 @@ pub(crate) fn metadata(title: &str) -> Html {
     }
 }
 
-/// Renders a complete page around `body`, with the HTML head, navigation bar and search box.
+/// Renders a complete page around `body`. It starts with a warning if this node's chain stands still.
 pub(crate) fn page(title: &str, body: &Html) -> Html {
-    let has_private_data = HAS_PRIVATE_DATA.try_with(|has| *has).unwrap_or(false);
-    let is_limited = limited::is_limited();
-    let places = if is_limited { LIMITED_PLACES } else { PLACES };
-    let places = places.iter().copied().filter(|(name, _)| has_private_data || *name != COLLECTIONS);
+    search_page(title, "", body)
+}
+
+/// Renders a [`page`] whose search box still has the text that the visitor has searched for.
+pub(crate) fn search_page(title: &str, sought: &str, body: &Html) -> Html {
+    frame(title, sought, &html! { (EXPLORER.with(health::warning)) (body) })
+}
+
+/// Renders a page that the browser keeps up to date, and withdraws if the node stops responding.
+pub(crate) fn live_page(title: &str, parts: &Html) -> Response {
+    let health = EXPLORER.with(|explorer| health::verdict(&explorer.backend.health()));
+    let body = html! {
+        h1 { (title) }
+        div data-live { section #health aria-label="Health" { (health) } (parts) }
+    };
+    // The back button must not bring back an old state as if it were new.
+    ([(CACHE_CONTROL, "no-store")], frame(title, "", &body)).into_response()
+}
+
+/// Puts the HTML head, the search box, the menu and the footer around `body`.
+fn frame(title: &str, sought: &str, body: &Html) -> Html {
+    let explorer = EXPLORER.get();
     html! {
         (DOCTYPE)
         // The script uses the node's clock to show how long ago something happened.
@@ -79,18 +71,15 @@ pub(crate) fn page(title: &str, body: &Html) -> Html {
                 }
                 header {
                     a.brand href="/explorer" { "Quorate" }
-                    @if !is_limited {
+                    @if !explorer.is_limited {
                         form role="search" action="/explorer/search" method="get" {
-                            input type="search" name="q" required maxlength="128" autocomplete="off"
+                            input type="search" name="q" value=(sought) required maxlength="128" autocomplete="off"
                                 spellcheck="false" aria-label="Search"
                                 placeholder="Address, hash, height, name, symbol, reference or memo";
                             button { "Search" }
                         }
                     }
-                    details.fold.menu { summary { "Menu" } }
-                    nav aria-label="Explorer" { ul { @for (name, path) in places { li.apart[name == VALIDATORS] {
-                        a href=(path) aria-current=[(name == title).then_some("page")] { (name) }
-                    } } } }
+                    (navigation::menu(&explorer, title))
                 }
                 main #main { (body) }
                 footer { "This node serves the explorer from its own copy of the ledger. All times are in UTC." }
@@ -99,12 +88,7 @@ pub(crate) fn page(title: &str, body: &Html) -> Html {
     }
 }
 
-/// Renders a page whose sections update live while it is open.
-pub(crate) fn live_page(title: &str, live: Live, parts: &Html) -> Html {
-    page(title, &html! { h1 { (title) } div data-live={ "/explorer/live/" (live.name()) } { (parts) } })
-}
-
-/// Renders one section of a live page. The browser replaces it, by its `id`, when it changes.
+/// Renders a section with its heading.
 pub(crate) fn part(id: &str, title: &str, body: &Html) -> Html {
     let heading = format!("{id}-title");
     html! { section id=(id) aria-labelledby=(heading) { h2 id=(heading) { (title) } (body) } }

@@ -4,15 +4,13 @@
 //! effect among them is the guard's record of the payment's reference, which pages show in its place.
 
 use crate::components::formatting::{count, reference};
-use crate::components::instructions_and_events::{instruction, kind};
+use crate::components::instructions_and_events::{CONDITION, instruction, kind};
 use crate::components::labels::Labels;
 use maud::{Html, html};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
 };
-use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::Event;
-use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Instruction, Step, TransactionBody};
 
 /// Steps with their positions in the transaction.
@@ -60,24 +58,15 @@ impl<'a> Steps<'a> {
         self.split().0.iter().map(|(_, step)| kind(&step.instruction)).collect()
     }
 
+    /// Returns the first step that is neither internal nor a condition.
+    pub(crate) fn first_effect(&self) -> Option<&'a Step> {
+        self.split().0.into_iter().map(|(_, step)| step).find(|step| kind(&step.instruction) != CONDITION)
+    }
+
     /// Returns whether an event only reports that a guard recorded its reference.
     pub(crate) fn is_internal(&self, event: &Event) -> bool {
         let Event::DataPut { namespace, key } = event else { return false };
         self.payments.iter().any(|payment| payment.payer == *namespace && payment.key.entry_key() == *key)
-    }
-
-    /// Returns the transfers, mints and burns that the steps cause if they succeed. The effects of contract calls are left out.
-    pub(crate) fn requested(&self) -> Vec<Movement> {
-        let requested = |(position, step): (usize, &Step)| {
-            let actor = self.body.actor(step);
-            let mut movement = requested_by(actor, &step.instruction)?;
-            // Anybody can put a guard around another account's step.
-            let payment =
-                self.payments.iter().find(|one| one.payer == actor && one.steps.contains(&position));
-            movement.reference = payment.map(|payment| payment.key.to_string());
-            Some(movement)
-        };
-        self.body.instructions.iter().enumerate().filter_map(requested).collect()
     }
 
     /// Returns the first reference that the transaction's owner uses.
@@ -154,22 +143,4 @@ fn carried_for(body: &TransactionBody) -> Option<AccountId> {
 
 const fn is_deadline(step: &Step) -> bool {
     matches!(step.instruction, Instruction::RequireTimeBefore { .. })
-}
-
-/// Returns the transfer, mint or burn that an instruction causes if it succeeds.
-fn requested_by(actor: AccountId, instruction: &Instruction) -> Option<Movement> {
-    let mut movement = Movement::default();
-    (movement.from, movement.to, movement.asset, movement.amount) = match instruction {
-        Instruction::Transfer { to, asset, amount, memo } => {
-            movement.memo = memo.clone();
-            (Some(actor), Some(*to), *asset, *amount)
-        }
-        Instruction::Mint { asset, to, amount } => (None, Some(*to), *asset, *amount),
-        Instruction::Burn { asset, amount } => (Some(actor), None, *asset, *amount),
-        Instruction::CreateAsset { symbol, supply, .. } if supply.0 > 0 => {
-            (None, Some(actor), asset_id(actor, symbol), *supply)
-        }
-        _ => return None,
-    };
-    Some(movement)
 }

@@ -1,12 +1,17 @@
 //! The table that every list of transactions uses. It has one row for each amount that a transaction moves, and a
 //! further one for its actions, such as forced transfers and changes of holds.
 
-use crate::components::actions;
 use crate::components::formatting::{block_link, count, memo, moment, reference_line, short};
 use crate::components::instructions_and_events::{CONDITION, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
 use crate::components::steps::Steps;
+use crate::components::{actions, decoded};
+use crate::context::Explorer;
+use crate::contract_data::history::call_of;
+use crate::contract_data::publications::Finder;
+use crate::decoder::Decoder;
+use crate::error::ExplorerError;
 use maud::{Html, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::IdempotencyKey;
@@ -14,7 +19,8 @@ use quorate_rpc_types::movements::Action;
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_types::instruction::{Instruction, Step};
 use quorate_types::receipt::ExecutionError;
-use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionId};
+use quorate_types::{AccountId, Address, Digest, Height, TimestampMs, TransactionBody, TransactionId};
+use tokio::time::timeout;
 
 /// The maximum number of movements (amounts transferred, minted or burned) that a list shows for one
 /// transaction. The transaction's page shows all.
@@ -36,7 +42,10 @@ pub(crate) struct Summary {
     status: Html,
     /// The reason why the transaction failed, if the list has it.
     error: Option<ExecutionError>,
+    /// The amounts that were moved, or that a pending or failed transaction asks for.
     movements: Vec<Movement>,
+    /// The contract and the input, if the transaction starts with a call.
+    call: Option<(Address, Vec<u8>)>,
     /// The reference that is shown if there are no movements.
     first_reference: Option<IdempotencyKey>,
     documents: Vec<Digest>,
@@ -60,23 +69,31 @@ impl Summary {
             status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
             error: None,
             movements: Vec::new(),
+            call: None,
             first_reference: None,
             documents: steps.iter().filter_map(digest).collect(),
             actions: Vec::new(),
         };
         if let Some(body) = transaction.body_without_chain() {
-            let steps = Steps::of(&body);
-            summary.read_steps(&steps);
-            summary.movements = steps.requested();
+            summary.read_steps(&body);
+            summary.movements = Movement::requested(&body);
         }
         summary
     }
 
-    /// Takes the types and the real payer from the transaction's steps, and leaves out the internal ones.
-    pub(crate) fn read_steps(&mut self, steps: &Steps<'_>) {
+    /// Takes the types, the first call and the real payer from the transaction's steps, and leaves out the internal ones.
+    pub(crate) fn read_steps(&mut self, body: &TransactionBody) {
+        let steps = Steps::of(body);
         self.sender = steps.owner();
         self.kinds = steps.kinds();
         self.first_reference = steps.first_reference();
+        self.call = steps.first_effect().and_then(call_of).map(|(to, input)| (to, input.to_vec()));
+    }
+
+    /// Shows the reason why the transaction failed, and the amounts that it would have moved.
+    pub(crate) fn read_failure(&mut self, body: &TransactionBody, error: ExecutionError) {
+        self.error = Some(error);
+        self.movements = Movement::requested(body);
     }
 
     /// Removes the movements with other references, if any has this one.
@@ -101,18 +118,19 @@ impl Summary {
         html! { a href={ (self.directory) "/" (self.id) } { (label) } }
     }
 
-    fn leading_cells(&self) -> [Html; 2] {
+    fn leading_cells(&self, labels: &Labels<'_>) -> [Html; 2] {
         // Clients add conditions to most transactions, so they are not counted.
         let mut kinds = self.kinds.iter().map(String::as_str).filter(|kind| *kind != CONDITION);
         let first = kinds.next().unwrap_or(CONDITION);
         let more = kinds.count();
+        let function = self.call.as_ref().and_then(|(to, input)| decoded::function_name(labels, *to, input));
         [
             html! {
                 (self.link(&short(&self.id.to_string())))
                 @if let Some((_, time)) = self.block { " " small.line { (moment(time)) } }
             },
             html! {
-                (first) @if more > 0 { " and " (more) " more" }
+                (function.unwrap_or_else(|| html! { (first) })) @if more > 0 { " and " (more) " more" }
                 " " small.line {
                     (self.status)
                     @if let Some((height, _)) = self.block { ", block " (block_link(height)) }
@@ -126,9 +144,15 @@ impl Summary {
     fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Html; 4]> {
         let mut movements = identified(labels, &self.movements);
         movements.retain(|one| viewpoint.is_none_or(|account| one.involves(account)));
-        let row = |one: &Movement| match viewpoint {
-            Some(account) => directed_cells(labels, account, one),
-            None => party_cells(labels, one),
+        let row = |one: &Movement| {
+            let mut cells = match viewpoint {
+                Some(account) => directed_cells(labels, account, one),
+                None => party_cells(labels, one),
+            };
+            if self.error.is_some() {
+                cells[2] = not_moved(labels, one);
+            }
+            cells
         };
         let mut rows: Vec<_> = movements.iter().take(MOVEMENTS_MAX).map(row).collect();
         let note = |note: Html| [html! {}, html! {}, html! {}, note];
@@ -137,7 +161,6 @@ impl Summary {
         }
         if rows.is_empty() {
             let mut row = note(html! {
-                @if let Some(error) = self.error { small.bad { "The transaction failed: " (error) "." } }
                 @if let Some(digest) = self.documents.first() { "Document " (short(&digest.to_string())) }
                 (reference_line(self.first_reference.as_ref()))
             });
@@ -147,15 +170,22 @@ impl Summary {
                     row[0] = html! { small { "Sent by" } };
                     row[1] = labels.account(self.sender);
                 }
-                None => row[0] = labels.account(self.sender),
+                None => {
+                    row[0] = labels.account(self.sender);
+                    row[1] =
+                        html! { @if let Some((to, _)) = self.call { (decoded::address_cell(labels, to)) } };
+                }
             }
             rows.push(row);
         }
         rows
     }
 
-    /// Describes the transaction's actions. If some name the `viewpoint`, the others are left out.
-    fn actions(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Option<Html> {
+    /// Gives the reason for a failure, or describes the transaction's actions. If some name the `viewpoint`, the others are left out.
+    fn last_row(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Option<Html> {
+        if let Some(error) = self.error {
+            return Some(html! { small.bad { "The transaction failed: " (error) "." } });
+        }
         let party = viewpoint.filter(|account| self.actions.iter().any(|action| action.names(*account)));
         let shown = self.actions.iter().filter(|action| party.is_none_or(|party| action.names(party)));
         (!self.actions.is_empty()).then(|| actions::cell(labels, shown))
@@ -166,12 +196,13 @@ impl From<&TransactionAnswer> for Summary {
     fn from(answer: &TransactionAnswer) -> Self {
         let receipt = &answer.committed.receipt;
         let mut summary = Self::pending(&answer.transaction);
-        summary.movements = answer.movements();
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
         summary.actions.extend(answer.actions());
-        if receipt.status != Outcome::Success {
+        if receipt.status == Outcome::Success {
+            summary.movements = answer.movements();
+        } else {
             summary.documents.clear();
         }
         summary
@@ -189,6 +220,7 @@ impl From<&TransactionRow> for Summary {
             status: outcome(row.success),
             error: None,
             movements: row.movements.clone(),
+            call: None,
             first_reference: None,
             documents: row.documents.clone(),
             actions: row.actions.clone(),
@@ -212,6 +244,11 @@ fn party(labels: &Labels<'_>, account: Option<AccountId>, movement: &Movement) -
 
 fn memo_cell(movement: &Movement) -> Html {
     html! { (memo(&movement.memo)) (reference_line(movement.reference.as_ref())) }
+}
+
+/// Shows the amount of a failed transaction, so that nobody takes it for a payment.
+fn not_moved(labels: &Labels<'_>, movement: &Movement) -> Html {
+    html! { span.tag.bad { "not moved" } " " span.void { (labels.amount_cell("", movement.amount, movement.asset)) } }
 }
 
 fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Html; 4] {
@@ -251,6 +288,24 @@ pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Html {
     table("", PARTIES, identified(labels, movements).iter().map(|movement| party_cells(labels, movement)))
 }
 
+/// Shows a list of [`transactions`], and names their contract calls with the published ABIs.
+pub(crate) async fn decoded(
+    explorer: &Explorer,
+    caption: &'static str,
+    viewpoint: Option<AccountId>,
+    summaries: Vec<Summary>,
+) -> Result<Html, ExplorerError> {
+    let contracts = summaries.iter().filter_map(|summary| Some(summary.call.as_ref()?.0)).collect();
+    let lookup = Finder::new(explorer, None).decoder(contracts, Vec::new());
+    // A list must not wait for an index that is behind, and a limited visitor may not read publications.
+    let decoder = if explorer.is_limited {
+        Decoder::default()
+    } else {
+        timeout(explorer.config.search_time, lookup).await.unwrap_or_default()
+    };
+    explorer.render_decoded(decoder, move |labels| transactions(labels, caption, viewpoint, summaries)).await
+}
+
 /// Shows a list of transactions. With a `viewpoint`, it shows directions and counterparties for that account.
 pub(crate) fn transactions(
     labels: &Labels<'_>,
@@ -259,21 +314,20 @@ pub(crate) fn transactions(
     summaries: impl IntoIterator<Item = Summary>,
 ) -> Html {
     let columns = if viewpoint.is_some() { COUNTERPARTY } else { PARTIES };
-    let actions_of = |summary: &Summary| summary.actions(labels, viewpoint);
     html! {
         table.transactions {
             caption { (caption) }
             thead { tr { (head(&[text("Transaction"), text("Type")])) (head(&columns)) } }
             @for summary in summaries {
                 @let rows = summary.rows(labels, viewpoint);
-                @let actions = actions_of(&summary);
-                @let span = rows.len() + usize::from(actions.is_some());
+                @let last = summary.last_row(labels, viewpoint);
+                @let span = rows.len() + usize::from(last.is_some());
                 tbody {
                     @for (position, row) in rows.into_iter().enumerate() { tr {
-                        @if position == 0 { @for cell in summary.leading_cells() { td.lead rowspan=(span) { (cell) } } }
+                        @if position == 0 { @for cell in summary.leading_cells(labels) { td.lead rowspan=(span) { (cell) } } }
                         (cells(&columns, row))
                     } }
-                    @if let Some(actions) = actions { tr { td colspan=(columns.len()) { (actions) } } }
+                    @if let Some(last) = last { tr { td colspan=(columns.len()) { (last) } } }
                 }
             }
         }

@@ -5,7 +5,7 @@
 
 use crate::components::account_header::account_header;
 use crate::components::consent::Consent;
-use crate::components::error_page::{PageError, notice, section};
+use crate::components::error_page::{PageError, notice, section, with_form};
 use crate::components::formatting::{as_of, count, decimal, moment, signing_key};
 use crate::components::forms::{asset_field, date_field, form, order_field, period_fields, text_field};
 use crate::components::history_charts;
@@ -17,10 +17,11 @@ use crate::context::{CHART_INTERVALS, Explorer};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
-use crate::pages::hold_list;
+use crate::pages::{account_tokens, hold_list};
 use crate::pages::{shared_folder, transaction_list, verify};
 use crate::usual_asset::usual_asset;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::At;
 use quorate_rpc_types::history::{BalanceHistory, BlockAt};
@@ -32,7 +33,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(address): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
+) -> Result<Response, PageError> {
     let address: AccountId = parse_id("address", &address)?;
     let answer = explorer.backend.account(Account::new(address)).await?;
     let path = format!("/explorer/accounts/{address}");
@@ -48,13 +49,23 @@ pub(crate) async fn page(
     };
     let found = transaction_list::search(&explorer, &filters.clone().with("account", address)).await;
     let recent = found.as_ref().map_or(&[][..], |page| &page.items);
-    let asset = filters.parse("asset")?.unwrap_or_else(|| usual_asset(&answer.value, recent));
-    let chart = match filters.cursor() {
-        Some(_) => html! {},
-        None => chart(&explorer, address, asset, &filters).await?,
-    };
+    let asset = filters.parse("asset").ok().flatten().unwrap_or_else(|| usual_asset(&answer.value, recent));
     let query = format!("account = {address}");
-    let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await?;
+    let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await;
+    let chart = match (filters.cursor(), &past) {
+        (None, Ok(_)) => {
+            section("Cannot draw the balance over time", chart(&explorer, address, asset, &filters).await)
+        }
+        _ => html! {},
+    };
+    // Other accounts rarely hold tokens, and the search takes time on a node without history.
+    let may_hold_tokens = address.wallet_address().is_some() || answer.value.balances.is_empty();
+    let shows_present = filters.cursor().is_none() && !filters.has_any(&["at", "height"]);
+    let tokens = if may_hold_tokens && shows_present {
+        account_tokens::preview(&explorer, address).await
+    } else {
+        html! {}
+    };
     let consent = Consent::read(explorer.reader(), address)?;
     let holds = match filters.cursor() {
         Some(_) => html! {},
@@ -76,7 +87,7 @@ pub(crate) async fn page(
         @if filters.cursor().is_none() {
             @let overview = html! {
                 div.columns {
-                    section #balances { h2 { "Balances" } (held) (form(&path, "Show balances", &when)) }
+                    section #balances { h2 { "Balances" } (held) (tokens) (form(&path, "Show balances", &when)) }
                     section { h2 { "Details" } (facts(&labels, &answer, consent)) }
                 }
                 (holds)
@@ -86,9 +97,8 @@ pub(crate) async fn page(
         h2 #history { "Transaction history" }
         @let tools = html! { (form(&format!("{path}#history"), "Filter", &fields)) (chart) };
         (fold(&html! { "Filter and chart" }, filters.has_any(&["asset", "from", "to", "memo", "order"]), &tools))
-        (past)
     };
-    Ok(layout::page("Account", &body))
+    Ok(with_form("Account", &body, past))
 }
 
 /// Reads the account at the height or time that the visitor chose. Returns `None` if they chose neither.
@@ -97,7 +107,10 @@ async fn past_state(
     address: AccountId,
     filters: &Filters,
 ) -> Result<Option<StateAnswer<AccountView>>, ExplorerError> {
-    let height = match (filters.parse("height")?, filters.parse("at")?) {
+    let height = filters.parse("height");
+    let height =
+        height.map_err(|_| ExplorerError::BadParameters("a block height is a whole number".to_owned()))?;
+    let height = match (height, filters.parse("at")?) {
         (None, None) => return Ok(None),
         (Some(height), None) => Height(height),
         (None, Some(time)) => {
@@ -142,24 +155,21 @@ async fn chart(
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;
     call.points = Some(CHART_INTERVALS);
-    let series = explorer.call(&call).await;
+    let series = explorer.call(&call).await?;
     let labels = explorer.labels();
     let statement = filters
         .only(&["from", "to"])
         .with("asset", asset)
         .url(&format!("/explorer/accounts/{address}/statement"));
-    let chart = series.map(|series| {
-        html! {
-            section.card #chart {
-                div.heading {
-                    h3 { "Balance of " (labels.asset(asset)) }
-                    a href=(statement) { "Statement and CSV for this period" }
-                }
-                (history_charts::balance(&labels, asset, &series))
+    Ok(html! {
+        section.card #chart {
+            div.heading {
+                h3 { "Balance of " (labels.asset(asset)) }
+                a href=(statement) { "Statement and CSV for this period" }
             }
+            (history_charts::balance(&labels, asset, &series))
         }
-    });
-    Ok(section("Cannot draw the balance over time", chart))
+    })
 }
 
 /// Links to an account's organisation. From protocol version 4, it also shows the account's consent.
@@ -232,7 +242,9 @@ pub(super) fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -
         ]
     };
     html! {
-        @if account.balances.is_empty() { p { "This account holds no assets." } } @else {
+        @if account.balances.is_empty() {
+            p { "This account holds no " @if labels.has_contracts() { "ledger " } "assets." }
+        } @else {
             div.pairs { (table("", [text("Asset"), number("Amount")], account.balances.iter().map(row))) }
         }
         @if account.holdings as usize > account.balances.len() {

@@ -4,7 +4,7 @@
 
 use crate::components::account_header::account_header;
 use crate::components::decoded::contract_path;
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::{PageError, section, with_form};
 use crate::components::formatting::{full, short};
 use crate::components::forms::missing_history;
 use crate::components::labels::Labels;
@@ -41,6 +41,33 @@ pub(crate) async fn page(
     Ok(with_form("Tokens", &top, lists(&explorer, path, holder, filters).await))
 }
 
+/// Shows an account's Solidity tokens beside its balances, if it has any.
+pub(super) async fn preview(explorer: &Explorer, id: AccountId) -> Html {
+    if !explorer.labels().has_contracts() {
+        return html! {};
+    }
+    let shown = async {
+        let held = holdings(explorer, account_address(id), &Filters::default()).await?;
+        let decoder = decoder_of(&held);
+        let render = move |labels: &Labels<'_>| {
+            html! {
+                @if !held.found.is_empty() { h3 { "Solidity tokens" } (balances(labels, &held)) }
+                @if held.is_cut {
+                    p.note { "It may hold further " a href={ "/explorer/accounts/" (id) "/tokens" } { "Solidity tokens" } "." }
+                }
+            }
+        };
+        explorer.render_decoded(decoder, render).await
+    };
+    section("Cannot list its Solidity tokens", shown.await)
+}
+
+fn decoder_of(held: &Holdings) -> Decoder {
+    let mut decoder = Decoder::default();
+    decoder.tokens.extend(held.found.iter().map(|holding| (holding.address, holding.token.clone())));
+    decoder
+}
+
 fn header_without_account(holder: Address) -> Html {
     html! {
         h1 { "Tokens" }
@@ -58,8 +85,7 @@ async fn lists(
     let call = transfers_of(holder, &filters)?;
     let (groups, page) = groups(explorer, &call, move |log| transfer_with(holder, log).is_some()).await?;
     let held = holdings(explorer, holder, &filters).await?;
-    let mut decoder = Decoder::default();
-    decoder.tokens.extend(held.found.iter().map(|holding| (holding.address, holding.token.clone())));
+    let decoder = decoder_of(&held);
     let render = move |labels: &Labels<'_>| {
         html! {
             (missing_history(page.first_block))

@@ -38,8 +38,13 @@ pub(crate) async fn page(
     let past =
         transaction_list::history(&explorer, &path, &filters, found, &format!("asset = {id}"), None).await;
     let fields = html! { (period_fields(&filters)) (text_field(&filters, "memo", "Memo", "Whole words")) (order_field(&filters)) };
-    let header = header(&explorer, &answer, "Transaction history").await?;
-    let top = html! { (header) (form(&path, "Filter", &fields)) };
+    let details = details(&explorer, &answer).await?;
+    let top = html! {
+        (header(&explorer, id, "Overview"))
+        (details)
+        h2 #history { "Transaction history" }
+        (form(&format!("{path}#history"), "Filter", &fields))
+    };
     Ok(with_form("Asset", &top, past))
 }
 
@@ -50,18 +55,21 @@ pub(crate) async fn holders(
 ) -> Result<Response, PageError> {
     let answer = explorer.backend.asset(Asset::new(parse_id("id", &id)?)).await?;
     let list = holder_list(&explorer, &answer.value, &filters).await;
-    Ok(with_form("Holders", &header(&explorer, &answer, "Holders").await?, list))
+    Ok(with_form("Holders", &header(&explorer, answer.value.id, "Holders"), list))
 }
 
-async fn header(
-    explorer: &Explorer,
-    answer: &StateAnswer<AssetView>,
-    current: &str,
-) -> Result<Html, ExplorerError> {
+fn header(explorer: &Explorer, id: AssetId, current: &str) -> Html {
+    let path = format!("/explorer/assets/{id}");
+    html! {
+        h1 { "Asset · " bdi { (explorer.labels().asset_text(id)) } }
+        (tabs("Asset", &[("Overview", path.clone()), ("Holders", format!("{path}/holders"))], current))
+    }
+}
+
+async fn details(explorer: &Explorer, answer: &StateAnswer<AssetView>) -> Result<Html, ExplorerError> {
     let asset = &answer.value;
     let controls = asset_controls::section(explorer, asset.id).await?;
     let labels = explorer.labels();
-    let path = format!("/explorer/assets/{}", asset.id);
     let supply = html! {
         (decimal(asset.supply, asset.decimals)) " " bdi { (labels.unit(asset.id).symbol) }
         @if let Some(most) = asset.supply_max { ", capped at " (decimal(most, asset.decimals)) }
@@ -82,14 +90,12 @@ async fn header(
     ];
     let rows: Vec<_> = contracts::asset_facts(&labels, asset.id).into_iter().chain(rows).collect();
     Ok(html! {
-        h1 { "Asset · " bdi { (labels.asset_text(asset.id)) } }
         (layout::facts(&rows))
         p.neighbours {
             a href={ "/v1/assets/" (asset.id) } { "JSON" }
             (verify::links("asset", &format!("id={}", asset.id)))
         }
         (controls.unwrap_or_default())
-        (tabs("Asset", &[("Transaction history", path.clone()), ("Holders", format!("{path}/holders"))], current))
     })
 }
 

@@ -4,7 +4,6 @@
 
 use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, count, full, short, time, validator};
-use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::transaction_table::{self, Summary};
 use crate::context::Explorer;
@@ -32,8 +31,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, Segment(at): Segment)
     let sets = explorer.backend.validator_sets([epoch].into()).await?;
     let set = sets.get(&epoch).ok_or(ExplorerError::Internal)?;
     let height = committed.block.header.height;
-    let shared = Arc::clone(&committed);
-    let list = explorer.render(move |labels| transactions(labels, &shared)).await?;
+    let list = transactions(&explorer, Arc::clone(&committed)).await?;
     Ok(layout::page(
         &format!("Block {height}"),
         &html! {
@@ -108,20 +106,27 @@ fn result(committed: &CommittedBlock) -> Html {
     ])
 }
 
-fn transactions(labels: &Labels<'_>, committed: &CommittedBlock) -> Html {
-    let all = &committed.block.transactions;
-    if all.is_empty() {
-        return html! { p { "This block is empty. The chain produces empty blocks as heartbeats and at the start of an epoch." } };
+async fn transactions(explorer: &Explorer, committed: Arc<CommittedBlock>) -> Result<Html, ExplorerError> {
+    let total = committed.block.transactions.len();
+    if total == 0 {
+        return Ok(
+            html! { p { "This block is empty. The chain produces empty blocks as heartbeats and at the start of an epoch." } },
+        );
     }
-    let header = &committed.block.header;
-    let pairs = (0..).zip(all.iter().zip(&committed.receipts)).take(TRANSACTIONS_MAX);
-    let row = |(index, (transaction, receipt))| {
-        Summary::in_block(&TransactionAnswer::new(header, index, transaction, receipt))
+    let summarise = move |_: &_| {
+        let pairs = committed.block.transactions.iter().zip(&committed.receipts);
+        let summary = |(index, (transaction, receipt))| {
+            Summary::in_block(&TransactionAnswer::new(&committed.block.header, index, transaction, receipt))
+        };
+        Ok((0..).zip(pairs).take(TRANSACTIONS_MAX).map(summary).collect())
     };
-    html! {
-        (transaction_table::transactions(labels, "Transactions in execution order", None, pairs.map(row)))
-        @if all.len() > TRANSACTIONS_MAX {
+    let summaries = explorer.read(summarise).await?;
+    let table =
+        transaction_table::decoded(explorer, "Transactions in execution order", None, summaries).await?;
+    Ok(html! {
+        (table)
+        @if total > TRANSACTIONS_MAX {
             p { "Only the first " (TRANSACTIONS_MAX) " transactions are shown. Use the JSON link above for the full list." }
         }
-    }
+    })
 }

@@ -2,45 +2,51 @@
 //!
 //! This live page shows the current view, the votes that this node holds for uncommitted heights, and recent view changes.
 
-use crate::backend::ValidatorSets;
+use crate::backend::{ValidatorSets, ValidatorStatus};
 use crate::components::error_page::PageError;
 use crate::components::formatting::{count, short, time, validator};
+use crate::components::health::voting;
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::live_pages::Live;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::Tip;
 use quorate_rpc_types::node::{ConsensusView, EnteredView, InFlightView};
 use quorate_types::ValidatorIndex;
 use quorate_types::validator::ValidatorSet;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
-    Ok(layout::live_page("Consensus", Live::Consensus, &parts(&explorer).await?))
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+    Ok(layout::live_page("Consensus", &parts(&explorer).await?))
 }
 
-pub(crate) async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
-    let tip = explorer.backend.validator_status().tip;
+async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+    let ValidatorStatus { tip, me, .. } = explorer.backend.validator_status();
     let seen = explorer.backend.consensus_state().await?;
     let sets = explorer.backend.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
     Ok(html! {
-        (part("view", "Current view", &view(&seen, &tip)))
+        (part("view", "Current view", &view(&seen, &tip, me)))
         (part("flight", "Blocks being voted on", &in_flight(&seen, &tip.validators)))
         (part("changes", "View changes", &changes(&seen.views, &sets, explorer.config.recent_views)))
         p.neighbours { a href="/v1/consensus_state" { "JSON" } }
     })
 }
 
-fn view(seen: &ConsensusView, tip: &Tip) -> Html {
+fn view(seen: &ConsensusView, tip: &Tip, me: Option<ValidatorIndex>) -> Html {
     let (present, all) = (seen.present.len(), tip.validators.validators().len());
+    let own = match me.map(|me| seen.present.contains(&me)) {
+        None => html! { "an observer, which does not vote" },
+        Some(true) if !seen.voting => html! { (voting(true)) ", currently for a change of the view" },
+        Some(is_voting) => voting(is_voting),
+    };
     layout::facts(&[
         ("Next height", html! { (seen.height) }),
         ("Epoch", html! { (seen.epoch) }),
         ("View", html! { (seen.view) }),
         ("Primary (leader)", validator(seen.primary, Some(&tip.validators))),
         ("Voting validators", html! { (present) " of " (all) " (the quorum is " (seen.quorum) ")" }),
-        ("This node", html! { @if seen.voting { "is voting" } @else { "is not voting" } }),
+        ("This node", own),
     ])
 }
 

@@ -7,7 +7,7 @@ use crate::components::formatting::{as_of, readable};
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::extractors::{UrlQuery, parse_id};
+use crate::extractors::{UrlQuery, malformed_url, parse_hex, parse_id};
 use crate::filters::Filters;
 use crate::pages::transaction_list::query_results;
 use crate::pages::verify;
@@ -32,9 +32,9 @@ pub(crate) async fn page(
     path: Result<Path<(String, String)>, PathRejection>,
     UrlQuery(query): UrlQuery<Filters>,
 ) -> Result<Html, PageError> {
-    let Path((namespace, key)) = path.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
+    let Path((namespace, key)) = path.map_err(|_| malformed_url())?;
     let namespace: AccountId = parse_id("namespace", &namespace)?;
-    let bytes = hex::decode(&key).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;
+    let bytes = parse_hex("key", &key)?;
     let shown = readable(&bytes);
     let bytes = Bytes::new(bytes).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;
     let answer = explorer.backend.data(Data::new(namespace, bytes)).await;

@@ -7,7 +7,7 @@ use crate::components::forms::{form, text_field};
 use crate::components::layout::{number, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::extractors::{Segment, UrlQuery, parse_hex, parse_id};
 use crate::filters::Filters;
 use crate::listing::List;
 use axum::extract::State;
@@ -40,7 +40,7 @@ async fn list(
 ) -> Result<Html, ExplorerError> {
     let invalid = |cause: String| ExplorerError::BadParameters(format!("prefix: {cause}"));
     let prefix = match filters.raw("prefix").strip_prefix("0x") {
-        Some(digits) => hex::decode(digits).map_err(|error| invalid(error.to_string()))?,
+        Some(digits) => parse_hex("prefix", digits)?,
         None => filters.raw("prefix").as_bytes().to_vec(),
     };
     let mut call = ListData::default();

@@ -6,12 +6,12 @@ use crate::components::error_page::PageError;
 use crate::components::formatting::count;
 use crate::components::layout::{self, part};
 use crate::components::pager::Pager;
-use crate::components::transaction_table::{Summary, transactions};
+use crate::components::transaction_table::{Summary, decoded};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
-use crate::live_pages::Live;
 use axum::extract::State;
+use axum::response::{IntoResponse, Response};
 use maud::{Html, html};
 use quorate_rpc_types::node::UnconfirmedTxs;
 use serde::Deserialize;
@@ -27,25 +27,25 @@ pub(crate) struct PageQuery {
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Html, PageError> {
+) -> Result<Response, PageError> {
     match query.page.unwrap_or(1) {
-        0 | 1 => Ok(layout::live_page("Mempool", Live::Mempool, &parts(&explorer, 1).await?)),
+        0 | 1 => Ok(layout::live_page("Mempool", &parts(&explorer, 1).await?)),
         // Later pages change too fast for live updates to be useful.
-        page => Ok(layout::page("Mempool", &html! { h1 { "Mempool" } (parts(&explorer, page).await?) })),
+        page => Ok(layout::page("Mempool", &html! { h1 { "Mempool" } (parts(&explorer, page).await?) })
+            .into_response()),
     }
 }
 
-pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Html, ExplorerError> {
+async fn parts(explorer: &Explorer, page: u32) -> Result<Html, ExplorerError> {
     let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
-    let summaries = waiting.transactions.iter().map(Summary::pending);
+    let summaries = waiting.transactions.iter().map(Summary::pending).collect();
+    let table = decoded(explorer, "Pending transactions, oldest first", None, summaries).await?;
     let per_page = u64::from(PER_PAGE);
     let url = |start| format!("/explorer/mempool?page={}", start / per_page + 1);
     let pager = Pager::by_position(u64::from(page - 1) * per_page, per_page, waiting.total as u64, url);
     let body = html! {
         p { "This node's mempool holds " (count(waiting.total, "pending transaction")) "." }
-        @if !waiting.transactions.is_empty() {
-            (transactions(&explorer.labels(), "Pending transactions, oldest first", None, summaries))
-        }
+        @if !waiting.transactions.is_empty() { (table) }
         (pager)
         p.neighbours { a href="/v1/mempool" { "JSON" } }
     };

@@ -5,18 +5,18 @@
 use crate::components::formatting::{count, short, validator};
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
-use crate::live_pages::Live;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::links::{LinkView, LinksView, describe_tolerance};
 use quorate_rpc_types::node::PeerView;
 use quorate_types::ValidatorSet;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Html {
-    layout::live_page("Network", Live::Network, &parts(&explorer))
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Response {
+    layout::live_page("Network", &parts(&explorer))
 }
 
-pub(crate) fn parts(explorer: &Explorer) -> Html {
+fn parts(explorer: &Explorer) -> Html {
     let peers = explorer.backend.net_info().peers;
     let tip = explorer.backend.validator_status().tip;
     let row = |peer: &PeerView| {

@@ -1,23 +1,24 @@
 //! The home page, `/explorer`.
 //!
-//! This live page shows the chain's health, throughput, commit latency, validators, and latest blocks and transactions.
+//! This live page shows the chain's health, latest transactions, throughput, commit latency, validators and latest blocks.
 
 use crate::components::block_table;
 use crate::components::charts::bars;
-use crate::components::error_page::PageError;
-use crate::components::formatting::{count, full, moment, validator, with_commands};
+use crate::components::error_page::{PageError, section};
+use crate::components::formatting::{count, full, looked_from, moment, validator, with_commands};
+use crate::components::health::voting;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, part, table, text};
 use crate::components::transaction_table::{self, Summary};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::live_pages::Live;
+use crate::latest_transactions::latest_transactions;
 use crate::pages::previous_chain;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::{CommittedBlock, Reader, Tip};
-use quorate_rpc_types::block::TransactionAnswer;
-use quorate_rpc_types::node::{Health, HealthStatus, Status};
+use quorate_rpc_types::node::{Health, Status};
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;
 use quorate_types::{Height, ValidatorIndex};
@@ -25,27 +26,28 @@ use std::sync::Arc;
 
 /// The number of latest blocks on the home page.
 const BLOCKS_MAX: u64 = 10;
-/// The number of latest transactions on the home page.
-const TRANSACTIONS_MAX: usize = 10;
 /// The number of recent blocks for which the home page shows each validator's signatures.
 const SIGNED_MAX: usize = 50;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
-    Ok(layout::live_page("Overview", Live::Overview, &parts(&explorer).await?))
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+    Ok(layout::live_page("Overview", &parts(&explorer).await?))
 }
 
-pub(crate) async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let (tip, blocks) = latest(explorer.reader())?;
     let sets =
         explorer.backend.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
+    let transactions = section("Cannot load the transactions", transactions(explorer).await);
     let labels = explorer.labels();
     let (status, health) = (explorer.backend.status(&tip), explorer.backend.health());
     Ok(html! {
-        section #health aria-label="Health" { (sentence(&health, tip.validators.validators().len())) }
+        div #notes { @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
+            p.badge.warn { (with_commands(note)) }
+        } }
         @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
+        (part("transactions", "Latest transactions", &transactions))
         (part("now", "Current activity", &figures(explorer, &status)))
         (part("validators", "Validators", &validators(explorer, &health, &tip, &labels)))
-        (part("transactions", "Latest transactions", &transactions(&labels, &blocks, !explorer.config.demo_accounts.is_empty())))
         (part("blocks", "Latest blocks", &block_table::blocks(&blocks, &sets)))
         (part("node", "This node", &node(&status, &tip)))
     })
@@ -60,30 +62,6 @@ fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), Explo
         blocks.extend(reader.block(Height(height))?);
     }
     Ok((tip, blocks))
-}
-
-/// Renders the health badge, with the cause and the remedy if something is wrong.
-fn sentence(health: &Health, seats: usize) -> Html {
-    let (class, word) = match health.status {
-        HealthStatus::Ok => ("ok", "✓ Healthy"),
-        HealthStatus::Degraded => ("warn", "⚠ Degraded"),
-        HealthStatus::RecordLost => ("warn", "⚠ This node is not voting"),
-        HealthStatus::CatchingUp => ("warn", "⚠ This node is catching up"),
-        HealthStatus::NoQuorum => ("bad", "✗ No quorum"),
-        HealthStatus::Halted => ("bad", "✗ This node has halted"),
-    };
-    html! {
-        p.badge.(class) {
-            strong { (word) } ": "
-            @match &health.reason {
-                Some(reason) => (reason),
-                None => { "consensus is running with " (seats) " of " (count(seats, "validator")) "." },
-            }
-        }
-        @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
-            p.badge.warn { (with_commands(note)) }
-        }
-    }
 }
 
 fn figures(explorer: &Explorer, status: &Status) -> Html {
@@ -133,7 +111,7 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
         [
             html! { (shown(&seat.name)) },
             labels.organisation(seat.organisation),
-            html! { @if absent { span.bad { "✗ not participating" } } @else { span.ok { "✓ participating" } } },
+            voting(!absent),
             html! { span.strip { (bars(&label, &signed, 1)) (count) " of " (signed.len()) } },
         ]
     };
@@ -147,24 +125,25 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
     }
 }
 
-fn transactions(labels: &Labels<'_>, blocks: &[Arc<CommittedBlock>], can_send: bool) -> Html {
-    let of = |committed: &Arc<CommittedBlock>| {
-        let header = &committed.block.header;
-        let pairs = committed.block.transactions.iter().zip(&committed.receipts);
-        let answer =
-            |(index, (transaction, receipt))| TransactionAnswer::new(header, index, transaction, receipt);
-        (0..header.transaction_count).zip(pairs).rev().take(TRANSACTIONS_MAX).map(answer).collect::<Vec<_>>()
-    };
-    let latest: Vec<_> = blocks.iter().flat_map(of).take(TRANSACTIONS_MAX).collect();
-    html! {
-        @if latest.is_empty() { p { "The latest blocks contain no transactions." } } @else {
-            (transaction_table::transactions(labels, "Transactions, newest first", None, latest.iter().map(Summary::from)))
+async fn transactions(explorer: &Explorer) -> Result<Html, ExplorerError> {
+    let latest = latest_transactions(explorer).await?;
+    let summaries = latest.found.iter().map(Summary::from).collect();
+    let table = transaction_table::decoded(explorer, "Transactions, newest first", None, summaries).await?;
+    Ok(html! {
+        @if !latest.found.is_empty() { (table) }
+        @if !latest.is_complete {
+            p.note { "The node is still searching its older blocks for transactions." }
+        } @else if latest.found.is_empty() {
+            p { (looked_from(explorer.reader()).map_or_else(
+                || "No transaction has been committed yet.".to_owned(),
+                |note| format!("No transactions found. {note}"),
+            )) }
         }
         p.neighbours {
             a href="/explorer/transactions" { "All transactions" }
-            @if can_send { a href="/explorer/send" { "Send a transfer" } }
+            @if !explorer.config.demo_accounts.is_empty() { a href="/explorer/send" { "Send a transfer" } }
         }
-    }
+    })
 }
 
 fn node(status: &Status, tip: &Tip) -> Html {

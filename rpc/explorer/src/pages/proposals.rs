@@ -1,9 +1,10 @@
 //! The pending governance proposals, `/explorer/proposals`.
 
-use crate::components::error_page::PageError;
-use crate::components::formatting::{full, time};
+use crate::components::error_page::{PageError, notice};
+use crate::components::formatting::{full, time, with_commands};
 use crate::components::layout::{self, facts};
 use crate::context::Explorer;
+use crate::error::ExplorerError;
 use axum::extract::State;
 use maud::{Html, html};
 use quorate_rpc_types::proposals::{ListProposals, PendingProposal};
@@ -11,6 +12,11 @@ use quorate_types::text::shown;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     let found = explorer.call_large(&ListProposals::default()).await?;
+    let mut sections = Vec::new();
+    for proposal in &found.proposals {
+        sections
+            .push(section(proposal, explorer.backend.proposal_warnings(proposal.instruction.clone()).await));
+    }
     let content = html! {
         h1 { "Proposals" }
         p {
@@ -23,13 +29,13 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageE
             }
         }
         @if found.proposals.is_empty() { p { "No proposal is pending." } }
-        @for proposal in &found.proposals { (section(proposal)) }
+        @for section in &sections { (section) }
         p.neighbours { a href="/v1/proposals" { "JSON" } }
     };
     Ok(layout::page("Proposals", &content))
 }
 
-fn section(proposal: &PendingProposal) -> Html {
+fn section(proposal: &PendingProposal, warnings: Result<Vec<String>, ExplorerError>) -> Html {
     let id = proposal.short_id();
     let names = |names: &[String]| html! { (shown(&names.join(", "))) };
     let effect = html! {
@@ -44,5 +50,11 @@ fn section(proposal: &PendingProposal) -> Html {
         0 => "Ready to submit".to_owned(),
         _ => format!("{} of {} approvals", proposal.approved.len(), proposal.needed),
     };
-    layout::part(&format!("proposal-{id}"), &title, &facts(&rows))
+    let warnings = match warnings {
+        Ok(warnings) => html! {
+            @for warning in &warnings { p.badge.warn { "⚠ Warning: " (with_commands(&shown(warning))) "." } }
+        },
+        Err(error) => notice("Cannot review this proposal", &error),
+    };
+    layout::part(&format!("proposal-{id}"), &title, &html! { (warnings) (facts(&rows)) })
 }

@@ -6,21 +6,22 @@
 
 use crate::components::error_page::PageError;
 use crate::components::formatting::count;
+use crate::components::health::voting;
 use crate::components::layout::{self, part};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::live_pages::Live;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::recovery::{RecoveryView, SeatRecovery, span};
 use quorate_types::TimestampMs;
 use quorate_types::text::shown;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
-    Ok(layout::live_page("Recovery", Live::Recovery, &parts(&explorer)?))
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+    Ok(layout::live_page("Recovery", &parts(&explorer)?))
 }
 
-pub(crate) fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let view = explorer.backend.recovery()?;
     let seats = html! {
         p.note { "Key ages come from the ledger. All other values are reported by each validator and are not verified." }
@@ -60,7 +61,7 @@ fn seat(seat: &SeatRecovery, now: TimestampMs) -> Html {
         .map(|(name, text)| (name, html! { span.bad[name == "warning"] { (text) } }))
         .collect();
     html! {
-        h3 { (shown(&seat.name)) @if !seat.present { " " span.bad { "✗ not voting" } } }
+        h3 { (shown(&seat.name)) @if !seat.present { " " (voting(false)) } }
         (layout::facts(&rows))
     }
 }

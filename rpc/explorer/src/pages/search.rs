@@ -28,6 +28,7 @@ const SHOWN_MAX: usize = 128;
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct SearchQuery {
+    #[serde(default)]
     q: String,
 }
 
@@ -48,9 +49,12 @@ pub(crate) async fn page(
     let is_id = text.to_ascii_lowercase().parse::<AccountId>().is_ok();
     let redirect = |place: &str| Ok(Redirect::to(&format!("/explorer/{place}")).into_response());
     let mut results = Results::default();
-    if !is_id && !text.is_empty() && !found.as_ref().is_some_and(|place| place.starts_with("blocks/")) {
+    if !is_id && !text.is_empty() {
         results.add_assets(&explorer, &text).await;
-        results.add_organisations(&explorer, &text).await;
+        // A height is a part of too many names.
+        if !found.as_ref().is_some_and(|place| place.starts_with("blocks/")) {
+            results.add_organisations(&explorer, &text).await;
+        }
     }
     let other = found.filter(|place| !results.places.contains(place));
     match (&other, results.places.as_slice()) {
@@ -92,10 +96,10 @@ pub(crate) async fn page(
         @for section in &results.sections { (section) }
         @if let Some(place) = other {
             h2 { "Other matches" }
-            p { a href={ "/explorer/" (place) } { "Show the " (kind(&place)) " with this name" } }
+            p { a href={ "/explorer/" (place) } { "Show the " (kind(&place)) } }
         }
     };
-    Ok((status, layout::page(title, &body)).into_response())
+    Ok((status, layout::search_page(title, &text, &body)).into_response())
 }
 
 /// Serves the paths with which wallets link to an explorer (EIP-3091), such as `/tx/{hash}`.
@@ -103,21 +107,26 @@ pub(crate) async fn wallet_link(crate::extractors::Segment(text): crate::extract
     Redirect::to(&crate::filters::Filters::default().with("q", text).url("/explorer/search"))
 }
 
-/// Names the kind of item whose page is at `place`.
+/// Describes the item whose page is at `place`.
 fn kind(place: &str) -> &'static str {
     match place.split('/').next() {
-        Some("accounts") => "account",
-        Some("contracts") => "contract",
-        Some("assets") => "asset",
-        Some("organisations") => "organisation",
-        _ => "validator",
+        Some("accounts") => "account with this name",
+        Some("contracts") => "contract with this name",
+        Some("assets") => "asset with this name",
+        Some("organisations") => "organisation with this name",
+        Some("blocks") => "block at this height",
+        _ => "validator with this name",
     }
 }
 
 /// Returns the path of the page for the item that a search text identifies, if there is one.
 fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Option<String>, ExplorerError> {
-    if let Ok(height) = text.parse() {
-        return Ok(reader.block(Height(height))?.map(|_| format!("blocks/{height}")));
+    // An id can consist of decimal digits, as that of the native asset does.
+    if let Ok(height) = text.parse()
+        && text.parse::<Digest>().is_err()
+        && reader.block(Height(height))?.is_some()
+    {
+        return Ok(Some(format!("blocks/{height}")));
     }
     if let Some(place) = by_ethereum_form(reader, text)? {
         return Ok(Some(place));

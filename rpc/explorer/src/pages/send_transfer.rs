@@ -2,39 +2,26 @@
 //!
 //! It exists only on nodes that are configured with demo accounts, such as those of a devnet.
 
-use crate::components::error_page::PageError;
+use crate::components::error_page::{PageError, notice};
 use crate::components::layout;
 use crate::config::DemoAccount;
 use crate::context::Explorer;
+use crate::demo_transfers::Order;
 use crate::error::ExplorerError;
 use axum::Form;
 use axum::extract::State;
 use axum::extract::rejection::FormRejection;
-use axum::http::Extensions;
-use axum::response::Redirect;
+use axum::http::{Extensions, header};
+use axum::response::{IntoResponse, Redirect, Response};
 use maud::{Html, html};
-use quorate_rpc_types::amount::{self, Unit};
-use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
-use quorate_rpc_types::state::Account;
-use quorate_types::codec::Bytes;
-use quorate_types::crypto::Domain;
-use quorate_types::instruction::Instruction;
-use quorate_types::{AccountId, AssetId, Transaction, TransactionBody};
-use serde::Deserialize;
+use quorate_types::TransactionId;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::{sleep, timeout};
 
-/// The delay before a transfer is retried with the next nonce.
-const AGAIN_AFTER: Duration = Duration::from_millis(20);
-
-#[derive(Debug, Deserialize)]
-pub(crate) struct Order {
-    from: String,
-    to: String,
-    amount: String,
-    #[serde(default)]
-    memo: String,
-}
+/// The time for which the form waits for the commit, before it leads to the page of the pending transaction.
+const COMMIT_WAIT: Duration = Duration::from_secs(1);
+/// The time between two checks for the commit.
+const CHECK_EVERY: Duration = Duration::from_millis(20);
 
 fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
     match &*explorer.config.demo_accounts {
@@ -43,85 +30,58 @@ fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
     }
 }
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
-    let accounts = accounts(&explorer)?;
-    let address = |one: &DemoAccount| AccountId::from(one.key.public());
-    Ok(layout::page(
-        "Send",
-        &html! {
-            h1 { "Send a transfer" }
-            p.badge.warn { "⚠ For test networks only. Anyone who can open this page can spend from the demo accounts." }
-            form.fields action="/explorer/send" method="post" {
-                label for="from" { "From" }
-                select #from name="from" { @for one in accounts { option { (one.name) } } }
-                label for="to" { "To (address or account name)" }
-                input #to name="to" required maxlength="128" autocomplete="off" spellcheck="false"
-                    value=[accounts.last().map(|one| &one.name)];
-                label for="amount" { "Amount (UNIT)" }
-                input #amount name="amount" type="number" min="1" value="1" required;
-                label for="memo" { "Memo (optional)" }
-                input #memo name="memo" maxlength="64" autocomplete="off";
-                button { "Sign and send" }
-            }
-            h2 { "Demo accounts" }
-            ul { @for one in accounts { li { (one.name) ": " (explorer.labels().account(address(one))) } } }
-        },
-    ))
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+    let to = accounts(&explorer)?.last().map(|one| one.name.clone()).unwrap_or_default();
+    let order = Order { to, amount: "1".to_owned(), ..Order::default() };
+    Ok(form(&explorer, &order, &html! {}))
 }
 
 pub(crate) async fn send(
     State(explorer): State<Explorer>,
     request: Extensions,
     order: Result<Form<Order>, FormRejection>,
-) -> Result<Redirect, PageError> {
+) -> Result<Response, PageError> {
     explorer.backend.check_may_submit(&request)?;
-    let Form(order) = order.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
-    let from = accounts(&explorer)?.iter().find(|one| one.name == order.from);
-    let from = from.ok_or_else(|| {
-        ExplorerError::BadParameters(format!("from: this node has no demo account named {:?}", order.from))
-    })?;
-    let deadline = Instant::now() + explorer.config.commit_timeout;
-    loop {
-        let transaction = sign(&explorer, from, &order).await?;
-        let id = transaction.id();
-        match explorer.backend.submit(transaction).await {
-            Ok(()) => return Ok(Redirect::to(&format!("/explorer/transactions/{id}"))),
-            // Somebody else has sent from the same account meanwhile.
-            Err(ExplorerError::NonceConflict { .. }) if Instant::now() < deadline => sleep(AGAIN_AFTER).await,
-            Err(error) => return Err(error.into()),
+    accounts(&explorer)?;
+    let order = order.map(|Form(order)| order).unwrap_or_default();
+    Ok(match explorer.demo_transfers.send(&explorer, &order).await {
+        Ok(id) => {
+            timeout(COMMIT_WAIT, committed(&explorer, id)).await.ok();
+            Redirect::to(&format!("/explorer/transactions/{id}")).into_response()
         }
+        Err(error) => (error.status(), form(&explorer, &order, &notice("Cannot send the transfer", &error)))
+            .into_response(),
+    })
+}
+
+async fn committed(explorer: &Explorer, id: TransactionId) {
+    while explorer.backend.transaction(id).await.is_err() {
+        sleep(CHECK_EVERY).await;
     }
 }
 
-async fn sign(explorer: &Explorer, from: &DemoAccount, order: &Order) -> Result<Transaction, ExplorerError> {
-    let bad =
-        |what: &str, error: &dyn std::fmt::Display| ExplorerError::BadParameters(format!("{what}: {error}"));
-    let demo = explorer
-        .config
-        .demo_accounts
-        .iter()
-        .find(|one| one.name == order.to)
-        .map(|one| one.key.public().into());
-    let to = match demo.or_else(|| explorer.names.account(&order.to)) {
-        Some(to) => to,
-        None => {
-            let payee: Payee = order.to.trim().parse().map_err(|error| bad("to", &error))?;
-            if !payee.has_checksum && explorer.backend.account(Account::new(payee.account)).await.is_err() {
-                return Err(bad("to", &no_account(payee.account)));
-            }
-            payee.account
+/// Renders a new form with the values of `order`.
+fn form(explorer: &Explorer, order: &Order, problem: &Html) -> Response {
+    let accounts = &explorer.config.demo_accounts;
+    let content = html! {
+        h1 { "Send a transfer" }
+        p.badge.warn { "⚠ For test networks only. Anyone who can open this page can spend from the demo accounts." }
+        (problem)
+        form.fields action="/explorer/send" method="post" {
+            input type="hidden" name="form" value=(explorer.demo_transfers.new_form());
+            label for="from" { "From" }
+            select #from name="from" { @for one in accounts { option selected[one.name == order.from] { (one.name) } } }
+            label for="to" { "To (address or account name)" }
+            input #to name="to" required maxlength="128" autocomplete="off" spellcheck="false" value=(order.to);
+            label for="amount" { "Amount (UNIT)" }
+            input #amount name="amount" type="number" min="1" value=(order.amount) required;
+            label for="memo" { "Memo (optional)" }
+            input #memo name="memo" maxlength="64" autocomplete="off" value=(order.memo);
+            button { "Sign and send" }
         }
+        h2 { "Demo accounts" }
+        ul { @for one in accounts { li { (one.name) ": " (explorer.labels().account(one.key.public().into())) } } }
     };
-    let memo = Bytes::new(order.memo.clone().into_bytes()).map_err(|error| bad("memo", &error))?;
-    let amount = amount::read(&order.amount, Some(&Unit::native()));
-    let amount = amount.map_err(|error| bad("amount", &error))?;
-    let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo };
-    check_spendable(&step).map_err(|cause| bad("to", &cause))?;
-    let (chain, account) = (explorer.reader().chain(), AccountId::from(from.key.public()));
-    let nonce = explorer.backend.account(Account::new(account)).await?.value.nonce;
-    let body = TransactionBody::new(chain, account, nonce, vec![step])
-        .map_err(|error| bad("transaction", &error))?;
-    let signature = from.key.sign_anew(Domain::Transaction, chain, &body);
-    let signed = Transaction::with_signatures(body, vec![(from.key.public(), signature)]);
-    signed.map_err(|error| bad("transaction", &error))
+    // A visitor who returns to the form means another payment, so the browser must not keep it.
+    ([(header::CACHE_CONTROL, "no-store")], layout::page("Send", &content)).into_response()
 }

@@ -1,11 +1,11 @@
 //! The printable account statement, `/explorer/accounts/{address}/statement?asset=&from=&to=`.
 //!
 //! A long statement has several pages. Each states that it is not the whole, and carries its balance forward. A page is a slice
-//! of one response of the API, so that a statement that fits in one response has its totals on every page.
+//! of one response of the API.
 
 use crate::components::account_header::account_header;
 use crate::components::actions;
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::{PageError, notice, with_form};
 use crate::components::formatting::{
     as_of, count, decimal, full, memo, reference_line, second, short, transaction_link,
 };
@@ -19,6 +19,7 @@ use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::{transaction_list, verify};
+use crate::statement_sums::{Sum, Sums};
 use crate::usual_asset::usual_asset;
 use axum::extract::State;
 use axum::response::Response;
@@ -113,18 +114,14 @@ async fn statement(
     let (skipped, from) = cursor.split_once('-').unwrap_or(("0", &cursor));
     let skipped: usize = parse_id("after", skipped)?;
     call.cursor = Some(from.to_owned()).filter(|from| !from.is_empty());
-    let answer = explorer.call(&call).await?;
+    let answer = explorer.call_large(&call).await?;
+    let sums = Sums::of_period(explorer, &call, &answer).await;
     let size = if filters.get("print").is_some() { usize::MAX } else { PAGE_LINES };
     let chain = explorer.reader().chain();
     let filters = filters.only(&["asset", "from", "to", "print", "after", PAGE, TRAIL]);
     let render = move |labels: &Labels<'_>| {
-        document(
-            labels,
-            chain,
-            &filters,
-            &answer.statement,
-            &Slice::of(&answer, call.cursor.as_deref(), skipped, size),
-        )
+        let slice = Slice::of(&answer, call.cursor.as_deref(), skipped, size);
+        document(labels, chain, &filters, &answer.statement, &slice, &sums)
     };
     explorer.render(render).await
 }
@@ -135,8 +132,6 @@ struct Slice<'a> {
     is_first: bool,
     /// The cursor of the next page.
     next: Option<String>,
-    /// Whether the response has all movements of the period.
-    knows_all: bool,
 }
 
 impl<'a> Slice<'a> {
@@ -149,8 +144,7 @@ impl<'a> Slice<'a> {
         } else {
             answer.next.as_ref().map(|next| format!("0-{next}"))
         };
-        let knows_all = from.is_none() && answer.next.is_none();
-        Self { lines: &all[skipped.min(end)..end], is_first: from.is_none() && skipped == 0, next, knows_all }
+        Self { lines: &all[skipped.min(end)..end], is_first: from.is_none() && skipped == 0, next }
     }
 }
 
@@ -160,6 +154,7 @@ fn document(
     filters: &Filters,
     statement: &Statement,
     slice: &Slice<'_>,
+    sums: &Result<Sums, ExplorerError>,
 ) -> Html {
     let is_whole = slice.is_first && slice.next.is_none();
     let path = format!("/explorer/accounts/{}/statement", statement.account);
@@ -167,11 +162,9 @@ fn document(
     let print_view = (!is_whole && filters.get("print").is_none())
         .then(|| selection.clone().with("print", true).url(&path));
     let pager = Pager::by_key(&path, filters, slice.next.as_deref());
-    let known = statement.movements.len();
-    let pager = match (slice.knows_all, slice.is_first) {
-        (true, _) => pager.total(known, "movement"),
-        (false, true) => pager.at_least(known, "movement"),
-        (false, false) => pager,
+    let pager = match sums {
+        Ok(sums) => pager.total(sums.debits.movements + sums.credits.movements, "movement"),
+        Err(_) => pager,
     };
     html! {
         section #statement .sheet aria-label="Statement" {
@@ -188,7 +181,7 @@ fn document(
                     ". Later blocks may still fall in the period."
                 }
             }
-            (totals(statement, slice.knows_all))
+            (totals(statement, sums))
             (downloads(labels, statement.account, &selection, print_view))
             div.ledger { (movements(labels, statement, slice)) }
             @if slice.lines.is_empty() && is_whole { p { "There are no movements in this period." } }
@@ -207,10 +200,18 @@ fn document(
     }
 }
 
+/// Names the block of a balance with its time.
+fn block_time(at: &BalanceAt) -> String {
+    at.timestamp_ms
+        .map_or_else(|| "genesis".to_owned(), |time| format!("{} (block {})", second(time), at.height))
+}
+
 fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Html {
     let from = statement.from_ms.map_or_else(|| "genesis".to_owned(), second);
-    let to =
-        statement.to_ms.map_or_else(|| "the latest block".to_owned(), |to| format!("before {}", second(to)));
+    let to = match statement.to_ms.filter(|_| statement.period_ended) {
+        Some(to) => format!("before {}", second(to)),
+        None => block_time(&statement.closing),
+    };
     layout::facts(&[
         ("Period", html! { "From " (from) " until " (to) }),
         ("Asset", labels.asset(statement.asset)),
@@ -219,26 +220,20 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Html {
     ])
 }
 
-/// Shows an account statement's opening and closing balances. The sums of debits and credits appear only if
-/// `statement` has all movements of its period.
-fn totals(statement: &Statement, is_whole: bool) -> Html {
+/// Shows an account statement's opening and closing balances, and the sums between them.
+fn totals(statement: &Statement, sums: &Result<Sums, ExplorerError>) -> Html {
     let tile = |name: &str, amount: Amount, more: Html| {
         html! { div { h2 { (name) } p.figure { (decimal(amount, statement.decimals)) } div.more { (more) } } }
     };
     let balance = |name, at: &BalanceAt| tile(name, at.balance, html! { "as of " (as_of(at.height)) });
-    let sum = |name, credit: bool| {
-        let lines = statement.movements.iter().filter(|line| line.credit == credit);
-        let total = lines.clone().try_fold(0_u128, |total, line| total.checked_add(line.amount.0));
-        let more = html! { (count(lines.count(), "movement")) };
-        total.filter(|_| is_whole).map(|total| tile(name, Amount(total), more)).unwrap_or_default()
-    };
+    let sum = |name, sum: Sum| tile(name, sum.amount, html! { (count(sum.movements, "movement")) });
     html! {
         div.tiles.totals {
             (balance("Opening balance", &statement.opening))
-            (sum("Debits", false))
-            (sum("Credits", true))
+            @if let Ok(sums) = sums { (sum("Debits", sums.debits)) (sum("Credits", sums.credits)) }
             (balance("Closing balance", &statement.closing))
         }
+        @if let Err(error) = sums { (notice("Cannot add up the debits and credits", error)) }
     }
 }
 

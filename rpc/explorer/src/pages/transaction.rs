@@ -17,6 +17,7 @@ use crate::filters::Filters;
 use crate::pages::contract::calls::with_calls;
 use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
+use axum::response::{IntoResponse, Response};
 use maud::{Html, html};
 use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::movements::Movement;
@@ -32,7 +33,7 @@ pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
     filters: &Filters,
-) -> Result<Html, PageError> {
+) -> Result<Response, PageError> {
     let id = parse_id_or_hash(&id)?;
     let (record, at) = match explorer.backend.transaction(id).await {
         Ok(found) => found,
@@ -55,7 +56,8 @@ pub(crate) async fn page(
                 (verify::links("tx", &format!("id={id}")))
             }
         },
-    ))
+    )
+    .into_response())
 }
 
 /// Shows the instructions and the results of a transaction on this chain or the previous one. `link` leads to its block.
@@ -68,6 +70,8 @@ pub(crate) fn body(
     let body = record.transaction.body();
     let steps = Steps::of(body);
     let moved = Movement::all_of(body, &record.receipt.events);
+    let has_failed = record.receipt.status != ReceiptStatus::Success;
+    let unmoved = if has_failed { Movement::requested(body) } else { Vec::new() };
     let transfers = tokens::transfers_section(labels, &record.receipt);
     let actions = actions::section(labels, body.account, &record.receipt.events);
     html! {
@@ -77,8 +81,12 @@ pub(crate) fn body(
             h2 { "Amounts moved" }
             (movements(labels, &moved))
         }
+        @if !unmoved.is_empty() {
+            h2 { "Amounts requested, and not moved" }
+            div.void { (movements(labels, &unmoved)) }
+        }
         @if let Some(transfers) = &transfers { (transfers) }
-        @if !moved.is_empty() || transfers.is_some() || actions.is_some() { h2 { "Details" } }
+        @if !moved.is_empty() || !unmoved.is_empty() || transfers.is_some() || actions.is_some() { h2 { "Details" } }
         (origin(labels, record, &steps, at, link))
         h2 { "Instructions" }
         p.note { "The instructions run in this order. Either all of them take effect, or none does." }

@@ -6,10 +6,8 @@
 use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::looked_from;
 use crate::components::forms::{asset_field, form, missing_history, order_field, text_field};
-use crate::components::labels::Labels;
 use crate::components::pager::Pager;
-use crate::components::steps::Steps;
-use crate::components::transaction_table::{Summary, transactions};
+use crate::components::transaction_table::{Summary, decoded};
 use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
@@ -22,6 +20,7 @@ use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
+use quorate_types::receipt::ReceiptStatus;
 
 const PATH: &str = "/explorer/transactions";
 const FILTERS: [&str; 14] = [
@@ -195,26 +194,31 @@ pub(crate) async fn results(
     page: Page<TransactionRow>,
     viewpoint: Option<AccountId>,
 ) -> Html {
-    let (path, filters, shared) = (path.to_owned(), filters.clone(), explorer.clone());
-    let render = move |labels: &Labels<'_>| {
-        let summaries = page.items.iter().map(|row| summary(shared.reader(), &filters, row)).collect();
-        html! {
-            (missing_history(page.first_block))
-            (list(labels, &path, &filters, summaries, page.next.as_deref(), viewpoint))
-        }
+    let shown = async {
+        let kept = filters.clone();
+        let read =
+            move |reader: &Reader| Ok(page.items.iter().map(|row| summary(reader, &kept, row)).collect());
+        list(explorer, path, filters, explorer.read(read).await?, page.next.as_deref(), viewpoint).await
     };
-    explorer.render(render).await.unwrap_or_else(|error| notice("Cannot load the transactions", &error))
+    let shown = shown.await.unwrap_or_else(|error| notice("Cannot load the transactions", &error));
+    html! { (missing_history(page.first_block)) (shown) }
 }
 
-/// Summarises a row. Only a transaction that may have a reference is read from the ledger. If that fails, all its steps are counted.
+/// Summarises a row. Only a transaction that has failed, calls a contract or may have a reference is read from the ledger. If that
+/// fails, all its steps are counted.
 ///
-/// For a visitor with limited rights, a row lists those steps only if one of the visitor's accounts has sent it.
+/// For a visitor with limited rights, a row lists steps only if one of the visitor's accounts has sent it.
 fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow) -> Summary {
     let mut summary = Summary::from(row);
-    if row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"])
+    let has_guard = row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"]);
+    let needs_steps = |step: &String| !row.success || step == "ethereum" || step == "call_contract";
+    if (has_guard || row.instructions.iter().any(needs_steps))
         && let Ok(Some(record)) = reader.transaction(row.id)
     {
-        summary.read_steps(&Steps::of(record.transaction.body()));
+        summary.read_steps(record.transaction.body());
+        if let ReceiptStatus::Failed { error, .. } = record.receipt.status {
+            summary.read_failure(record.transaction.body(), error);
+        }
     }
     if let Some(wanted) = filters.get("reference") {
         summary.keep_reference(wanted);
@@ -222,29 +226,24 @@ fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow) -> Summary 
     summary
 }
 
-fn list(
-    labels: &Labels<'_>,
+async fn list(
+    explorer: &Explorer,
     path: &str,
     filters: &Filters,
     summaries: Vec<Summary>,
     next: Option<&str>,
     viewpoint: Option<AccountId>,
-) -> Html {
+) -> Result<Html, ExplorerError> {
     let pager = Pager::by_time(path, filters, next, !summaries.is_empty());
     let pager = pager.total_if_alone(summaries.len(), "transaction");
     let caption =
         if filters.is_oldest_first() { "Transactions, oldest first" } else { "Transactions, newest first" };
-    html! {
-        @if summaries.is_empty() {
-            p {
-                @if next.is_some() { "No transactions found in the blocks searched so far." }
-                @else { "No transactions found." }
-            }
-        } @else {
-            (transactions(labels, caption, viewpoint, summaries))
-        }
-        (pager)
-    }
+    let table = match (summaries.is_empty(), next) {
+        (true, Some(_)) => html! { p { "No transactions found in the blocks searched so far." } },
+        (true, None) => html! { p { "No transactions found." } },
+        (false, _) => decoded(explorer, caption, viewpoint, summaries).await?,
+    };
+    Ok(html! { (table) (pager) })
 }
 
 /// Shows a page of the transactions that match a query of `tx_search`.
@@ -269,9 +268,10 @@ pub(crate) async fn query_results(
     };
     let summaries = found.transactions.iter().map(Summary::from).collect();
     let next = found.next.map(|next| next.to_string());
+    let list = list(explorer, path, &filters, summaries, next.as_deref(), viewpoint).await?;
     Ok(html! {
         @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
-        (list(&explorer.labels(), path, &filters, summaries, next.as_deref(), viewpoint))
+        (list)
     })
 }
 

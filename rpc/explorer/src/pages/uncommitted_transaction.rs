@@ -6,8 +6,10 @@ use crate::components::layout;
 use crate::components::steps::Steps;
 use crate::components::transaction_table::movements;
 use crate::context::Explorer;
-use maud::{Html, html};
+use axum::response::{IntoResponse, Response};
+use maud::html;
 use quorate_rpc_types::block::TransactionView;
+use quorate_rpc_types::movements::Movement;
 use quorate_rpc_types::status::{TxState, TxStatusView};
 use quorate_types::TransactionId;
 
@@ -17,7 +19,7 @@ pub(crate) async fn status(explorer: &Explorer, id: TransactionId) -> Option<TxS
     status.filter(|status| status.transaction.is_some())
 }
 
-pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Html {
+pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Response {
     let labels = explorer.labels();
     let (class, title) = match status.status {
         TxState::Committed => ("badge", "Committed"),
@@ -33,26 +35,24 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
     let steps = body.as_ref().map(Steps::of);
     rows.extend(steps.iter().flat_map(|steps| steps.sender_rows(&labels)));
     rows.extend(body.as_ref().map(|body| ("Valid until", expiry(body.valid_until))));
-    // The script reloads the page once the transaction is no longer pending.
-    let poll = (status.status == TxState::Pending).then(|| format!("/v1/transactions/{id}/status"));
-    let requested = steps.as_ref().map(Steps::requested).unwrap_or_default();
-    layout::page(
-        "Transaction",
-        &html! {
-            h1 { "Transaction" }
-            p class=(class) data-pending=[poll] { strong { (title) } ": " (with_commands(&status.message)) }
-            @if !requested.is_empty() {
-                h2 { "Amounts requested" }
-                (movements(&labels, &requested))
-                h2 { "Details" }
-            }
-            (layout::facts(&rows))
-            @if let Some(steps) = &steps {
-                h2 { "Instructions" }
-                (steps.list(&labels))
-                (steps.folded(&labels, None, &html! {}))
-            }
-            p.neighbours { a href={ "/v1/transactions/" (id) "/status" } { "JSON" } }
-        },
-    )
+    let requested = body.as_ref().map(Movement::requested).unwrap_or_default();
+    let content = html! {
+        p #outcome class=(class) { strong { (title) } ": " (with_commands(&status.message)) }
+        @if !requested.is_empty() {
+            h2 { "Amounts requested" }
+            (movements(&labels, &requested))
+            h2 { "Details" }
+        }
+        (layout::facts(&rows))
+        @if let Some(steps) = &steps {
+            h2 { "Instructions" }
+            (steps.list(&labels))
+            (steps.folded(&labels, None, &html! {}))
+        }
+        p.neighbours { a href={ "/v1/transactions/" (id) "/status" } { "JSON" } }
+    };
+    match status.status {
+        TxState::Pending | TxState::Unknown => layout::live_page("Transaction", &content),
+        _ => layout::page("Transaction", &html! { h1 { "Transaction" } (content) }).into_response(),
+    }
 }

@@ -6,13 +6,14 @@ use crate::backend::{BlockSigners, ValidatorSets, ValidatorStatus};
 use crate::components::charts::bars;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{count, full, moment, short, validator};
+use crate::components::health::voting;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::live_pages::Live;
 use crate::pages::epochs;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::{Reader, Tip};
 use quorate_rpc_types::submit::EvidenceView;
@@ -27,11 +28,11 @@ const SHORT_STRIP_BLOCKS: usize = 100;
 /// Number of blocks in the second chart of signatures.
 const LONG_STRIP_BLOCKS: usize = 1_000;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
-    Ok(layout::live_page("Validators", Live::Validators, &parts(&explorer).await?))
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+    Ok(layout::live_page("Validators", &parts(&explorer).await?))
 }
 
-pub(crate) async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let node = explorer.backend.validator_status();
     let tip = &node.tip;
     let seats = seats(explorer.reader(), &explorer.labels(), &node, explorer.config.genesis_time)?;
@@ -136,7 +137,7 @@ fn seats(
             short(&seat.consensus.to_string()),
             since.map_or_else(|| html! { "genesis" }, moment),
             html! {
-                @if present { span.ok { "✓ voting" } } @else { span.bad { "✗ not voting" } }
+                (voting(present))
                 @if index == node.primary { ", primary" }
                 @if node.me == Some(index) { " (this node)" }
             },

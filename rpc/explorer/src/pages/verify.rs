@@ -18,9 +18,10 @@ use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Html, html};
 use quorate_rpc_types::statement::{StatementOf, split_time};
-use quorate_rpc_types::{ALLOW_OTHER_PAYMENTS, Call, Time};
-use quorate_types::AccountId;
-use serde_json::json;
+use quorate_rpc_types::{ALLOW_OTHER_PAYMENTS, Call, SavedProof};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::iter::once;
 use std::sync::LazyLock;
 
 /// Returns the URL that downloads the proof of a call, and the URL of the page that verifies that proof.
@@ -42,7 +43,7 @@ pub(crate) fn statement_urls(filters: &Filters) -> (String, String) {
 pub(crate) fn links(method: &str, query: &str) -> Html {
     let (proof, verify) = urls(method, query);
     html! {
-        a href=(proof) download={ "quorate-" (method) ".json" } { "Proof" }
+        a href=(proof) { "Proof" }
         a href=(verify) { "Verify" }
     }
 }
@@ -64,9 +65,7 @@ pub(crate) async fn proof(
     if saved.check_other_payments(&choice).is_err() {
         return Ok(other_payments(filters));
     }
-    let name = (method == StatementOf::METHOD).then(|| statement_file_name(&query)).flatten();
-    let name = name.unwrap_or_else(|| format!("quorate-{method}.json"));
-    Ok(attachment(&name, "application/json", json!(saved).to_string()))
+    Ok(attachment(&file_name(&saved), "application/json", json!(saved).to_string()))
 }
 
 /// Asks before the download of a statement's proof that reveals payments between other accounts.
@@ -108,14 +107,22 @@ fn statement_parts(query: &str, error: &ExplorerError) -> Option<Response> {
     Some((error.status(), layout::page("Statement in parts", &content)).into_response())
 }
 
-/// Names an account statement's proof file after its account and period, in the same way as the CSV and JSON
-/// downloads.
-fn statement_file_name(query: &str) -> Option<String> {
-    let filters: Filters = serde_urlencoded::from_str(query).ok()?;
-    let address = filters.parse::<AccountId>("address").ok()??.bech32m();
-    let days = ["from", "to"].into_iter().filter_map(|name| filters.parse::<Time>(name).ok()?);
-    let days: String = days.map(|time| format!("-{:.10}", time.to_string())).collect();
-    Some(format!("statement-{address:.16}{days}-proof.json"))
+/// Names a proof file after what it proves, so that two downloads have different names.
+fn file_name(saved: &SavedProof) -> String {
+    if saved.method == StatementOf::METHOD
+        && let Ok(call) = StatementOf::deserialize(&saved.params)
+    {
+        return format!(
+            "{}-proof.json",
+            call.file_stem(saved.result()["symbol"].as_str().unwrap_or_default())
+        );
+    }
+    let params = saved.params.as_object().into_iter().flatten().filter(|(name, _)| *name != "prove");
+    let start =
+        |value: &Value| value.to_string().chars().filter(char::is_ascii_alphanumeric).take(16).collect();
+    let parts: Vec<String> =
+        once(saved.method.clone()).chain(params.map(|(_, value)| start(value))).collect();
+    format!("quorate-{}.json", parts.join("-"))
 }
 
 fn attachment(name: &str, kind: &'static str, content: String) -> Response {
@@ -127,7 +134,7 @@ fn attachment(name: &str, kind: &'static str, content: String) -> Response {
 }
 
 /// Serves the verification page, whose content security policy also allows WebAssembly.
-pub(crate) async fn page() -> impl IntoResponse {
+pub(crate) async fn page(State(explorer): State<Explorer>) -> impl IntoResponse {
     let policy = POLICY.replace("script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'");
     let content = html! {
         h1 { "Verify" }
@@ -142,7 +149,7 @@ pub(crate) async fn page() -> impl IntoResponse {
         noscript { p.badge.warn { "⚠ This page needs JavaScript. Enable it, or run " code { "quorate proof verify" } " instead." } }
         (form())
         script src=(VERIFIER.path()) defer {}
-        script src=(VERIFY.path()) defer data-verifier=(MODULE.path()) {}
+        script src=(VERIFY.path()) defer data-verifier=(MODULE.path()) data-chain=(explorer.reader().chain()) {}
     };
     (
         [(header::CONTENT_SECURITY_POLICY, policy)] as [(HeaderName, String); 1],
@@ -166,14 +173,20 @@ fn form() -> Html {
             div.fields #solidity hidden {
                 label for="layout" { "Storage layout of the contract, from a source that you trust (not needed for a linked asset)" }
                 input #layout type="file" accept=".json,application/json";
+                p.note #layout-name {}
                 label for="variable" { "Variable and keys (optional if the proof file names them)" }
                 input #variable type="text" placeholder="balances[0x…]" autocomplete="off" spellcheck="false";
             }
+            div.fields #units hidden {
+                label for="asset" { "Proof file of an asset, which gives its amounts their symbol and decimals (optional)" }
+                input #asset type="file" accept=".json,.proof,application/json";
+            }
         }
         div #verdict role="status" {}
+        section #facts hidden aria-label="Proven facts" {}
         section #statement hidden aria-label="Verified statement" {}
         section #contract hidden aria-label="Verified contract data" {}
-        pre #value hidden tabindex="0" aria-label="Verified result" {}
+        details #raw hidden { summary { "Raw result" } pre #value {} }
     }
 }
 

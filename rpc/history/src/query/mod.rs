@@ -176,8 +176,6 @@ fn is_reverse(order: Option<Order>, default: Order) -> bool {
 
 fn invalid_cursor() -> HistoryError {
     HistoryError::Invalid(
-        "the cursor does not belong to this request. Pass `next` from the previous response unchanged, with the same \
-         other parameters"
-            .to_owned(),
+        "the cursor does not belong to this list. Start again at the first page, and change no filter while you page".to_owned(),
     )
 }

@@ -244,18 +244,6 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
         &["This key currently has no value"],
     );
     page(&node, &format!("/explorer/data/{}/xy", alice()), 400);
-    page(&node, "/explorer/live/nothing", 404);
-}
-
-#[test]
-fn a_live_page_is_sent_when_it_has_changed() {
-    let node = Node::start();
-    let answer = ureq::get(node.url("/explorer/live/overview")).call().unwrap();
-    let mut events = BufReader::new(answer.into_body().into_reader()).lines();
-    let mut next = || events.by_ref().map(Result::unwrap).find(|line| line.starts_with("data: ")).unwrap();
-    assert!(next().contains("No block has been committed yet"));
-    commit(&node, &payment(0, 5));
-    while !next().contains("/explorer/blocks/1") {}
 }
 
 #[test]

@@ -6,6 +6,7 @@
 mod counters;
 mod csv;
 mod evidence;
+mod file_name;
 mod spreadsheet;
 mod wire_flag;
 

@@ -1,7 +1,7 @@
 //! Checks the size and the imports of the module that browsers load. `rpc/wasm_modules.py` checks that it matches its source.
 
 /// Maximum size of the module, in bytes.
-const ARTEFACT_BYTES_MAX: usize = 744 * 1024;
+const ARTEFACT_BYTES_MAX: usize = 760 * 1024;
 
 /// Returns the ids of a WebAssembly module's sections.
 fn sections(module: &[u8]) -> Vec<u8> {

@@ -290,7 +290,14 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
     let (genesis, new, old) =
         (chain.genesis.to_json().unwrap(), chain.state(Account::new(bob())), chain.tx());
     let judge = |saved: &str, pin: &str, known: &str| -> Value {
-        serde_json::from_str(&verify(saved.as_bytes(), genesis.as_bytes(), pin, known, "", "")).unwrap()
+        serde_json::from_str(&verify(
+            saved.as_bytes(),
+            genesis.as_bytes(),
+            pin,
+            known,
+            quorate_verifier::Wanted::default(),
+        ))
+        .unwrap()
     };
     let first = judge(&new, "", "");
     let (pin, known) = (first["trusted"].as_str().unwrap(), first["known"].as_str().unwrap());

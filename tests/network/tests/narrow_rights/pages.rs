@@ -43,7 +43,7 @@ const CLASSES: [(Class, &str); 4] = [
          /explorer/contracts/{address}/holders /explorer/contracts/{address}/logs /explorer/contracts/{address}/source
          /explorer/contracts/{address}/transfers /explorer/data/{namespace}/ /explorer/data/{namespace}/{key}
          /explorer/epochs /explorer/folders/{address} /explorer/folders/{address}/download /explorer/holds/{id}
-         /explorer/live/{name} /explorer/mempool /explorer/network /explorer/organisations /explorer/organisations/{id}
+         /explorer/mempool /explorer/network /explorer/organisations /explorer/organisations/{id}
          /explorer/parameters /explorer/proofs/{method} /explorer/proposals /explorer/recovery /explorer/search
          /explorer/send /explorer/token/{address} /explorer/transactions /explorer/tx/{hash} /explorer/validators
          /explorer/verifier.html /explorer/verify /metrics /v1/outcomes",

@@ -10,7 +10,7 @@ use crate::components::layout;
 use crate::components::private_data::{self, member, record_link, record_path, record_state};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::extractors::{UrlQuery, parse_id};
+use crate::extractors::{UrlQuery, malformed_url, parse_id};
 use crate::filters::Filters;
 use crate::pages::{transaction_list, verify};
 use axum::extract::rejection::PathRejection;
@@ -35,7 +35,7 @@ pub(crate) async fn page(
     path: Result<Path<(String, String)>, PathRejection>,
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Html, PageError> {
-    let Path((id, commitment)) = path.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
+    let Path((id, commitment)) = path.map_err(|_| malformed_url())?;
     let collection: CollectionId = parse_id("id", &id)?;
     let commitment: Commitment = parse_id("commitment", &commitment)?;
     let record = explorer.read(move |reader| read(reader, collection, commitment)).await?;

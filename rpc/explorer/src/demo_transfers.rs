@@ -1,0 +1,119 @@
+//! Signs and submits the transfers of the demo accounts' form, once for each form that a visitor has filled in.
+
+use crate::config::DemoAccount;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use quorate_rpc_types::amount::{self, Unit};
+use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
+use quorate_rpc_types::state::Account;
+use quorate_rpc_types::status::{PendingNonce, TxState};
+use quorate_types::codec::Bytes;
+use quorate_types::crypto::Domain;
+use quorate_types::instruction::Instruction;
+use quorate_types::{AccountId, AssetId, Transaction, TransactionBody, TransactionId};
+use serde::Deserialize;
+use std::collections::VecDeque;
+use std::fmt::Display;
+use std::sync::atomic::{AtomicU64, Ordering};
+use tokio::sync::Mutex;
+
+/// The number of recent orders whose repetition is recognised.
+const ORDERS_MAX: usize = 256;
+/// The maximum size of the fields that have no limit of their own.
+const FIELDS_BYTES_MAX: usize = 1_024;
+
+/// The fields of the form.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+pub(crate) struct Order {
+    /// Identifies one display of the form, so that a second click on its button is no second payment.
+    pub(crate) form: String,
+    pub(crate) from: String,
+    pub(crate) to: String,
+    pub(crate) amount: String,
+    pub(crate) memo: String,
+}
+
+#[derive(Default)]
+pub(crate) struct DemoTransfers {
+    forms: AtomicU64,
+    /// The latest orders with their transactions. The lock also gives each order its own nonce.
+    signed: Mutex<VecDeque<(Order, Transaction)>>,
+}
+
+impl DemoTransfers {
+    /// Returns a value for [`Order::form`] that no other form has had.
+    pub(crate) fn new_form(&self) -> String {
+        format!("{}-{}", quorate_system::now().0, self.forms.fetch_add(1, Ordering::Relaxed))
+    }
+
+    /// Submits an order's transfer, and returns its id once it is pending. A repeated order returns the same id.
+    pub(crate) async fn send(
+        &self,
+        explorer: &Explorer,
+        order: &Order,
+    ) -> Result<TransactionId, ExplorerError> {
+        let mut signed = self.signed.lock().await;
+        let known =
+            signed.iter().find(|(known, _)| known == order).map(|(_, transaction)| transaction.clone());
+        let transaction = match known {
+            Some(transaction) => transaction,
+            None => {
+                let transaction = sign(explorer, order).await?;
+                // A second click cancels this request, possibly in the middle of the submission.
+                signed.truncate(ORDERS_MAX - 1);
+                signed.push_front((order.clone(), transaction.clone()));
+                transaction
+            }
+        };
+        let id = transaction.id();
+        let Err(error) = explorer.backend.submit(transaction).await else { return Ok(id) };
+        let status = explorer.backend.transaction_status(id).await?;
+        if status.is_some_and(|status| matches!(status.status, TxState::Pending | TxState::Committed)) {
+            return Ok(id);
+        }
+        signed.retain(|(known, _)| known != order);
+        Err(error)
+    }
+}
+
+fn bad(field: &str, error: impl Display) -> ExplorerError {
+    ExplorerError::BadParameters(format!("{field}: {error}"))
+}
+
+fn demo_account<'a>(explorer: &'a Explorer, name: &str) -> Option<&'a DemoAccount> {
+    explorer.config.demo_accounts.iter().find(|one| one.name == name)
+}
+
+async fn payee(explorer: &Explorer, text: &str) -> Result<AccountId, ExplorerError> {
+    let demo = demo_account(explorer, text).map(|one| one.key.public().into());
+    if let Some(named) = demo.or_else(|| explorer.names.account(text)) {
+        return Ok(named);
+    }
+    let payee: Payee = text.parse().map_err(|error| bad("to", error))?;
+    if !payee.has_checksum && explorer.backend.account(Account::new(payee.account)).await.is_err() {
+        return Err(bad("to", no_account(payee.account)));
+    }
+    Ok(payee.account)
+}
+
+async fn sign(explorer: &Explorer, order: &Order) -> Result<Transaction, ExplorerError> {
+    if order.form.is_empty() || order.form.len() + order.to.len() + order.amount.len() > FIELDS_BYTES_MAX {
+        return Err(bad("form", "it is incomplete or too long. Check it, and send it again"));
+    }
+    let from = demo_account(explorer, &order.from);
+    let from =
+        from.ok_or_else(|| bad("from", format!("this node has no demo account named {:?}", order.from)))?;
+    let to = payee(explorer, order.to.trim()).await?;
+    let memo = Bytes::new(order.memo.clone().into_bytes()).map_err(|error| bad("memo", error))?;
+    let amount = amount::read(&order.amount, Some(&Unit::native())).map_err(|error| bad("amount", error))?;
+    let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo };
+    check_spendable(&step).map_err(|cause| bad("to", cause))?;
+    let (chain, account) = (explorer.reader().chain(), AccountId::from(from.key.public()));
+    let nonce = explorer.call(&PendingNonce { address: account }).await?.pending_nonce;
+    let body =
+        TransactionBody::new(chain, account, nonce, vec![step]).map_err(|error| bad("transaction", error))?;
+    let signature = from.key.sign_anew(Domain::Transaction, chain, &body);
+    Transaction::with_signatures(body, vec![(from.key.public(), signature)])
+        .map_err(|error| bad("transaction", error))
+}

@@ -1,0 +1,63 @@
+//! Adds up the debits and credits of a statement's whole period, which can span many responses of the API.
+
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use quorate_rpc_types::statement::{Line, STATEMENT_PAGE_MAX, StatementAnswer, StatementOf};
+use quorate_types::Amount;
+
+/// The maximum number of responses that one page adds up.
+const RESPONSES_MAX: u32 = 100;
+
+/// The movements in one direction.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Sum {
+    pub(crate) amount: Amount,
+    pub(crate) movements: usize,
+}
+
+#[derive(Default)]
+pub(crate) struct Sums {
+    pub(crate) debits: Sum,
+    pub(crate) credits: Sum,
+}
+
+impl Sums {
+    /// Adds up the period of `shown`, which is the response to `call`.
+    pub(crate) async fn of_period(
+        explorer: &Explorer,
+        call: &StatementOf,
+        shown: &StatementAnswer,
+    ) -> Result<Self, ExplorerError> {
+        let mut sums = Self::default();
+        let mut call = call.clone();
+        if call.cursor.take().is_none() {
+            shown.statement.movements.iter().try_for_each(|line| sums.add(line))?;
+            let Some(next) = &shown.next else { return Ok(sums) };
+            call.cursor = Some(next.clone());
+        }
+        for _ in 0..RESPONSES_MAX {
+            let answer = explorer.call_large(&call).await?;
+            // An open period may have grown since the shown response.
+            let lines = answer.statement.movements.iter();
+            lines
+                .filter(|line| line.height <= shown.statement.closing.height)
+                .try_for_each(|line| sums.add(line))?;
+            call.cursor = answer.next;
+            if call.cursor.is_none() {
+                return Ok(sums);
+            }
+        }
+        Err(too_much(&format!("has more than {} transactions", RESPONSES_MAX * STATEMENT_PAGE_MAX)))
+    }
+
+    fn add(&mut self, line: &Line) -> Result<(), ExplorerError> {
+        let sum = if line.credit { &mut self.credits } else { &mut self.debits };
+        sum.amount.0 = sum.amount.0.checked_add(line.amount.0).ok_or_else(|| too_much("moves too much"))?;
+        sum.movements += 1;
+        Ok(())
+    }
+}
+
+fn too_much(excess: &str) -> ExplorerError {
+    ExplorerError::BadParameters(format!("the period {excess}. Choose a shorter one, or add up the CSV file"))
+}

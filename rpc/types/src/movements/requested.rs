@@ -1,0 +1,41 @@
+//! The movements that a pending or failed transaction asks for.
+
+use super::Movement;
+use crate::idempotency::keyed_payments;
+use quorate_types::state::asset_id;
+use quorate_types::{AccountId, Instruction, Step, TransactionBody};
+
+impl Movement {
+    /// Returns the transfers, mints and burns that a transaction causes if it succeeds. The effects of contract calls are left out.
+    #[must_use]
+    pub fn requested(body: &TransactionBody) -> Vec<Self> {
+        let payments = keyed_payments(body);
+        let requested = |(position, step): (usize, &Step)| {
+            let actor = body.actor(step);
+            let mut movement = requested_by(actor, &step.instruction)?;
+            // Anybody can put a guard around another account's step.
+            let payment = payments.iter().find(|one| one.payer == actor && one.steps.contains(&position));
+            movement.reference = payment.map(|payment| payment.key.to_string());
+            Some(movement)
+        };
+        body.instructions.iter().enumerate().filter_map(requested).collect()
+    }
+}
+
+/// Returns the transfer, mint or burn that an instruction causes if it succeeds.
+fn requested_by(actor: AccountId, instruction: &Instruction) -> Option<Movement> {
+    let mut movement = Movement::default();
+    (movement.from, movement.to, movement.asset, movement.amount) = match instruction {
+        Instruction::Transfer { to, asset, amount, memo } => {
+            movement.memo = memo.clone();
+            (Some(actor), Some(*to), *asset, *amount)
+        }
+        Instruction::Mint { asset, to, amount } => (None, Some(*to), *asset, *amount),
+        Instruction::Burn { asset, amount } => (Some(actor), None, *asset, *amount),
+        Instruction::CreateAsset { symbol, supply, .. } if supply.0 > 0 => {
+            (None, Some(actor), asset_id(actor, symbol), *supply)
+        }
+        _ => return None,
+    };
+    Some(movement)
+}

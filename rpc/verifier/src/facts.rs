@@ -1,0 +1,199 @@
+//! Puts a proven value into words, with addresses, amounts, memos and times as people write them.
+
+use crate::Answer;
+use quorate_rpc_types::SavedProof;
+use quorate_rpc_types::address::{ADDRESS_FIELDS, visible};
+use quorate_rpc_types::block::{BlockCall, TransactionAnswer, Tx};
+use quorate_rpc_types::json::parse;
+use quorate_rpc_types::movements::{Movement, display_text};
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::proof::LightClient;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Amount, AssetId, TimestampMs};
+use serde_json::Value;
+
+/// The maximum number of items that are put into words of one list, such as the transactions of a block.
+const ITEMS_MAX: usize = 100;
+/// The fields that hold an address or the name of a key, besides [`ADDRESS_FIELDS`].
+const PARTY_FIELDS: [&str; 5] = ["address", "arbiter", "beneficiary", "payer", "signers"];
+/// The fields that hold an amount.
+const AMOUNT_FIELDS: [&str; 10] = [
+    "after",
+    "amount",
+    "at_least",
+    "balance",
+    "before",
+    "mint_limit",
+    "remaining",
+    "seized",
+    "supply",
+    "supply_max",
+];
+/// A number of milliseconds from this one on is a time. No duration is that long, and no chain that old.
+const EARLIEST_TIME_MS: u64 = 1_000_000_000_000;
+
+/// Adds the fields `facts`, `unknown_assets` and `failure` for the verified file and its proven value.
+pub(crate) fn add(saved: &SavedProof, value: &Value, mut assets: Assets, answer: &mut Answer) {
+    let facts = match transaction(saved, value) {
+        Some(transaction) => {
+            if let Some(error) = transaction.committed.receipt.error {
+                answer.set("failure", error.to_string().into());
+            }
+            transaction_facts(&transaction, value, &mut assets)
+        }
+        None => words("", value, &Value::Null, &mut assets),
+    };
+    answer.set("facts", facts);
+    answer.set("unknown_assets", assets.unknown.iter().map(AssetId::to_string).collect());
+}
+
+/// The assets whose proofs are valid, and those that amounts have needed in vain.
+pub(crate) struct Assets {
+    proven: Vec<Value>,
+    unknown: Vec<AssetId>,
+}
+
+impl Assets {
+    /// Verifies a JSON array of proof files, and ignores those that prove no asset.
+    pub(crate) fn verify(files: &str, trusted: &LightClient) -> Self {
+        let verify = |file: &Value| {
+            let saved = SavedProof::from_json(file.as_str()?).ok().filter(|saved| saved.method == "asset")?;
+            Some(saved.verify(trusted.clone()).ok()?.value)
+        };
+        let files = parse(files).unwrap_or_default();
+        Self {
+            proven: files.as_array().into_iter().flatten().filter_map(verify).collect(),
+            unknown: Vec::new(),
+        }
+    }
+
+    /// Names an amount with its symbol and issuer, or else in smallest units.
+    fn amount(&mut self, amount: Amount, asset: AssetId) -> String {
+        if asset == AssetId::NATIVE {
+            return format!("{amount} {NATIVE_SYMBOL}");
+        }
+        let proven = self.proven.iter().find(|view| parsed(&view["id"]) == Some(asset));
+        let known = proven.and_then(|view| {
+            Some(format!("{} issued by {}", with_symbol(amount, view)?, visible(parsed(&view["issuer"])?)))
+        });
+        known.unwrap_or_else(|| {
+            if !self.unknown.contains(&asset) {
+                self.unknown.push(asset);
+            }
+            format!("{amount} smallest units of the asset {asset}")
+        })
+    }
+}
+
+fn parsed<T: std::str::FromStr>(value: &Value) -> Option<T> {
+    value.as_str()?.parse().ok()
+}
+
+/// Writes an amount with the symbol and the decimals of an asset, or of the instruction that creates one.
+fn with_symbol(amount: Amount, asset: &Value) -> Option<String> {
+    let symbol = asset["symbol"].as_str()?;
+    let number = amount.with_decimals(asset["decimals"].as_u64()?.try_into().ok()?);
+    // The tables that recognise a look-alike would make the module a third larger.
+    let note = if symbol.is_ascii() { "" } else { " (not ASCII)" };
+    Some(format!("{number} {}{note}", shown(symbol)))
+}
+
+fn fact(label: &str, value: impl Into<Value>) -> Value {
+    Value::Array(vec![label.into(), value.into()])
+}
+
+/// Returns the transaction that a verified file proves, if it proves one.
+fn transaction(saved: &SavedProof, value: &Value) -> Option<TransactionAnswer> {
+    let id = parsed(&value["id"]).filter(|_| saved.method == "tx")?;
+    Tx { id, prove: true }.replay(&saved.proof().ok()?).ok()
+}
+
+/// Starts with a transaction's outcome and amounts, and continues with its instructions and events.
+fn transaction_facts(answer: &TransactionAnswer, value: &Value, assets: &mut Assets) -> Value {
+    let error = answer.committed.receipt.error;
+    let result = error.map_or_else(|| "Success".to_owned(), |error| format!("Failed: {error}"));
+    let (label, movements) = match answer.transaction.body_without_chain() {
+        Some(body) if error.is_some() => ("Requested, and not moved", Movement::requested(&body)),
+        _ => ("Moved", answer.movements()),
+    };
+    let mut facts = vec![fact("Result", result)];
+    facts.extend(listed(&movements, |_, movement| fact(label, movement_facts(movement, assets))));
+    facts.push(fact("Time", answer.timestamp_ms.utc()));
+    facts.push(fact("Transaction", words("", &value["transaction"], value, assets)));
+    facts.push(fact("Events", words("", &value["receipt"]["events"], value, assets)));
+    facts.into()
+}
+
+fn movement_facts(movement: &Movement, assets: &mut Assets) -> Value {
+    let party = |account: Option<AccountId>, otherwise: &str| {
+        account
+            .map_or_else(|| if movement.remainder { "Contract call" } else { otherwise }.to_owned(), visible)
+    };
+    let mut facts = vec![
+        fact("Amount", assets.amount(movement.amount, movement.asset)),
+        fact("From", party(movement.from, "Minted")),
+        fact("To", party(movement.to, "Burned")),
+    ];
+    facts.extend((!movement.memo.is_empty()).then(|| fact("Memo", display_text(&movement.memo))));
+    facts.extend(movement.reference.as_ref().map(|reference| fact("Reference", shown(reference))));
+    facts.into()
+}
+
+/// Describes the first items of a list by their numbers, and counts the others.
+fn listed<T>(items: &[T], mut describe: impl FnMut(usize, &T) -> Value) -> Vec<Value> {
+    let mut facts: Vec<_> = (1..=ITEMS_MAX).zip(items).map(|(number, item)| describe(number, item)).collect();
+    if items.len() > ITEMS_MAX {
+        facts.push(fact("Not shown", format!("{} more, which the JSON has", items.len() - ITEMS_MAX)));
+    }
+    facts
+}
+
+/// Puts the field `name` of `object` into words.
+fn words(name: &str, value: &Value, object: &Value, assets: &mut Assets) -> Value {
+    match value {
+        Value::Object(fields) => {
+            // The field `address` shows this form.
+            let fields = fields.iter().filter(|(name, _)| *name != "bech32m");
+            fields.map(|(name, field)| fact(&label(name), words(name, field, value, assets))).collect()
+        }
+        Value::Array(items) if !items.is_empty() => {
+            listed(items, |number, item| fact(&number.to_string(), words(name, item, object, assets))).into()
+        }
+        Value::Null | Value::Array(_) => "none".into(),
+        Value::Bool(is_true) => if *is_true { "yes" } else { "no" }.into(),
+        Value::Number(number) => match number.as_u64().filter(|_| name.ends_with("_ms")) {
+            Some(ms @ EARLIEST_TIME_MS..) => TimestampMs(ms).utc().into(),
+            Some(ms) => format!("{ms} ms").into(),
+            None => number.to_string().into(),
+        },
+        Value::String(text) => {
+            known_text(name, value, object, assets).unwrap_or_else(|| shown(text).into()).into()
+        }
+    }
+}
+
+fn label(name: &str) -> String {
+    let mut label = shown(name.strip_suffix("_ms").unwrap_or(name)).replace('_', " ");
+    if let Some(initial) = label.get_mut(..1) {
+        initial.make_ascii_uppercase();
+    }
+    label
+}
+
+/// Puts a text into words if its field holds an amount, an address or bytes.
+fn known_text(name: &str, value: &Value, object: &Value, assets: &mut Assets) -> Option<String> {
+    let has = |field| object.get(field).is_some();
+    if AMOUNT_FIELDS.contains(&name) {
+        let amount = Amount(parsed(value)?);
+        return Some(match parsed(&object["asset"]) {
+            Some(asset) => assets.amount(amount, asset),
+            None => with_symbol(amount, object).unwrap_or_else(|| format!("{amount} smallest units")),
+        });
+    }
+    if ADDRESS_FIELDS.contains(&name) || PARTY_FIELDS.contains(&name) || (name == "key" && has("weight")) {
+        return parsed(value).map(visible);
+    }
+    let is_data = ["key", "value"].contains(&name) && (has("namespace") || has("owner"));
+    let digits = value.as_str().filter(|_| name == "memo" || is_data)?;
+    Some(display_text(&hex::decode(digits).ok()?))
+}
