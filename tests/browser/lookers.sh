@@ -16,7 +16,7 @@ measure "nobody looks"
 lookers=()
 trap 'kill "${lookers[@]}" 2>/dev/null' EXIT
 for _ in $(seq "$count"); do
-    curl -sN -o /dev/null "$url/explorer/live/overview" &
+    curl -s --compressed --rate 1/s "$url/explorer?[1-1000]" >/dev/null &
     lookers+=($!)
 done
 sleep 2

@@ -1,6 +1,6 @@
 """Lists the steps that `tests/run all` adds to the full tier. They take too long for CI."""
 
-from step import PREVIOUS_RELEASE, SDK_PACKAGES, Step
+from step import BROWSER, PREVIOUS_RELEASE, SDK_PACKAGES, Step
 
 HOURS = 3600
 DOCKER = "debootstrap docker-compose docker.io"
@@ -112,6 +112,15 @@ SLOW_STEPS = {
         lanes=("scripts", "hosts"),
         needs=("build",),
         packages="libfaketime",
+    ),
+    "browser-firefox": Step(
+        "all",
+        "the explorer's page Verify in Firefox",
+        "tests/browser/firefox.sh",
+        lanes=("scripts", "clusters"),
+        needs=("build",),
+        packages=f"{BROWSER} firefox-esr",
+        environment={"QUORATE_PROGRAM": "{optimised}"},
     ),
     "outside": Step(
         "all",

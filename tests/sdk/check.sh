@@ -49,6 +49,8 @@ echo "== Inbox page"
     cd rpc/inbox/page
     "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .
     "$tools/node_modules/.bin/tsc"
+    cd ../../../tests/browser
+    "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .
 )
 
 QUORATE_PROGRAM=$program QUORATE_SDK_WORK=$work pytest tests/sdk --quiet --durations 5 "$@"

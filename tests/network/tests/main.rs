@@ -9,7 +9,7 @@
 //! | `evm.rs` | Ethereum wallets and handwritten contracts |
 //! | `proof.rs` | verifies blocks offline, with only the genesis document and `quorate-chain` |
 //! | `chain.rs` | compares and verifies the responses of several nodes |
-//! | `browser.rs` | headless Chromium, for `explorer.rs` |
+//! | `browser.rs` | headless Chromium or Firefox, for `explorer.rs` |
 //! | `light.rs` | genuine and forged proofs around a validator set change, and the commands that check them |
 //! | `private_data/` | the acceptance checks of private data, on observers with vaults |
 //! | `narrow_rights/` | tries every route with tokens that are limited to some accounts |

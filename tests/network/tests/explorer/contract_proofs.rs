@@ -1,8 +1,7 @@
 //! The browser verifies the proofs of contracts that the command line saves.
 
 use super::Scene;
-use crate::browser::{Browser, PHONE, WIDE};
-use crate::devnet::Devnet;
+use crate::browser::{PHONE, WIDE};
 use crate::program::{assert_says, in_repository, succeed};
 use quorate_rpc_client::types::contract_calls::{contract_address, deployment};
 use quorate_types::codec::{Bytes, Text};
@@ -11,14 +10,23 @@ use quorate_types::state::{AssetRules, asset_id};
 use quorate_types::{Address, Amount, Digest, Instruction, TransactionId, Word};
 use serde_json::Value;
 
-const VAULT: &str = "tests/sdk/contracts/Vault.json";
+pub(super) const VAULT: &str = "tests/sdk/contracts/Vault.json";
 /// The amount of the test's contract deposit, which is so large that JavaScript would round.
 const DEPOSIT: u128 = (1 << 100) + 1;
 
-fn call(address: Address, signature: &str, words: &[Word]) -> Instruction {
+pub(super) fn call(address: Address, signature: &str, words: &[Word]) -> Instruction {
     let mut input = Word::keccak(signature.as_bytes()).0[..4].to_vec();
     input.extend(words.iter().flat_map(|word| word.0));
     Instruction::CallContract { address, value: Amount(0), gas: 200_000, input: Bytes::new(input).unwrap() }
+}
+
+/// Returns the creation code of the vault contract with an owner.
+pub(super) fn vault_code(holder: Address) -> Vec<u8> {
+    let artifact: Value =
+        serde_json::from_str(&std::fs::read_to_string(in_repository(VAULT)).unwrap()).unwrap();
+    let mut code = hex::decode(artifact["bytecode"].as_str().unwrap()).unwrap();
+    code.extend([Word::from(holder).0, Word::from(DEPOSIT).0].concat());
+    code
 }
 
 struct Contracts {
@@ -33,15 +41,10 @@ struct Contracts {
 
 impl Contracts {
     fn new() -> Self {
-        let devnet = Devnet::start(1);
-        let root = format!("http://127.0.0.1:{}", devnet.base_port);
-        let mut scene = Scene { browser: Browser::start(), wallets: devnet.wallets(), devnet, root };
+        let mut scene = Scene::single();
         let (alice, symbol) = (scene.wallets[0].address(), Text::new("EUR").unwrap());
         let (holder, asset) = (account_address(alice), asset_id(alice, &symbol));
-        let artifact: Value =
-            serde_json::from_str(&std::fs::read_to_string(in_repository(VAULT)).unwrap()).unwrap();
-        let mut code = hex::decode(artifact["bytecode"].as_str().unwrap()).unwrap();
-        code.extend([Word::from(holder).0, Word::from(DEPOSIT).0].concat());
+        let code = vault_code(holder);
         let (vault, token) = (contract_address(&code, Word::ZERO), asset_address(asset));
         let (supply, rules) = (Amount(1_000), AssetRules::default());
         let calls = scene.commit(vec![
@@ -116,7 +119,8 @@ fn a_visitor_verifies_a_contracts_storage_code_and_logs() {
     browser.wait_for_text("#verdict", "does not cover");
 
     contracts.select("code.proof", &["prove", &vault, "--code"]);
-    browser.wait_for_text("#verdict", "the contract had the code below");
+    browser.wait_for_text("#verdict", "the contract had the code");
+    browser.click("#raw summary");
     assert!(
         std::fs::read_to_string(in_repository(VAULT))
             .unwrap()

@@ -3,7 +3,6 @@
 
 use super::Scene;
 use crate::browser::{Browser, PHONE, WIDE};
-use crate::devnet::Devnet;
 use crate::program::{assert_says, in_repository};
 use serde_json::Value;
 
@@ -14,9 +13,7 @@ const VECTORS: &str = "tests/vectors/private.json";
 fn a_visitor_verifies_disclosures() {
     let vectors: Value =
         serde_json::from_str(&std::fs::read_to_string(in_repository(VECTORS)).unwrap()).unwrap();
-    let devnet = Devnet::start(1);
-    let root = format!("http://127.0.0.1:{}", devnet.base_port);
-    let scene = Scene { browser: Browser::start(), wallets: devnet.wallets(), devnet, root };
+    let scene = Scene::single();
     let browser = &scene.browser;
     let select = |input: &str, name: &str, json: &Value| {
         let file = scene.devnet.beside(name);

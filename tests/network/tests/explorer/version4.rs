@@ -2,7 +2,7 @@
 
 use super::Scene;
 use super::bond_register::{PREIMAGE, REASON_HTML, Register, step};
-use crate::browser::{Browser, DARK, PHONE, WIDE};
+use crate::browser::{DARK, PHONE, WIDE};
 use crate::program::{assert_says, succeed};
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::operations::Operation;
@@ -195,8 +195,8 @@ fn a_visitor_reads_and_verifies_a_hold_and_a_forced_transfer() {
     let (hold, create) = register.hold(0);
     register.commit(vec![create]);
     let forced = register.commit(vec![register.force(None, 250), register.force(Some(hold), 100)]);
-    let Register { devnet, root, issuer, investor, asset } = register;
-    let scene = Scene { browser: Browser::start(), wallets: devnet.wallets(), devnet, root };
+    let Register { devnet, issuer, investor, asset, .. } = register;
+    let scene = Scene::on(devnet);
     let browser = &scene.browser;
     let check = |name: &str| {
         for look in [PHONE, DARK, WIDE] {
@@ -218,9 +218,9 @@ fn a_visitor_reads_and_verifies_a_hold_and_a_forced_transfer() {
     }
     browser.click("main a[href^='/explorer/verify']");
     browser.wait_for_text("#verdict", "Not verified yet");
-    browser.click("#verify button");
+    browser.click("#trust");
     browser.wait_for_text("#verdict", "✓ Verified");
-    assert_says(&browser.text("#value").unwrap(), &[&hold.to_string(), &investor.to_string(), "open"]);
+    assert_says(&browser.text("#facts").unwrap(), &[&hold.to_string(), &investor.bech32m(), "open"]);
 
     scene.open(&format!("/explorer{statement}"));
     browser.click("main a[href^='/explorer/verify']");
