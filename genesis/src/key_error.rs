@@ -75,7 +75,8 @@ pub enum KeyFileError {
     /// The vote log (double-sign protection) in this directory belongs to another key (R47).
     #[error(
         "the vote log {} does not belong to this consensus key. The key must not vote without its own vote \
-         log, because it could double-sign. Check that keys/ and data/ come from the same node", path.display()
+         log, because it could double-sign. Check that keys/ and data/ come from the same node. If the key's file is damaged, \
+         restore it from a backup, but never edit its `vote_record`", path.display()
     )]
     VoteRecordOther {
         /// The path of the vote log (double-sign protection) that belongs to another key.

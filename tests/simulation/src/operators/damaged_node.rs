@@ -43,6 +43,7 @@ pub(crate) fn put_back_named(node: &Node, started: Duration) -> bool {
             || (path.ends_with(SETTINGS) && node.is_setting_named_in(&error))
             || (is_genesis && OTHER_GENESIS.iter().any(|text| error.contains(text)))
             || (Fault::damage_to(path) == Fault::VoteLogDamage && error.contains("journal/votes"))
+            || (Fault::damage_to(path) == Fault::KeyDamage && error.contains("`vote_record`"))
     };
     let named: Vec<_> = node.spares().into_iter().filter(is_named).collect();
     if !named.is_empty() {
