@@ -31,6 +31,9 @@ pub(crate) const KINDS: &[Kind] = &[
     Kind::of::<damage::Damage>(),
 ];
 
+/// The most that a single validator's clock runs ahead. It dates the chain, whose quotas refill only once real time has caught up.
+pub(crate) const LONE_CLOCK_AHEAD: std::time::Duration = std::time::Duration::from_secs(90);
+
 /// Returns the durations of one to `most` faults, in milliseconds. Some are shorter than a time-out, and some longer.
 pub fn durations(random: &mut Random, most: u64) -> Vec<u64> {
     let count = random.between(1, most);

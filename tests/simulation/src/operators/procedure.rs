@@ -3,10 +3,11 @@
 use super::stranded_validator;
 use crate::Result;
 use crate::checks::recovery;
-use crate::faults::any_crash;
+use crate::faults::{LONE_CLOCK_AHEAD, any_crash};
 use crate::plan::{ARCHIVE, Choose, LENGTH_MS, Plan};
 use crate::world::World;
 use crate::world::node::Node;
+use crate::world::suffering::Fault;
 use crate::world::timeline::{fail, note, now, plan_time, sleep_ms};
 use quorate_kernel::Random;
 use quorate_kernel::control::{Crash, Request, request};
@@ -46,7 +47,10 @@ pub(crate) fn persist<T>(world: &World, procedure: &str, mut attempt: impl FnMut
             Ok(done) => return done,
             Err(error) => format!("{procedure} is not complete: {error}"),
         };
-        if plan_time() > calm + recovery::limit(world) {
+        let is_chain_ahead = error.contains("quota_spent")
+            && world.nodes().len() == 1
+            && world.has_ever_suffered(&[Fault::Clock]);
+        if plan_time() > calm + recovery::limit(world) + LONE_CLOCK_AHEAD * is_chain_ahead.into() {
             fail("procedure", error);
         }
         if error != reported {

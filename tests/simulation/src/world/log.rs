@@ -10,6 +10,7 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, PipeWriter, Write};
 use std::time::Duration;
 
+const FETCHING: &str = "fetching a state snapshot";
 const STATE_SYNCED: &str = "downloaded and verified a state snapshot";
 /// The message of a node that writes a new journal, with the old blocks that it has fetched.
 pub(crate) const BACKFILLED: &str = "adding the fetched earlier blocks";
@@ -121,6 +122,11 @@ impl Node {
 
     /// Checks whether the node has downloaded a state snapshot at or after `since`.
     pub fn has_synced_state(&self, since: Duration) -> bool {
-        self.logged(STATE_SYNCED, since).is_some()
+        // A node that crashes just before it reports the download loads that snapshot at its next start.
+        let has_loaded = |line: String| {
+            let snapshot = line.split_once("fetching").map_or("", |(_, rest)| rest.trim_end());
+            self.logged(&format!("loading{snapshot}"), self.last_logged(FETCHING)).is_some()
+        };
+        self.logged(STATE_SYNCED, since).is_some() || self.logged(FETCHING, since).is_some_and(has_loaded)
     }
 }
