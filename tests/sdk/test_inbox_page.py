@@ -223,9 +223,11 @@ def test_the_last_approval_of_a_cancellation_cancels_the_payment(office, page):
     assert [page.text(f"{card(one)} .title .tag") for one in (request, cancellation)] == ["Cancelled", "Done"]
 
 
-def test_a_cancellation_by_others_removes_the_buttons(office, page):
-    request = office.request("K-1", "1 EUR")
+def test_a_withdrawal_or_a_cancellation_by_others_removes_the_buttons(office, page):
+    request, withdrawn = office.request("K-1", "1 EUR"), office.request("K-2", "1 EUR")
     page.refresh()
+    office.inbox(0, "cancel", withdrawn["id"], "--key", office.clerk)
+    until(lambda: not page.count(card(withdrawn)))
     cancellation = office.inbox(0, "cancel", request["id"], "--key", office.admin)
     for key in (0, 1):
         approve_by_command(office, cancellation, key=key)
@@ -263,6 +265,12 @@ def test_signing_out_reaches_the_other_tabs(office, page):
         page.browser.call("/window", {"handle": first})
     until(lambda: page.text("#token-form"))
     assert not page.text("article, dialog")
+
+
+def test_a_node_that_fails_is_reported_in_plain_words(site, page):
+    site.node.hook = lambda *_: b"no JSON"
+    page.refresh()
+    assert "node does not respond" in page.text("#failure") and page.text("#count-awaiting") == "?"
 
 
 def test_a_server_that_hangs_is_reported(site, page):

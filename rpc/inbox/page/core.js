@@ -7,7 +7,7 @@
 /**
  * @typedef {object} Frame The next effect of a task, or its result.
  * @property {unknown} [done]
- * @property {{ message: string, reason?: string }} [error]
+ * @property {{ kind: string, message: string, reason?: string }} [error]
  * @property {{ path: string, content_type: string, timeout_ms: number }} [http]
  * @property {{ messages: string[] }} [sign]
  * @property {number} [sleep_ms]
@@ -44,7 +44,7 @@ export function messageOf(error) {
  * @param {Frame} frame The last frame of a task.
  */
 function resultOf(frame) {
-  if (frame.error) throw new Error(frame.error.message, { cause: frame.error.reason });
+  if (frame.error) throw Object.assign(new Error(frame.error.message, { cause: frame.error.reason }), { name: frame.error.kind });
   return /** @type {Result} */ (frame.done);
 }
 

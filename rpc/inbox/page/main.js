@@ -37,13 +37,15 @@ let list = "awaiting";
  */
 let cards = new Map();
 /**
- * The result of the last action on each request, and the state that it describes. These requests stay in the open list.
+ * The result of the last action on each request, and the situation that it describes. These requests stay in the open list.
  *
- * @type {Map<string, Result & { state: string }>}
+ * @type {Map<string, Result & { situation: string }>}
  */
 const results = new Map();
 let refreshes = Promise.resolve();
 let pendingRefreshes = 0;
+/** Whether the token is yet to be stored. A wrong one must not reach the other tabs. */
+let isTokenNew = false;
 
 /** @param {string} address */
 function visible(address) {
@@ -58,6 +60,11 @@ function report(text, style) {
   Object.assign(part("notice"), { textContent: text, className: `badge ${style}` }).focus();
 }
 
+/** @param {Shown["review"]} review */
+function situationOf({ state, warnings }) {
+  return JSON.stringify([state, warnings]);
+}
+
 /**
  * Displays the result of an action on its request's card.
  *
@@ -65,9 +72,9 @@ function report(text, style) {
  * @param {Result} result
  */
 function showResult(id, result) {
-  const review = queue.shown().find((shown) => shown.review.id === id)?.review;
+  const review = withRivals(queue.shown()).find((shown) => shown.review.id === id)?.review;
   if (!review) return report(`Request ${shortId(id)}: ${result.text}`, result.style);
-  results.set(id, { ...result, state: review.state });
+  results.set(id, { ...result, situation: situationOf(review) });
   showQueue();
   if (!document.querySelector("dialog[open]")) cards.get(id)?.node.querySelector("output")?.focus();
 }
@@ -77,7 +84,7 @@ function cardOf(shown) {
   const signer = identity;
   const viewer = { key: signer?.key ?? "", visible };
   const last = results.get(shown.review.id);
-  const result = last?.state === shown.review.state ? last : undefined;
+  const result = last?.situation === situationOf(shown.review) ? last : undefined;
   const content = JSON.stringify({ ...shown.review, height: 0, timestamp_ms: 0, viewer, result });
   const known = cards.get(shown.review.id);
   if (known?.content === content) return known;
@@ -86,7 +93,7 @@ function cardOf(shown) {
   const context = { queue, viewer, sign: signOne, report: showResult, recheck: () => refresh(true) };
   const node = card(shown.review, viewer, result, (action) => {
     part("notice").textContent = "";
-    results.set(shown.review.id, { text: "", style: "", state: "" });
+    results.set(shown.review.id, { text: "", style: "", situation: "" });
     new ActionDialog(action, shown, context).open();
   });
   return { content, node };
@@ -108,12 +115,12 @@ function showQueue() {
   /** @param {string} name */
   const requestsIn = (name) => all.filter(({ review }) => listOf(review, identity?.key ?? "") === name);
   for (const name of Object.keys(EMPTY_LISTS)) part(`tab-${name}`).ariaCurrent = name === list ? "page" : null;
-  for (const name of ["awaiting", "others"]) part(`count-${name}`).textContent = `${requestsIn(name).length}`;
+  const isKnown = part("verified").textContent && !part("failure").textContent;
+  for (const name of ["awaiting", "others"]) part(`count-${name}`).textContent = isKnown ? `${requestsIn(name).length}` : "?";
   const requests = all.filter(({ review }) => results.has(review.id) || listOf(review, identity?.key ?? "") === list);
   if (list !== "finished") requests.sort((a, b) => a.review.expires_ms - b.review.expires_ms || a.review.id.localeCompare(b.review.id));
   showCards(requests);
   const empty = list === "awaiting" && !identity ? "Choose your key to see what awaits you." : EMPTY_LISTS[list];
-  const isKnown = part("verified").textContent && !part("failure").textContent;
   part("empty").textContent = requests.length === 0 && isKnown ? empty : "";
   part("older").hidden = list !== "finished" || !queue.hasOlder;
 
@@ -124,24 +131,40 @@ function showQueue() {
   part("problem-list").replaceChildren(...items);
 }
 
+/**
+ * Explains a failed refresh to an approver, who can choose neither another node nor an older state.
+ *
+ * @param {unknown} error
+ */
+function outageOf(error) {
+  if (!(error instanceof Error)) return messageOf(error);
+  if (error.cause === "stale") return "the chain has halted, or the inbox server's node is behind. The page keeps trying";
+  return error.name === "unavailable" ? "the inbox server's node does not respond. The page keeps trying" : error.message;
+}
+
 /** @param {string} cause */
 function showFailure(cause) {
   const text = sentence(`The list may be incomplete or out of date: ${cause}`);
   // A screen reader announces every assignment.
   if (part("failure").textContent !== text) part("failure").textContent = text;
-  part("empty").textContent = "";
+  showQueue();
 }
 
 /** @param {boolean} isForced */
 async function load(isForced) {
   const slow = setTimeout(() => isForced || showFailure("the latest check has not ended yet"), SLOW_MS);
   try {
+    if (isTokenNew) {
+      await board.list(false);
+      localStorage.setItem(STORED.token, board.token);
+      isTokenNew = false;
+    }
     const block = await queue.refresh(isForced);
     part("verified").textContent = `Verified in this browser, at block ${block.height} (${localTime(block.timestamp_ms)}).`;
     part("failure").textContent = "";
   } catch (error) {
     if (error instanceof WrongToken) return askForToken();
-    showFailure(messageOf(error));
+    showFailure(outageOf(error));
   } finally {
     clearTimeout(slow);
   }
@@ -163,8 +186,9 @@ function poll() {
 
 function askForToken() {
   part("token-error").textContent = board.token ? "The inbox server has rejected this token." : "";
-  localStorage.removeItem(STORED.token);
+  if (localStorage.getItem(STORED.token) === board.token) localStorage.removeItem(STORED.token);
   board.token = "";
+  isTokenNew = false;
   document.querySelector("dialog")?.close();
   part("inbox").hidden = true;
   part("token-form").hidden = false;
@@ -174,7 +198,7 @@ function askForToken() {
 /** @param {string} token */
 function useToken(token) {
   board.token = token;
-  localStorage.setItem(STORED.token, token);
+  isTokenNew = token !== localStorage.getItem(STORED.token);
   part("token-form").hidden = true;
   part("inbox").hidden = false;
   refresh(true);
@@ -223,7 +247,7 @@ function followFragment() {
 
 /** Starts again if another tab has signed in or out, or has chosen another key. */
 function followOtherTabs() {
-  const isSameToken = (localStorage.getItem(STORED.token) ?? "") === board.token;
+  const isSameToken = isTokenNew || (localStorage.getItem(STORED.token) ?? "") === board.token;
   const isSameKey = (localStorage.getItem(STORED.identity) ?? "null") === JSON.stringify(identity);
   if (!isSameToken || !isSameKey) location.reload();
 }

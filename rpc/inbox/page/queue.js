@@ -13,6 +13,7 @@ import { messageOf, toHex } from "./core.js";
  * @typedef {object} Review The fields of the Rust SDK's `RequestReview` that the page uses.
  * @property {string} id
  * @property {string} state
+ * @property {number} height
  * @property {boolean} is_cancellation
  * @property {boolean} is_overdue
  * @property {string} payer
@@ -30,12 +31,14 @@ import { messageOf, toHex } from "./core.js";
  */
 
 /** @typedef {Readonly<{ file: string, review: Review }>} Shown */
-/** @typedef {{ version: string, checkedMs: number, shown?: Shown, problem?: string }} Entry */
+/** @typedef {{ version: string, shown?: Shown, problem?: string }} Entry */
 
 /** The number of requests that are loaded at once. */
 const LOADERS = 4;
-/** The time after which an unchanged request is compared with the chain again. */
-const RECHECK_MS = 120_000;
+/** After comparing all requests with the chain, the page pauses for this multiple of the time that it took. */
+const REST_FACTOR = 4;
+/** The longest pause for each request, so that one stall of the node does not suspend the comparison for long. */
+const REST_MS_EACH = 250;
 
 /** @param {Review} review */
 export function isOpen({ state, is_overdue }) {
@@ -81,15 +84,13 @@ export function withRivals(requests) {
 /**
  * @param {Entry | undefined} entry
  * @param {string} version The version that the board lists.
- * @param {boolean} isForced
+ * @param {number} height The block with which an open request must have been compared.
  */
-function isDue(entry, version, isForced) {
+function isDue(entry, version, height) {
   if (entry?.version !== version) return true;
   const review = entry.shown?.review;
-  if (review && !entry.problem && !isOpen(review)) return false;
-  // A submission and an expiry change the chain, but not the board.
-  const mayHaveEnded = review && (review.state === "approved" || review.expires_ms <= Date.now());
-  return isForced || mayHaveEnded || Date.now() - entry.checkedMs > RECHECK_MS;
+  if (!review || entry.problem) return height > 0;
+  return isOpen(review) && (review.height < height || review.expires_ms <= Date.now());
 }
 
 export class Queue {
@@ -97,8 +98,8 @@ export class Queue {
   #entries = new Map();
   /** @type {string[]} */
   #order = [];
-  /** Identifies the requests that had ended at the last refresh. */
-  #ended = "";
+  /** The time before which only changed requests are loaded. */
+  #restUntilMs = 0;
   #core;
   #board;
   #changed;
@@ -143,14 +144,16 @@ export class Queue {
     const ids = new Set(listed.map(({ id }) => id));
     this.#order = [...ids];
     for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id);
-    const due = listed.filter(({ id, version }) => isDue(this.#entries.get(id), version, isForced));
-    await this.#loadAll(due);
-    // A request that has ended, such as a cancellation, can end others without a change of their files.
-    const ended = JSON.stringify([older[0], this.shown().flatMap(({ review }) => (isOpen(review) ? [] : review.id))]);
-    if (ended !== this.#ended) {
-      await this.#loadAll(listed.filter((one) => !due.includes(one) && isDue(this.#entries.get(one.id), one.version, true)));
-    }
-    this.#ended = ended;
+    // A payment, a withdrawal or a cancellation changes the chain, but not the request's file.
+    const startedMs = Date.now();
+    const isRested = isForced || startedMs >= this.#restUntilMs;
+    const height = isForced ? Infinity : isRested ? block.height : 0;
+    const due = listed.filter(({ id, version }) => isDue(this.#entries.get(id), version, height));
+    const loader = async () => {
+      for (let next = due.shift(); next; next = due.shift()) await this.#load(next);
+    };
+    await Promise.all(Array.from({ length: LOADERS }, loader));
+    if (isRested) this.#restUntilMs = Date.now() + Math.min(REST_FACTOR * (Date.now() - startedMs), REST_MS_EACH * listed.length);
     return block;
   }
 
@@ -193,20 +196,11 @@ export class Queue {
     }
   }
 
-  /** @param {Listed[]} requests */
-  async #loadAll(requests) {
-    const remaining = requests.values();
-    const loader = async () => {
-      for (const next of remaining) await this.#load(next);
-    };
-    await Promise.all(Array.from({ length: LOADERS }, loader));
-  }
-
   /** @param {Listed} listed */
   async #load({ id, version }) {
     const before = this.#entries.get(id);
     /** @type {Entry} */
-    const entry = { version, checkedMs: Date.now(), shown: before?.shown };
+    const entry = { version, shown: before?.shown };
     try {
       entry.shown = await this.#review(await this.#fetch(id));
     } catch (error) {
@@ -246,7 +240,7 @@ export class Queue {
 
   /** @param {Shown} shown */
   #keep(shown) {
-    this.#entries.set(shown.review.id, { version: "", checkedMs: Date.now(), shown });
+    this.#entries.set(shown.review.id, { version: "", shown });
     this.#changed();
     return shown;
   }
