@@ -129,7 +129,8 @@ async fn download(
     });
     let (kind, extension) =
         if is_csv { ("text/csv; charset=utf-8", "csv") } else { ("application/json", "json") };
-    let name = format!("attachment; filename=\"{stem}.{extension}\"");
+    let variant = if is_csv && parameters.decimal_comma { "-decimal-comma" } else { "" };
+    let name = format!("attachment; filename=\"{stem}{variant}.{extension}\"");
     let headers = [
         (CONTENT_TYPE, kind.to_owned()),
         (CONTENT_DISPOSITION, name),

@@ -118,7 +118,7 @@ function follow(live) {
   function showFreshness() {
     const isStale = Date.now() - confirmed > STALE_MS;
     let text = pausedAt ? `⚠ Paused at ${clock(pausedAt)}. Only the next line is current.` : "";
-    if (isStale) text = `✗ This node has not responded since ${clock(confirmed)}, so its state is unknown. Reconnecting…`;
+    if (isStale) text = `✗ The state of this node has not been confirmed since ${clock(confirmed)}, so it is hidden. Reconnecting…`;
     live.parentNode.classList.toggle("stale", isStale);
     notice.className = text && `badge ${isStale ? "bad" : "warn"}`;
     if (notice.textContent !== text) notice.textContent = text;
@@ -161,6 +161,8 @@ for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
 }
+// A form that the back button restores would only lead to its earlier payment.
+addEventListener("pageshow", ({ persisted }) => persisted && document.querySelector("input[name=form]") && location.reload());
 addCopyButtons(document);
 renewAges(document);
 setInterval(renewAges, 1000, document);

@@ -3,6 +3,7 @@
 (() => {
   const { verifier: module, chain: nodeChain } = document.currentScript.dataset;
   const at = (id) => document.getElementById(id);
+  const FROM_NODE = "Proof from this node";
   const PINNED = "quorate-genesis";
   // The time for which a download may bring nothing.
   const SILENCE_MS = 20000;
@@ -343,14 +344,17 @@
     at("facts").hidden = false;
   }
 
-  // Recognises the plain JSON download of a statement, which is easily mistaken for the one with proofs.
-  function isStatementWithoutProofs(text) {
+  // Recognises the files that are easily mistaken for a proof.
+  function mistake(text) {
+    const advice = "Download a statement as “JSON with proofs”, or save it with “quorate statement --proof FILE”.";
+    if (!text.trimStart().startsWith("{")) return `this is no proof file, which would be JSON. ${advice}`;
     try {
       const json = JSON.parse(text);
       const body = json.result ?? json;
-      return Array.isArray(body.movements) && body.evidence === undefined;
+      if (Array.isArray(body.movements) && body.evidence === undefined) return `this statement has no proofs. ${advice}`;
+      return json.parameters && json.accounts ? "this is a genesis document. Select it in the first field." : null;
     } catch {
-      return false;
+      return null;
     }
   }
 
@@ -368,7 +372,7 @@
 
   // An amount stays in smallest units if its asset's proof cannot be had.
   async function downloadAssets(unknown) {
-    const wanted = unknown.slice(0, ASSETS_MAX).filter((id) => !askedAssets.has(id));
+    const wanted = unknown.filter((id) => !askedAssets.has(id)).slice(0, ASSETS_MAX - askedAssets.size);
     const before = assets.length;
     const fetchOne = async (id) => {
       askedAssets.add(id);
@@ -381,8 +385,10 @@
   function showVerdict(found) {
     if (found === null) return show("warn", "select a genesis document that you trust.");
     if (found.forked) return showFork(found);
-    if (!found.valid && isStatementWithoutProofs(saved)) return show("bad", "this statement has no proofs. Download it as “JSON with proofs”, or save it with “quorate statement --proof FILE”.");
-    if (!found.valid && isOtherChain()) return show("bad", `this is no valid proof for the trusted chain. ${OTHER_CHAIN}`, found.reason, "✗ Not verified");
+    const mistaken = !found.valid && mistake(saved);
+    if (mistaken) return show("bad", mistaken, null, "✗ Not verified");
+    const mayBeOtherChain = !found.valid && isOtherChain() && (savedName === FROM_NODE || found.reason.includes("another chain"));
+    if (mayBeOtherChain) return show("bad", `this is no valid proof for the trusted chain. ${OTHER_CHAIN}`, found.reason, "✗ Not verified");
     if (!found.valid) return show("bad", found.reason);
     const when = `as of block ${found.height} (${utc(found.timestamp_ms)})`;
     if (found.method === "statement") showStatement(found.value);
@@ -429,7 +435,7 @@
     remember(PINNED, genesis);
     if (chain && typed) remember(`quorate-epoch-${chain}`, typed);
     at("epoch").value = typed || (recall(`quorate-epoch-${chain}`) ?? "");
-    at("pinned").textContent = chain ? `Trusted chain id: ${chain}. Check that it matches the chain id that your organisation was given.` : `${reason} No genesis document is selected.`;
+    at("pinned").textContent = chain ? `Trusted chain id: ${chain}. Check that it matches the chain id that your organisation was given.` : `${text.includes('"quorate_proof"') ? "That is a proof file." : reason} No genesis document is selected.`;
     if (isOtherChain()) at("pinned").append(element("strong", "line warn", `⚠ ${OTHER_CHAIN}`));
     at("known").textContent = "";
     at("forget").hidden = true;
@@ -489,6 +495,7 @@
       if (latest[kind] !== turn) return;
       show("bad", `cannot load ${missing}, because ${error.message.replace(/\.$/, "")}. Reload the page, and try again.`, null, "✗ Not verified");
       at("verdict").scrollIntoView({ block: "nearest" });
+      if (kind === "the proof") savedName = "";
     }
   }
 
@@ -514,6 +521,7 @@
   function takeGenesis(source) {
     // If the new document cannot be read, nothing may be verified with the old one.
     genesis = null;
+    at("pinned").textContent = "No genesis document is selected.";
     take("the genesis document", source, pin);
   }
 
@@ -551,7 +559,7 @@
   take("the genesis document", () => new Blob([pinned ?? ""]), (text) => text && pin(text));
   const named = new URLSearchParams(location.search).get("proof");
   if (!named?.startsWith("/explorer/proofs/")) return;
-  takeProof("Proof from this node", () => download(named).catch((error) => {
+  takeProof(FROM_NODE, () => download(named).catch((error) => {
     // That page offers the parts of a statement that is too large for one proof, or explains the error.
     if (error.cause === 400 && named.startsWith("/explorer/proofs/statement?")) location.replace(named);
     throw error;

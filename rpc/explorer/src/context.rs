@@ -4,6 +4,7 @@ use crate::account_names::Names;
 use crate::backend::Backend;
 use crate::components::labels::Labels;
 use crate::config::ExplorerConfig;
+use crate::contract_data::listed_abis::ListedAbis;
 use crate::demo_transfers::DemoTransfers;
 use crate::error::ExplorerError;
 use crate::latest_transactions::EmptyBlocks;
@@ -30,6 +31,7 @@ pub(crate) struct Explorer {
     pub(crate) config: Arc<ExplorerConfig>,
     pub(crate) names: Arc<Names>,
     pub(crate) empty_blocks: Arc<EmptyBlocks>,
+    pub(crate) listed_abis: Arc<ListedAbis>,
     pub(crate) demo_transfers: Arc<DemoTransfers>,
     /// Whether the visitor may see only some accounts.
     pub(crate) is_limited: bool,
@@ -43,6 +45,7 @@ impl Explorer {
             config: Arc::new(config),
             names,
             empty_blocks: Arc::default(),
+            listed_abis: Arc::default(),
             demo_transfers: Arc::default(),
             is_limited: false,
         }

@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::sync::Mutex;
 
 /// The number of recent orders whose repetition is recognised.
-const ORDERS_MAX: usize = 256;
+const ORDERS_MAX: usize = 64;
 /// The maximum size of the fields that have no limit of their own.
 const FIELDS_BYTES_MAX: usize = 1_024;
 
@@ -56,6 +56,7 @@ impl DemoTransfers {
         let mut signed = self.signed.lock().await;
         let known =
             signed.iter().find(|(known, _)| known == order).map(|(_, transaction)| transaction.clone());
+        let is_repeated = known.is_some();
         let transaction = match known {
             Some(transaction) => transaction,
             None => {
@@ -68,11 +69,14 @@ impl DemoTransfers {
         };
         let id = transaction.id();
         let Err(error) = explorer.backend.submit(transaction).await else { return Ok(id) };
-        let status = explorer.backend.transaction_status(id).await?;
-        if status.is_some_and(|status| matches!(status.status, TxState::Pending | TxState::Committed)) {
+        let state = explorer.backend.transaction_status(id).await?.map(|status| status.status);
+        if matches!(state, Some(TxState::Pending | TxState::Committed)) {
             return Ok(id);
         }
-        signed.retain(|(known, _)| known != order);
+        // After a time-out, the mempool may still admit the transaction, and a node may have forgotten an earlier commit.
+        if state == Some(TxState::Never) || (error.status().is_client_error() && !is_repeated) {
+            signed.retain(|(known, _)| known != order);
+        }
         Err(error)
     }
 }

@@ -2,11 +2,12 @@
 
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use quorate_rpc_types::statement::{Line, STATEMENT_PAGE_MAX, StatementAnswer, StatementOf};
+use quorate_rpc_types::statement::{Line, StatementAnswer, StatementOf};
 use quorate_types::Amount;
+use std::time::{Duration, Instant};
 
-/// The maximum number of responses that one page adds up.
-const RESPONSES_MAX: u32 = 100;
+/// The time after which a page asks for no further response.
+const TIME_LIMIT: Duration = Duration::from_secs(3);
 
 /// The movements in one direction.
 #[derive(Clone, Copy, Default)]
@@ -35,7 +36,8 @@ impl Sums {
             let Some(next) = &shown.next else { return Ok(sums) };
             call.cursor = Some(next.clone());
         }
-        for _ in 0..RESPONSES_MAX {
+        let began = Instant::now();
+        while began.elapsed() < TIME_LIMIT {
             let answer = explorer.call_large(&call).await?;
             // An open period may have grown since the shown response.
             let lines = answer.statement.movements.iter();
@@ -47,7 +49,7 @@ impl Sums {
                 return Ok(sums);
             }
         }
-        Err(too_much(&format!("has more than {} transactions", RESPONSES_MAX * STATEMENT_PAGE_MAX)))
+        Err(too_much("has too many movements"))
     }
 
     fn add(&mut self, line: &Line) -> Result<(), ExplorerError> {

@@ -93,9 +93,15 @@ fn parsed<T: std::str::FromStr>(value: &Value) -> Option<T> {
 fn with_symbol(amount: Amount, asset: &Value) -> Option<String> {
     let symbol = asset["symbol"].as_str()?;
     let number = amount.with_decimals(asset["decimals"].as_u64()?.try_into().ok()?);
-    // The tables that recognise a look-alike would make the module a third larger.
+    // Any other symbol could pass for a part of the number, or for another symbol.
+    let is_word =
+        symbol.starts_with(char::is_alphabetic) && symbol.bytes().all(|byte| byte.is_ascii_alphanumeric());
     let note = if symbol.is_ascii() { "" } else { " (not ASCII)" };
-    Some(format!("{number} {}{note}", shown(symbol)))
+    Some(if is_word {
+        format!("{number} {symbol}")
+    } else {
+        format!("{number} {}{note}", shown(&asset["symbol"].to_string()))
+    })
 }
 
 fn fact(label: &str, value: impl Into<Value>) -> Value {
@@ -139,11 +145,11 @@ fn movement_facts(movement: &Movement, assets: &mut Assets) -> Value {
     facts.into()
 }
 
-/// Describes the first items of a list by their numbers, and counts the others.
+/// Describes the first items of a list by their positions, and counts the others.
 fn listed<T>(items: &[T], mut describe: impl FnMut(usize, &T) -> Value) -> Vec<Value> {
-    let mut facts: Vec<_> = (1..=ITEMS_MAX).zip(items).map(|(number, item)| describe(number, item)).collect();
+    let mut facts: Vec<_> = (0..ITEMS_MAX).zip(items).map(|(at, item)| describe(at, item)).collect();
     if items.len() > ITEMS_MAX {
-        facts.push(fact("Not shown", format!("{} more, which the JSON has", items.len() - ITEMS_MAX)));
+        facts.push(fact("Not shown", format!("{} more, which the raw result has", items.len() - ITEMS_MAX)));
     }
     facts
 }
@@ -157,7 +163,10 @@ fn words(name: &str, value: &Value, object: &Value, assets: &mut Assets) -> Valu
             fields.map(|(name, field)| fact(&label(name), words(name, field, value, assets))).collect()
         }
         Value::Array(items) if !items.is_empty() => {
-            listed(items, |number, item| fact(&number.to_string(), words(name, item, object, assets))).into()
+            // Errors and the explorer count instructions from 0.
+            let first = usize::from(name != "instructions");
+            listed(items, |at, item| fact(&(first + at).to_string(), words(name, item, object, assets)))
+                .into()
         }
         Value::Null | Value::Array(_) => "none".into(),
         Value::Bool(is_true) => if *is_true { "yes" } else { "no" }.into(),
@@ -196,4 +205,36 @@ fn known_text(name: &str, value: &Value, object: &Value, assets: &mut Assets) ->
     let is_data = ["key", "value"].contains(&name) && (has("namespace") || has("owner"));
     let digits = value.as_str().filter(|_| name == "memo" || is_data)?;
     Some(display_text(&hex::decode(digits).ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn in_words(value: &Value) -> Value {
+        words("", value, &Value::Null, &mut Assets { proven: Vec::new(), unknown: Vec::new() })
+    }
+
+    #[test]
+    fn a_symbol_cannot_pass_for_digits_or_for_another() {
+        for (symbol, expected) in [
+            ("EUR", "0.5 EUR"),
+            ("000 EUR", r#"0.5 "000 EUR""#),
+            ("EUR ", r#"0.5 "EUR ""#),
+            ("\u{415}UR", "0.5 \"\u{415}UR\" (not ASCII)"),
+        ] {
+            assert_eq!(
+                with_symbol(Amount(5), &json!({ "symbol": symbol, "decimals": 1 })).unwrap(),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn a_long_list_ends_with_the_number_of_its_other_items() {
+        let facts = in_words(&json!(vec![u64::MAX; ITEMS_MAX + 2]));
+        assert_eq!(facts[ITEMS_MAX - 1], json!(["100", u64::MAX.to_string()]));
+        assert_eq!(facts[ITEMS_MAX], json!(["Not shown", "2 more, which the raw result has"]));
+    }
 }

@@ -9,7 +9,6 @@ use crate::components::steps::Steps;
 use crate::components::{actions, decoded};
 use crate::context::Explorer;
 use crate::contract_data::history::call_of;
-use crate::contract_data::publications::Finder;
 use crate::decoder::Decoder;
 use crate::error::ExplorerError;
 use maud::{Html, html};
@@ -20,7 +19,6 @@ use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_types::instruction::{Instruction, Step};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{AccountId, Address, Digest, Height, TimestampMs, TransactionBody, TransactionId};
-use tokio::time::timeout;
 
 /// The maximum number of movements (amounts transferred, minted or burned) that a list shows for one
 /// transaction. The transaction's page shows all.
@@ -288,6 +286,16 @@ pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Html {
     table("", PARTIES, identified(labels, movements).iter().map(|movement| party_cells(labels, movement)))
 }
 
+/// Shows the amounts that a failed transaction asked for, if there are any.
+pub(crate) fn unmoved_amounts(labels: &Labels<'_>, requested: &[Movement]) -> Html {
+    html! {
+        @if !requested.is_empty() {
+            h2 { "Amounts requested, and not moved" }
+            div.void { (movements(labels, requested)) }
+        }
+    }
+}
+
 /// Shows a list of [`transactions`], and names their contract calls with the published ABIs.
 pub(crate) async fn decoded(
     explorer: &Explorer,
@@ -295,13 +303,12 @@ pub(crate) async fn decoded(
     viewpoint: Option<AccountId>,
     summaries: Vec<Summary>,
 ) -> Result<Html, ExplorerError> {
-    let contracts = summaries.iter().filter_map(|summary| Some(summary.call.as_ref()?.0)).collect();
-    let lookup = Finder::new(explorer, None).decoder(contracts, Vec::new());
-    // A list must not wait for an index that is behind, and a limited visitor may not read publications.
-    let decoder = if explorer.is_limited {
+    let contracts: Vec<_> = summaries.iter().filter_map(|summary| Some(summary.call.as_ref()?.0)).collect();
+    // A limited visitor may not read publications.
+    let decoder = if explorer.is_limited || contracts.is_empty() {
         Decoder::default()
     } else {
-        timeout(explorer.config.search_time, lookup).await.unwrap_or_default()
+        explorer.listed_abis.decoder(explorer, contracts).await
     };
     explorer.render_decoded(decoder, move |labels| transactions(labels, caption, viewpoint, summaries)).await
 }

@@ -6,5 +6,6 @@
 pub(crate) mod code;
 pub(crate) mod history;
 pub(crate) mod holdings;
+pub(crate) mod listed_abis;
 pub(crate) mod publications;
 pub(crate) mod tokens;

@@ -229,7 +229,7 @@ impl<'a> Finder<'a> {
 }
 
 /// Returns the first [`CONTRACTS_MAX`] different addresses that can be users' contracts.
-fn first_distinct(addresses: Vec<Address>) -> Vec<Address> {
+pub(super) fn first_distinct(addresses: Vec<Address>) -> Vec<Address> {
     let mut distinct = Vec::new();
     for address in addresses {
         let is_ordinary = !address.is_reserved() && Abi::built_in(address).is_none();

@@ -10,7 +10,7 @@ use crate::components::forms::{asset_field, form, order_field, period_fields};
 use crate::components::instructions_and_events::status_tag;
 use crate::components::labels::Labels;
 use crate::components::layout;
-use crate::components::transaction_table::movements;
+use crate::components::transaction_table::{movements, unmoved_amounts};
 use crate::context::Explorer;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::{Filters, PAGE, TRAIL};
@@ -19,6 +19,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::block::{TransactionAnswer, Tx};
+use quorate_rpc_types::movements::Movement;
 use quorate_rpc_types::state::Account;
 use quorate_types::AccountId;
 use quorate_types::state::AccountStatus;
@@ -80,6 +81,8 @@ pub(crate) async fn transaction(
 fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Html {
     let committed = &answer.committed;
     let moved = answer.movements();
+    let failed = answer.transaction.body_without_chain().filter(|_| committed.receipt.error.is_some());
+    let unmoved = failed.as_ref().map(Movement::requested).unwrap_or_default();
     let outcome = html! {
         @if let Some(error) = committed.receipt.error { span.bad { "✗ failed: " (error) } }
         @else { span.ok { "✓ success" } }
@@ -95,6 +98,7 @@ fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Html {
             ("Sender", labels.account(answer.transaction.account)),
         ]))
         @if !moved.is_empty() { (movements(labels, &moved)) }
+        (unmoved_amounts(labels, &unmoved))
         (actions)
         p.note { "This page shows only the parts of the transaction that concern your accounts." }
     }

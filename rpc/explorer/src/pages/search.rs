@@ -4,13 +4,13 @@
 
 use crate::account_names::Names;
 use crate::components::error_page::PageError;
-use crate::components::formatting::looked_from;
+use crate::components::formatting::{clipped, looked_from};
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::pages::search_results::Results;
-use crate::pages::{epochs, previous_chain, uncommitted_transaction};
+use crate::pages::{epochs, previous_chain, transaction_list, uncommitted_transaction};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
@@ -42,8 +42,9 @@ pub(crate) async fn page(
         explorer.read(move |reader| find(reader, &shared.names, &sought, shared.config.search_time)).await?;
     if let (None, Ok(Digest(hash))) = (&found, text.to_ascii_lowercase().parse()) {
         found = match uncommitted_transaction::status(&explorer, TransactionId(hash)).await {
-            Some(_) => Some(format!("transactions/{}", Digest(hash))),
-            None => previous_chain::place(&explorer, hash).await,
+            Ok(Some(_)) => Some(format!("transactions/{}", Digest(hash))),
+            Err(error) if error.status() == StatusCode::SERVICE_UNAVAILABLE => return Err(error.into()),
+            _ => previous_chain::place(&explorer, hash).await,
         };
     }
     let is_id = text.to_ascii_lowercase().parse::<AccountId>().is_ok();
@@ -69,7 +70,8 @@ pub(crate) async fn page(
         }
         _ => {}
     }
-    let shown: String = text.chars().take(SHOWN_MAX).collect();
+    let shown = clipped(&text, SHOWN_MAX);
+    let sought: String = text.chars().take(SHOWN_MAX).collect();
     let (status, title) = if results.places.is_empty() {
         (StatusCode::NOT_FOUND, "No results")
     } else {
@@ -89,6 +91,7 @@ pub(crate) async fn page(
                 "for the name of an organisation, a validator or an account, for a payment's reference, "
                 "or for whole words in a memo. Put a number in double quotes to search references and memos instead of blocks."
             }
+            p.note { (transaction_list::ONLY_SUCCESSFUL) }
             @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
         } @else {
             p { "These items match “" bdi { (shown) } "”." }
@@ -99,7 +102,7 @@ pub(crate) async fn page(
             p { a href={ "/explorer/" (place) } { "Show the " (kind(&place)) } }
         }
     };
-    Ok((status, layout::search_page(title, &text, &body)).into_response())
+    Ok((status, layout::search_page(title, &sought, &body)).into_response())
 }
 
 /// Serves the paths with which wallets link to an explorer (EIP-3091), such as `/tx/{hash}`.

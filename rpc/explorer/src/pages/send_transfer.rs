@@ -32,7 +32,8 @@ fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
     let to = accounts(&explorer)?.last().map(|one| one.name.clone()).unwrap_or_default();
-    let order = Order { to, amount: "1".to_owned(), ..Order::default() };
+    let order =
+        Order { form: explorer.demo_transfers.new_form(), to, amount: "1".to_owned(), ..Order::default() };
     Ok(form(&explorer, &order, &html! {}))
 }
 
@@ -43,14 +44,20 @@ pub(crate) async fn send(
 ) -> Result<Response, PageError> {
     explorer.backend.check_may_submit(&request)?;
     accounts(&explorer)?;
-    let order = order.map(|Form(order)| order).unwrap_or_default();
+    let mut order = order.map(|Form(order)| order).unwrap_or_default();
     Ok(match explorer.demo_transfers.send(&explorer, &order).await {
         Ok(id) => {
             timeout(COMMIT_WAIT, committed(&explorer, id)).await.ok();
             Redirect::to(&format!("/explorer/transactions/{id}")).into_response()
         }
-        Err(error) => (error.status(), form(&explorer, &order, &notice("Cannot send the transfer", &error)))
-            .into_response(),
+        Err(error) => {
+            // Unless the form was wrong, sending it again must repeat the same transaction.
+            if matches!(error, ExplorerError::BadParameters(_)) {
+                order.form = explorer.demo_transfers.new_form();
+            }
+            (error.status(), form(&explorer, &order, &notice("Cannot send the transfer", &error)))
+                .into_response()
+        }
     })
 }
 
@@ -60,7 +67,7 @@ async fn committed(explorer: &Explorer, id: TransactionId) {
     }
 }
 
-/// Renders a new form with the values of `order`.
+/// Renders the form with the values of `order`.
 fn form(explorer: &Explorer, order: &Order, problem: &Html) -> Response {
     let accounts = &explorer.config.demo_accounts;
     let content = html! {
@@ -68,7 +75,7 @@ fn form(explorer: &Explorer, order: &Order, problem: &Html) -> Response {
         p.badge.warn { "⚠ For test networks only. Anyone who can open this page can spend from the demo accounts." }
         (problem)
         form.fields action="/explorer/send" method="post" {
-            input type="hidden" name="form" value=(explorer.demo_transfers.new_form());
+            input type="hidden" autocomplete="off" name="form" value=(order.form);
             label for="from" { "From" }
             select #from name="from" { @for one in accounts { option selected[one.name == order.from] { (one.name) } } }
             label for="to" { "To (address or account name)" }

@@ -62,8 +62,9 @@ pub(crate) async fn page(
         (form(&path, "Show statement", &fields))
         (usual_periods(&explorer.config, &path, &filters, account.timestamp_ms))
     };
+    let symbol = labels.unit(filters.parse("asset").ok().flatten().unwrap_or(AssetId::NATIVE)).symbol;
     let summary = html! {
-        "Asset and period: " (filters.get("from").unwrap_or("genesis")) " to " (filters.get("to").unwrap_or("now"))
+        bdi { (symbol) } " from " (filters.get("from").unwrap_or("genesis")) " to " (filters.get("to").unwrap_or("now"))
     };
     let top = html! { (account_header(&labels, address, "Statement")) (fold(&summary, statement.is_err(), &choice)) };
     Ok(with_form("Statement", &top, statement))
@@ -169,7 +170,7 @@ fn document(
     html! {
         section #statement .sheet aria-label="Statement" {
             (facts(labels, chain, statement))
-            @if !statement.period_ended && statement.closing.timestamp_ms < statement.from_ms {
+            @if !has_begun(statement) {
                 p.badge.warn {
                     "⚠ This period has not begun on the chain, which has no block at or after its start. Both balances "
                     "are the current balance."
@@ -200,6 +201,10 @@ fn document(
     }
 }
 
+fn has_begun(statement: &Statement) -> bool {
+    statement.period_ended || statement.closing.timestamp_ms >= statement.from_ms
+}
+
 /// Names the block of a balance with its time.
 fn block_time(at: &BalanceAt) -> String {
     at.timestamp_ms
@@ -208,7 +213,7 @@ fn block_time(at: &BalanceAt) -> String {
 
 fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Html {
     let from = statement.from_ms.map_or_else(|| "genesis".to_owned(), second);
-    let to = match statement.to_ms.filter(|_| statement.period_ended) {
+    let to = match statement.to_ms.filter(|_| statement.period_ended || !has_begun(statement)) {
         Some(to) => format!("before {}", second(to)),
         None => block_time(&statement.closing),
     };

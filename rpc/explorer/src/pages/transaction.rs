@@ -8,7 +8,7 @@ use crate::components::instructions_and_events::event;
 use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::steps::Steps;
-use crate::components::transaction_table::movements;
+use crate::components::transaction_table::{movements, unmoved_amounts};
 use crate::components::{actions, contracts, formatting::with_commands, private_data, tokens};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -38,7 +38,7 @@ pub(crate) async fn page(
     let (record, at) = match explorer.backend.transaction(id).await {
         Ok(found) => found,
         Err(error) => {
-            let status = uncommitted_transaction::status(&explorer, id).await.ok_or(error)?;
+            let status = uncommitted_transaction::status(&explorer, id).await?.ok_or(error)?;
             return Ok(uncommitted_transaction::page(&explorer, id, &status));
         }
     };
@@ -81,10 +81,7 @@ pub(crate) fn body(
             h2 { "Amounts moved" }
             (movements(labels, &moved))
         }
-        @if !unmoved.is_empty() {
-            h2 { "Amounts requested, and not moved" }
-            div.void { (movements(labels, &unmoved)) }
-        }
+        (unmoved_amounts(labels, &unmoved))
         @if let Some(transfers) = &transfers { (transfers) }
         @if !moved.is_empty() || !unmoved.is_empty() || transfers.is_some() || actions.is_some() { h2 { "Details" } }
         (origin(labels, record, &steps, at, link))

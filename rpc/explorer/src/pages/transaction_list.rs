@@ -22,6 +22,8 @@ use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 use quorate_types::receipt::ReceiptStatus;
 
+/// Keeps a visitor who finds nothing from concluding that a payment was never sent.
+pub(super) const ONLY_SUCCESSFUL: &str = "A reference, a memo or a receiver finds only successful transactions. Look for a failed one under its sender.";
 const PATH: &str = "/explorer/transactions";
 const FILTERS: [&str; 14] = [
     "account",
@@ -195,9 +197,11 @@ pub(crate) async fn results(
     viewpoint: Option<AccountId>,
 ) -> Html {
     let shown = async {
-        let kept = filters.clone();
-        let read =
-            move |reader: &Reader| Ok(page.items.iter().map(|row| summary(reader, &kept, row)).collect());
+        let (kept, is_limited) = (filters.clone(), explorer.is_limited);
+        let may_read = move |row: &TransactionRow| !is_limited || viewpoint == Some(row.sender);
+        let read = move |reader: &Reader| {
+            Ok(page.items.iter().map(|row| summary(reader, &kept, row, may_read(row))).collect())
+        };
         list(explorer, path, filters, explorer.read(read).await?, page.next.as_deref(), viewpoint).await
     };
     let shown = shown.await.unwrap_or_else(|error| notice("Cannot load the transactions", &error));
@@ -207,12 +211,12 @@ pub(crate) async fn results(
 /// Summarises a row. Only a transaction that has failed, calls a contract or may have a reference is read from the ledger. If that
 /// fails, all its steps are counted.
 ///
-/// For a visitor with limited rights, a row lists steps only if one of the visitor's accounts has sent it.
-fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow) -> Summary {
+/// A visitor with limited rights `may_read` only what its accounts have sent. The API shows it the guard of no other transaction.
+fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow, may_read: bool) -> Summary {
     let mut summary = Summary::from(row);
     let has_guard = row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"]);
     let needs_steps = |step: &String| !row.success || step == "ethereum" || step == "call_contract";
-    if (has_guard || row.instructions.iter().any(needs_steps))
+    if (has_guard || (may_read && row.instructions.iter().any(needs_steps)))
         && let Ok(Some(record)) = reader.transaction(row.id)
     {
         summary.read_steps(record.transaction.body());
@@ -240,7 +244,10 @@ async fn list(
         if filters.is_oldest_first() { "Transactions, oldest first" } else { "Transactions, newest first" };
     let table = match (summaries.is_empty(), next) {
         (true, Some(_)) => html! { p { "No transactions found in the blocks searched so far." } },
-        (true, None) => html! { p { "No transactions found." } },
+        (true, None) => html! {
+            p { "No transactions found." }
+            @if filters.has_any(&["reference", "memo", "receiver"]) { p.note { (ONLY_SUCCESSFUL) } }
+        },
         (false, _) => decoded(explorer, caption, viewpoint, summaries).await?,
     };
     Ok(html! { (table) (pager) })

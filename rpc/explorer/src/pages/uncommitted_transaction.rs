@@ -6,6 +6,7 @@ use crate::components::layout;
 use crate::components::steps::Steps;
 use crate::components::transaction_table::movements;
 use crate::context::Explorer;
+use crate::error::ExplorerError;
 use axum::response::{IntoResponse, Response};
 use maud::html;
 use quorate_rpc_types::block::TransactionView;
@@ -14,9 +15,11 @@ use quorate_rpc_types::status::{TxState, TxStatusView};
 use quorate_types::TransactionId;
 
 /// Returns the status of a transaction if the node knows its content.
-pub(crate) async fn status(explorer: &Explorer, id: TransactionId) -> Option<TxStatusView> {
-    let status = explorer.backend.transaction_status(id).await.ok().flatten();
-    status.filter(|status| status.transaction.is_some())
+pub(crate) async fn status(
+    explorer: &Explorer,
+    id: TransactionId,
+) -> Result<Option<TxStatusView>, ExplorerError> {
+    Ok(explorer.backend.transaction_status(id).await?.filter(|status| status.transaction.is_some()))
 }
 
 pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Response {

@@ -10,7 +10,6 @@ use quorate_types::instruction::Instruction;
 use quorate_types::proof::LightClient;
 use quorate_types::{Nonce, Transaction, TransactionBody};
 use serde_json::json;
-use std::io::{BufRead, BufReader};
 
 pub(crate) fn page(node: &Node, path: &str, status: u16) -> String {
     let answer: Answer = get(node, path);

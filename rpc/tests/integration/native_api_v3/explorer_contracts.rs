@@ -76,10 +76,8 @@ fn a_contract_page_has_its_creator_code_assets_and_status() {
     ];
     assert_has(&chain.page(&path), &parts);
     let token = asset_address(asset).checksummed();
-    assert_has(
-        &chain.page(&format!("/explorer/assets/{asset}/holders")),
-        &[&token, &format!("href=\"{path}\"")],
-    );
+    assert_has(&chain.page(&format!("/explorer/assets/{asset}")), &[&token]);
+    assert_has(&chain.page(&format!("/explorer/assets/{asset}/holders")), &[&format!("href=\"{path}\"")]);
     assert_has(&chain.page(&format!("/explorer/contracts/{token}")), &["<h1>Asset"]);
     let input = [&[0xa9, 0x05, 0x9c, 0xbb][..], &Word::from(HOLDER).0, &word(7)].concat();
     let page = page_of_call(&mut chain, asset_address(asset), &input);

@@ -2,11 +2,12 @@
 
 use super::Movement;
 use crate::idempotency::keyed_payments;
+use quorate_types::contracts::EthereumTransaction;
 use quorate_types::state::asset_id;
-use quorate_types::{AccountId, Instruction, Step, TransactionBody};
+use quorate_types::{AccountId, Amount, AssetId, Instruction, Step, TransactionBody};
 
 impl Movement {
-    /// Returns the transfers, mints and burns that a transaction causes if it succeeds. The effects of contract calls are left out.
+    /// Returns the transfers, mints and burns that a transaction causes if it succeeds. Of a contract call, only its value counts.
     #[must_use]
     pub fn requested(body: &TransactionBody) -> Vec<Self> {
         let payments = keyed_payments(body);
@@ -35,7 +36,17 @@ fn requested_by(actor: AccountId, instruction: &Instruction) -> Option<Movement>
         Instruction::CreateAsset { symbol, supply, .. } if supply.0 > 0 => {
             (None, Some(actor), asset_id(actor, symbol), *supply)
         }
+        Instruction::CallContract { address, value, .. } if value.0 > 0 => {
+            (Some(actor), Some(address.account()), AssetId::NATIVE, *value)
+        }
+        Instruction::Ethereum { raw, .. } => {
+            let inner = EthereumTransaction::decode(raw).ok()?;
+            let value = inner.value.to_u128().filter(|value| *value > 0)?;
+            (Some(actor), Some(inner.to?.account()), AssetId::NATIVE, Amount(value))
+        }
         _ => return None,
     };
+    // The payee of a call is an Ethereum address, which may stand for a native account.
+    movement.contract = instruction.called_address().is_some();
     Some(movement)
 }

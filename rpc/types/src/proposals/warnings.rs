@@ -145,7 +145,9 @@ impl<S: Source> Governance<'_, S> {
                 "an organisation's admin will again be able to register a stranger's unused address, and take its money after its \
                  first transaction"
             }
-            Setting::CodeBytesMax(_) => "code_bytes_max can never be lowered again",
+            Setting::CodeBytesMax(bytes) if bytes > current.code_bytes_max => {
+                "code_bytes_max can never be lowered again"
+            }
             Setting::BlockIntervalMs(ms) if ms > current.block_interval_ms => {
                 "every transaction may wait up to block_interval_ms for its block, unless that block is full"
             }

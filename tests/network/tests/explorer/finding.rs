@@ -6,7 +6,7 @@ use crate::browser::PHONE;
 use crate::program::{assert_says, in_repository, wait_until};
 use quorate_rpc_client::types::submit::BroadcastTxSync;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{CREATE2_FACTORY, account_address};
+use quorate_types::contracts::{CREATE2_FACTORY, REGISTRY, account_address};
 use quorate_types::{Address, Amount, AssetId, Instruction, Word};
 use serde_json::json;
 
@@ -85,6 +85,15 @@ fn a_failed_transfer_shows_its_payee_amount_and_reason() {
         scene.open(&format!("/explorer{path}"));
         assert_says(&scene.browser.text(css).unwrap(), &["demo-2", "20.00", "not moved", "balance"]);
     }
+    let refused = Instruction::CallContract {
+        address: REGISTRY,
+        value: Amount(77),
+        gas: 200_000,
+        input: Bytes::default(),
+    };
+    scene.commit(vec![refused]);
+    scene.open("/explorer/transactions");
+    assert_says(&scene.browser.text(list).unwrap(), &["system registry", "77 UNIT", "not moved"]);
 }
 
 #[test]

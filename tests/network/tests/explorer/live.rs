@@ -130,12 +130,24 @@ fn a_double_click_over_a_slow_link_pays_once() {
     let scene = Scene::single();
     let wire = Wire::to(&scene.devnet);
     scene.browser.open(&format!("{}/explorer/send", wire.root));
+    let first = scene.browser.run("return document.querySelector('[name=form]')?.value");
     wire.set(Fault::Slow);
     scene.browser.run(
         "for (const ms of [0, 600]) setTimeout(() => document.querySelector('main form button').click(), ms)",
     );
     scene.browser.wait_for_text("main", "✓ Success");
     assert_eq!(scene.payments(), 1);
+
+    // Going back to the form starts another payment.
+    wire.set(Fault::None);
+    scene.browser.run("history.back()");
+    wait_until("the form is new", || {
+        let form = scene.browser.run("return document.querySelector('[name=form]')?.value");
+        form.is_string() && form != first
+    });
+    scene.browser.click("main form button");
+    scene.browser.wait_for_text("main", "✓ Success");
+    assert_eq!(scene.payments(), 2);
 }
 
 #[test]
@@ -246,7 +258,7 @@ fn the_overview_says_who_is_missing_and_recovers_by_itself() {
     println!("both back: said after {:.1} s", since.elapsed().as_secs_f64());
     // The node that serves the page stops and restarts.
     scene.devnet.stop();
-    scene.browser.wait_for_text("[role=status]", "has not responded");
+    scene.browser.wait_for_text("[role=status]", "not been confirmed");
     scene.devnet.start_again();
     scene.browser.wait_for_text("#health", "Healthy");
 }
@@ -260,4 +272,23 @@ fn a_demo_account_sends() {
     scene.browser.click("main form button");
     let done = scene.browser.wait_for_text("main", "Success");
     assert!(done.contains("for lunch") && scene.browser.url().contains("/explorer/transactions/"), "{done}");
+}
+
+#[test]
+fn the_demo_form_remembers_a_bounded_number_of_small_orders() {
+    let devnet = Devnet::start(1);
+    let send = |form: &str| {
+        let fields = [("form", form), ("from", "demo-1"), ("to", "demo-2"), ("amount", "1")];
+        let sent =
+            ureq::post(format!("http://127.0.0.1:{}/explorer/send", devnet.base_port)).send_form(fields);
+        sent.map(|response| ureq::ResponseExt::get_uri(&response).to_string())
+    };
+    let first = send("first").unwrap();
+    (1..64).for_each(|number| assert_ne!(send(&number.to_string()).unwrap(), first));
+    assert_eq!(send("first").unwrap(), first);
+    send("one more").unwrap();
+    assert_ne!(send("first").unwrap(), first);
+    for form in [String::new(), "x".repeat(1_025)] {
+        assert!(matches!(send(&form), Err(ureq::Error::StatusCode(400))));
+    }
 }

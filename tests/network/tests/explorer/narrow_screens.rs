@@ -94,10 +94,11 @@ fn no_kind_of_page_scrolls_sideways_or_overlaps() {
     let mut tour = Tour::new();
     let mut scene = Scene::on(Devnet::start_with(program(), 4, "--private"));
     scene.wallets[0].ask_nonce(&scene.devnet.node(0));
+    errors(&mut tour, &scene);
+    assert_eq!(tour.flaws, [""; 0]);
     payments(&mut tour, &mut scene);
     contracts(&mut tour, &mut scene);
     records_and_files(&mut tour, &scene);
-    errors(&mut tour, &scene);
     drop(scene);
     holds_and_a_previous_chain(&mut tour);
     assert_eq!(tour.flaws, [""; 0], "{:#?}", tour.flaws);

@@ -36,6 +36,14 @@ fn a_file_that_is_chosen_again_is_read_again_and_named() {
     scene.browser.fill("#proof", &file);
     assert_says(&scene.browser.wait_for_text("#verdict", "✗ Verification failed"), &["payment.json"]);
     assert!(!scene.browser.text("main").unwrap().contains("rent"));
+    let csv =
+        scene.save(&format!("/v1/accounts/{}/statement.csv", scene.wallets[1].address()), "statement.csv");
+    for (file, words) in
+        [(csv, "no proof file"), (scene.save("/v1/genesis", "genesis.json"), "is a genesis document")]
+    {
+        scene.browser.fill("#proof", &file);
+        scene.browser.wait_for_text("#verdict", words);
+    }
 }
 
 #[test]

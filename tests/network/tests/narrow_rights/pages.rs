@@ -122,6 +122,10 @@ pub(super) fn try_routes(world: &World, calls: &BTreeSet<String>) {
             let page = world.narrowly(token, &Request::get(format!("{}{path}", world.url)));
             let text = String::from_utf8_lossy(&page.bytes);
             assert!(page.outcome() == "ok" && text.contains(&expected), "{path}: {text}");
+            assert!(
+                !text.contains("class=\"function\""),
+                "another account's call is decoded on {path}: {text}"
+            );
         }
     }
 }
