@@ -75,6 +75,7 @@ class Scene(Workload):  # type: ignore[misc]
             self.transact([treasury], "name-account", "--name", "Treasury")
             self.transact([treasury, payer], "name-account", "--address", payer.address, "--name", "Payments")
         busiest, euro = payers[1], next(iter(self.issuers))
+        self.transact([busiest], "consent", "--organisation", self.net.call("account", address=busiest.address)["organisation"])
         partners = [account for account in treasuries + payers if account not in (treasuries[1], busiest)]
         for number in range(48100, 48156):
             sender, receiver = self.random.sample([busiest, self.random.choice(partners)], 2)

@@ -80,7 +80,7 @@ impl Contracts {
 
     fn name_variable(&self, path: &str) {
         self.scene.browser.run("document.getElementById('variable').value = ''");
-        self.scene.browser.fill("#variable", &format!("{path}\t"));
+        self.scene.browser.fill("#variable", &format!("{path}{}", fantoccini::key::Key::Enter));
     }
 }
 
