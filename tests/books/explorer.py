@@ -72,7 +72,8 @@ class Page(HTMLParser):
         if tag == "tr":
             self.rows.append({})
         elif tag == "td":
-            self.cell = self.rows[-1][values.get("data-column", f"lead {len(self.rows[-1])}")] = Cell()
+            unnamed = "note" if "colspan" in values else f"lead {len(self.rows[-1])}"
+            self.cell = self.rows[-1][values.get("data-column", unnamed)] = Cell()
         elif tag == "a":
             self.links.append(values["href"])
             self.next = values["href"] if values.get("rel") == "next" else self.next
@@ -211,10 +212,10 @@ def check_long_statement(net: Devnet, workload: Workload) -> None:
     payer, payee = workload.admin, workload.new_account()
     for _ in range(42):
         workload.must(payer, *[step("transfer", to=payee, asset=NATIVE, amount=1, memo=b"")] * 50)
-    Page(net, f"accounts/{payee.address}/statement").says("Carried forward50", "At least 2000 movements", "Print view")
+    Page(net, f"accounts/{payee.address}/statement").says("Carried forward50", "Credits2100", "2100 movements", "Print view")
     first = Page(net, f"accounts/{payee.address}/statement?print=true")
     first.says("only a part of the period's movements", "Carried forward2000", "Provisional")
-    assert first.next and "Credits" not in first.text
+    assert first.next and "Credits2100" in first.text
     Page(net, first.next).says("only a part of the period's movements", "Brought forward2000", "Closing balance2100")
     csv, _, _, proof, verify = (link for link in first.links if re.search(r"statement(\.|\?address|%3F)", link))
     assert Page(net, csv).source.count("received") == 2100
@@ -238,7 +239,7 @@ def check_statement_periods(net: Devnet, workload: Workload) -> None:
     for link in offered:
         Page(net, link).says("Closing balance")
     proof = next(link for link in page.links if link.startswith("/explorer/proofs/"))
-    assert f'"statement-{address[:16]}-2001-9000-03-31-proof.json"' in Page(net, f"{proof}&allow_other_payments=true").disposition
+    assert f'"statement-{address[:16]}-UNIT-2001-9000-03-31-proof.json"' in Page(net, f"{proof}&allow_other_payments=true").disposition
 
 
 def check_pending(net: Devnet, workload: Workload) -> None:
