@@ -489,7 +489,7 @@
       missing = kind;
       const text = await read(await source());
       if (latest[kind] !== turn) return;
-      if (saved === null && !savedName) at("verdict").replaceChildren();
+      if (saved === null && !savedName) at("verdict").querySelector(".warn")?.remove();
       use(text);
     } catch (error) {
       if (latest[kind] !== turn) return;

@@ -104,10 +104,12 @@ function showCards(requests) {
   cards = new Map(requests.map((shown) => [shown.review.id, cardOf(shown)]));
   const nodes = new Set(Array.from(cards.values(), ({ node }) => /** @type {Element} */ (node)));
   const holder = part("cards");
+  const focused = holder.querySelector("article:has(output:focus)")?.getAttribute("data-id");
   for (const node of [...holder.children]) if (!nodes.has(node)) node.remove();
   [...nodes].forEach((node, position) => {
     if (holder.children[position] !== node) holder.insertBefore(node, holder.children[position] ?? null);
   });
+  if (focused) cards.get(focused)?.node.querySelector("output")?.focus({ preventScroll: true });
 }
 
 function showQueue() {
