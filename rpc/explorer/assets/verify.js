@@ -478,6 +478,8 @@
 
   // The last input of each kind. An earlier one that takes longer to arrive must not replace it.
   const latest = {};
+  // The verdict on a proof that could not be loaded, which other inputs must not erase.
+  let proofError = [];
 
   // Reads an input of the verification and passes it to `use`. Until then no earlier verdict is shown, and a failure is.
   async function take(kind, source, use) {
@@ -489,19 +491,22 @@
       missing = kind;
       const text = await read(await source());
       if (latest[kind] !== turn) return;
-      if (saved === null && !savedName) at("verdict").querySelector(".warn")?.remove();
+      if (saved === null && !savedName) at("verdict").replaceChildren(...proofError);
       use(text);
     } catch (error) {
       if (latest[kind] !== turn) return;
       show("bad", `cannot load ${missing}, because ${error.message.replace(/\.$/, "")}. Reload the page, and try again.`, null, "✗ Not verified");
       at("verdict").scrollIntoView({ block: "nearest" });
-      if (kind === "the proof") savedName = "";
+      if (kind !== "the proof") return;
+      savedName = "";
+      proofError = [...at("verdict").children];
     }
   }
 
   function takeProof(name, source) {
     saved = null;
     savedName = name;
+    proofError = [];
     askedAssets.clear();
     return take("the proof", source, (text) => {
       saved = text;

@@ -4,8 +4,8 @@ use crate::account_names::Names;
 use crate::backend::Backend;
 use crate::components::labels::Labels;
 use crate::config::ExplorerConfig;
-use crate::contract_data::listed_abis::ListedAbis;
-use crate::demo_transfers::DemoTransfers;
+use crate::decoder::KnownAbis;
+use crate::demo_orders::DemoOrders;
 use crate::error::ExplorerError;
 use crate::latest_transactions::EmptyBlocks;
 use maud::Html;
@@ -17,7 +17,7 @@ use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::AssetId;
 use quorate_types::state::{StateKey, StateValue};
 use std::sync::Arc;
-use tokio::sync::oneshot;
+use tokio::sync::{Mutex, oneshot};
 
 /// The number of items on a page of a list.
 pub(crate) const PER_PAGE: u32 = 25;
@@ -31,8 +31,8 @@ pub(crate) struct Explorer {
     pub(crate) config: Arc<ExplorerConfig>,
     pub(crate) names: Arc<Names>,
     pub(crate) empty_blocks: Arc<EmptyBlocks>,
-    pub(crate) listed_abis: Arc<ListedAbis>,
-    pub(crate) demo_transfers: Arc<DemoTransfers>,
+    pub(crate) listed_abis: Arc<Mutex<KnownAbis>>,
+    pub(crate) demo_orders: Arc<DemoOrders>,
     /// Whether the visitor may see only some accounts.
     pub(crate) is_limited: bool,
 }
@@ -46,7 +46,7 @@ impl Explorer {
             names,
             empty_blocks: Arc::default(),
             listed_abis: Arc::default(),
-            demo_transfers: Arc::default(),
+            demo_orders: Arc::default(),
             is_limited: false,
         }
     }

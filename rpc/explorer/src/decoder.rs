@@ -6,9 +6,10 @@
 use crate::error::ExplorerError;
 use quorate_abi::{Abi, Decoded};
 use quorate_types::{AccountId, Address};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, LazyLock};
+use std::time::Instant;
 
 /// The maximum number of bytes that one page decodes and shows decoded. The rest appears in hexadecimal.
 const DECODED_BYTES_MAX: usize = 512 * 1024;
@@ -66,6 +67,16 @@ pub(crate) fn weight_bytes(abi: &Abi) -> usize {
 pub(crate) struct Token {
     pub(crate) symbol: Option<String>,
     pub(crate) decimals: Option<u8>,
+}
+
+/// The ABIs that lists have looked up recently.
+#[derive(Default)]
+pub(crate) struct KnownAbis {
+    pub(crate) since: Option<Instant>,
+    pub(crate) lookups: usize,
+    /// The contracts that were looked up, whether or not they have an ABI.
+    pub(crate) asked: BTreeSet<Address>,
+    pub(crate) abis: Vec<(Address, Attached)>,
 }
 
 /// The ABIs and token descriptions that the explorer has collected for the contracts on one web page.

@@ -2,6 +2,7 @@
 
 use crate::config::DemoAccount;
 use crate::context::Explorer;
+use crate::demo_orders::Order;
 use crate::error::ExplorerError;
 use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
@@ -11,74 +12,39 @@ use quorate_types::codec::Bytes;
 use quorate_types::crypto::Domain;
 use quorate_types::instruction::Instruction;
 use quorate_types::{AccountId, AssetId, Transaction, TransactionBody, TransactionId};
-use serde::Deserialize;
-use std::collections::VecDeque;
 use std::fmt::Display;
-use std::sync::atomic::{AtomicU64, Ordering};
-use tokio::sync::Mutex;
 
 /// The number of recent orders whose repetition is recognised.
 const ORDERS_MAX: usize = 64;
 /// The maximum size of the fields that have no limit of their own.
 const FIELDS_BYTES_MAX: usize = 1_024;
 
-/// The fields of the form.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(default)]
-pub(crate) struct Order {
-    /// Identifies one display of the form, so that a second click on its button is no second payment.
-    pub(crate) form: String,
-    pub(crate) from: String,
-    pub(crate) to: String,
-    pub(crate) amount: String,
-    pub(crate) memo: String,
-}
-
-#[derive(Default)]
-pub(crate) struct DemoTransfers {
-    forms: AtomicU64,
-    /// The latest orders with their transactions. The lock also gives each order its own nonce.
-    signed: Mutex<VecDeque<(Order, Transaction)>>,
-}
-
-impl DemoTransfers {
-    /// Returns a value for [`Order::form`] that no other form has had.
-    pub(crate) fn new_form(&self) -> String {
-        format!("{}-{}", quorate_system::now().0, self.forms.fetch_add(1, Ordering::Relaxed))
-    }
-
-    /// Submits an order's transfer, and returns its id once it is pending. A repeated order returns the same id.
-    pub(crate) async fn send(
-        &self,
-        explorer: &Explorer,
-        order: &Order,
-    ) -> Result<TransactionId, ExplorerError> {
-        let mut signed = self.signed.lock().await;
-        let known =
-            signed.iter().find(|(known, _)| known == order).map(|(_, transaction)| transaction.clone());
-        let is_repeated = known.is_some();
-        let transaction = match known {
-            Some(transaction) => transaction,
-            None => {
-                let transaction = sign(explorer, order).await?;
-                // A second click cancels this request, possibly in the middle of the submission.
-                signed.truncate(ORDERS_MAX - 1);
-                signed.push_front((order.clone(), transaction.clone()));
-                transaction
-            }
-        };
-        let id = transaction.id();
-        let Err(error) = explorer.backend.submit(transaction).await else { return Ok(id) };
-        let state = explorer.backend.transaction_status(id).await?.map(|status| status.status);
-        if matches!(state, Some(TxState::Pending | TxState::Committed)) {
-            return Ok(id);
+/// Submits an order's transfer, and returns its id once it is pending. A repeated order returns the same id.
+pub(crate) async fn send(explorer: &Explorer, order: &Order) -> Result<TransactionId, ExplorerError> {
+    let mut signed = explorer.demo_orders.signed.lock().await;
+    let known = signed.iter().find(|(known, _)| known == order).map(|(_, transaction)| transaction.clone());
+    let is_repeated = known.is_some();
+    let transaction = match known {
+        Some(transaction) => transaction,
+        None => {
+            let transaction = sign(explorer, order).await?;
+            // A second click cancels this request, possibly in the middle of the submission.
+            signed.truncate(ORDERS_MAX - 1);
+            signed.push_front((order.clone(), transaction.clone()));
+            transaction
         }
-        // After a time-out, the mempool may still admit the transaction, and a node may have forgotten an earlier commit.
-        if state == Some(TxState::Never) || (error.status().is_client_error() && !is_repeated) {
-            signed.retain(|(known, _)| known != order);
-        }
-        Err(error)
+    };
+    let id = transaction.id();
+    let Err(error) = explorer.backend.submit(transaction).await else { return Ok(id) };
+    let state = explorer.backend.transaction_status(id).await?.map(|status| status.status);
+    if matches!(state, Some(TxState::Pending | TxState::Committed)) {
+        return Ok(id);
     }
+    // After a time-out, the mempool may still admit the transaction, and a node may have forgotten an earlier commit.
+    if state == Some(TxState::Never) || (error.status().is_client_error() && !is_repeated) {
+        signed.retain(|(known, _)| known != order);
+    }
+    Err(error)
 }
 
 fn bad(field: &str, error: impl Display) -> ExplorerError {

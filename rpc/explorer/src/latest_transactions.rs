@@ -2,14 +2,13 @@
 //!
 //! The search needs no index. It remembers the runs of empty blocks that it has passed, so that it reads each header once.
 
-use crate::context::Explorer;
 use crate::error::ExplorerError;
 use quorate_ledger::Reader;
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_types::Height;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Instant;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 /// The number of transactions that the search looks for.
 const TRANSACTIONS_MAX: usize = 10;
@@ -29,17 +28,19 @@ pub(crate) struct Latest {
     pub(crate) is_complete: bool,
 }
 
-pub(crate) async fn latest_transactions(explorer: &Explorer) -> Result<Latest, ExplorerError> {
-    let (empty, time) = (Arc::clone(&explorer.empty_blocks), explorer.config.search_time);
-    let read = move |reader: &Reader| {
-        let known = || empty.0.lock().unwrap_or_else(PoisonError::into_inner);
+impl EmptyBlocks {
+    /// Searches the ledger for up to `time`.
+    pub(crate) fn latest_transactions(
+        &self,
+        reader: &Reader,
+        time: Duration,
+    ) -> Result<Latest, ExplorerError> {
+        let known = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut runs = known().clone();
-        let deadline = Instant::now() + time;
-        let latest = search(reader, &mut runs, deadline)?;
+        let latest = search(reader, &mut runs, Instant::now() + time)?;
         *known() = runs;
         Ok(latest)
-    };
-    explorer.read(read).await
+    }
 }
 
 fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<Latest, ExplorerError> {

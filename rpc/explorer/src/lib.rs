@@ -33,6 +33,7 @@ mod config;
 mod context;
 mod contract_data;
 mod decoder;
+mod demo_orders;
 mod demo_transfers;
 mod error;
 mod extractors;

@@ -109,11 +109,16 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
 
 /// Tells the layout who asks, and diverts a visitor who may see only some accounts to [`limited_page`].
 async fn serve(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
-    let Some(backend) = explorer.backend.limited_to(request.extensions()) else {
-        return layout::EXPLORER.scope(explorer, next.run(request)).await;
+    let limited = explorer.backend.limited_to(request.extensions());
+    let site = layout::Site {
+        backend: Arc::clone(&explorer.backend),
+        is_limited: limited.is_some(),
+        has_private_data: explorer.has_private_data(),
     };
-    let explorer = Explorer { backend, is_limited: true, ..explorer };
-    layout::EXPLORER.scope(explorer.clone(), limited_page(explorer, request, next)).await
+    let Some(backend) = limited else { return layout::SITE.scope(site, next.run(request)).await };
+    layout::SITE
+        .scope(site, limited_page(Explorer { backend, is_limited: true, ..explorer }, request, next))
+        .await
 }
 
 /// Serves a visitor who may see only some accounts. Every route that is not listed here is refused.

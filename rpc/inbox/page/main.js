@@ -157,9 +157,10 @@ async function load(isForced) {
   const slow = setTimeout(() => isForced || showFailure("the latest check has not ended yet"), SLOW_MS);
   try {
     if (isTokenNew) {
+      const { token } = board;
       await board.list(false);
-      localStorage.setItem(STORED.token, board.token);
-      isTokenNew = false;
+      localStorage.setItem(STORED.token, token);
+      isTokenNew = board.token !== token;
     }
     const block = await queue.refresh(isForced);
     part("verified").textContent = `Verified in this browser, at block ${block.height} (${localTime(block.timestamp_ms)}).`;

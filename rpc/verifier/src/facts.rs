@@ -1,6 +1,5 @@
 //! Puts a proven value into words, with addresses, amounts, memos and times as people write them.
 
-use crate::Answer;
 use quorate_rpc_types::SavedProof;
 use quorate_rpc_types::address::{ADDRESS_FIELDS, visible};
 use quorate_rpc_types::block::{BlockCall, TransactionAnswer, Tx};
@@ -32,19 +31,18 @@ const AMOUNT_FIELDS: [&str; 10] = [
 /// A number of milliseconds from this one on is a time. No duration is that long, and no chain that old.
 const EARLIEST_TIME_MS: u64 = 1_000_000_000_000;
 
-/// Adds the fields `facts`, `unknown_assets` and `failure` for the verified file and its proven value.
-pub(crate) fn add(saved: &SavedProof, value: &Value, mut assets: Assets, answer: &mut Answer) {
-    let facts = match transaction(saved, value) {
-        Some(transaction) => {
-            if let Some(error) = transaction.committed.receipt.error {
-                answer.set("failure", error.to_string().into());
-            }
-            transaction_facts(&transaction, value, &mut assets)
-        }
+/// Returns the fields `facts`, `unknown_assets` and `failure` for the verified file and its proven value.
+pub(crate) fn fields(saved: &SavedProof, value: &Value, mut assets: Assets) -> Vec<(&'static str, Value)> {
+    let transaction = transaction(saved, value);
+    let facts = match &transaction {
+        Some(transaction) => transaction_facts(transaction, value, &mut assets),
         None => words("", value, &Value::Null, &mut assets),
     };
-    answer.set("facts", facts);
-    answer.set("unknown_assets", assets.unknown.iter().map(AssetId::to_string).collect());
+    let unknown = assets.unknown.iter().map(AssetId::to_string).collect();
+    let mut fields = vec![("facts", facts), ("unknown_assets", unknown)];
+    let error = transaction.and_then(|transaction| transaction.committed.receipt.error);
+    fields.extend(error.map(|error| ("failure", error.to_string().into())));
+    fields
 }
 
 /// The assets whose proofs are valid, and those that amounts have needed in vain.

@@ -166,7 +166,10 @@ fn judge(
     // Statements and disclosures have views of their own, and can be very large.
     let is_disclosure = verified.value.get("disclosure").is_some();
     if !wanted.assets.is_empty() && !is_disclosure && saved.method != "statement" {
-        facts::add(&saved, &verified.value, facts::Assets::verify(wanted.assets, &trusted), answer);
+        let assets = facts::Assets::verify(wanted.assets, &trusted);
+        for (name, value) in facts::fields(&saved, &verified.value, assets) {
+            answer.set(name, value);
+        }
     }
     answer.set("method", saved.method.into());
     answer.set("params", saved.params);

@@ -1,7 +1,6 @@
 //! The words in which every page reports the health of the chain and of a validator.
 
 use crate::components::formatting::{count, moment, with_commands};
-use crate::context::Explorer;
 use maud::{Html, html};
 use quorate_rpc_types::node::{Health, HealthStatus};
 
@@ -32,8 +31,7 @@ pub(crate) fn verdict(health: &Health) -> Html {
 }
 
 /// Renders a warning if this node's ledger does not advance with a running chain. It is dated, because its page is not live.
-pub(crate) fn warning(explorer: &Explorer) -> Html {
-    let status = explorer.backend.health().status;
+pub(crate) fn warning(status: HealthStatus, is_limited: bool) -> Html {
     let (class, word) = badge(status);
     html! {
         @if status.is_stale() {
@@ -41,7 +39,7 @@ pub(crate) fn warning(explorer: &Explorer) -> Html {
                 strong { (word) } " at " (moment(quorate_system::now())) ": "
                 @if status == HealthStatus::NoQuorum { "no transaction can be committed. " }
                 "This page may be out of date."
-                @if !explorer.is_limited { " " a.screen href="/explorer" { "See the cause" } }
+                @if !is_limited { " " a.screen href="/explorer" { "See the cause" } }
             }
         }
     }

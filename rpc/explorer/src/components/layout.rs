@@ -1,16 +1,25 @@
 //! The HTML frame of every page, with navigation, search box and footer, and the generic sections and tables.
 
+use crate::backend::Backend;
 use crate::components::{health, navigation};
-use crate::context::Explorer;
 use crate::static_files;
 use axum::http::header::CACHE_CONTROL;
 use axum::response::{IntoResponse, Response};
 use maud::{DOCTYPE, Html, html};
 use std::sync::Arc;
 
+/// What the frame of every page must know of the node and the visitor.
+#[derive(Clone)]
+pub(crate) struct Site {
+    pub(crate) backend: Arc<dyn Backend>,
+    /// Whether the visitor may see only some accounts.
+    pub(crate) is_limited: bool,
+    pub(crate) has_private_data: bool,
+}
+
 tokio::task_local! {
-    /// The explorer as the visitor may see it. `routes.rs` sets it for each request, so that error pages have it too.
-    pub(crate) static EXPLORER: Explorer;
+    /// The site as the visitor may see it. `routes.rs` sets it for each request, so that error pages have it too.
+    pub(crate) static SITE: Site;
     /// The name of the visitor. It is set only for a request with a login.
     pub(crate) static VISITOR: Arc<str>;
 }
@@ -34,12 +43,13 @@ pub(crate) fn page(title: &str, body: &Html) -> Html {
 
 /// Renders a [`page`] whose search box still has the text that the visitor has searched for.
 pub(crate) fn search_page(title: &str, sought: &str, body: &Html) -> Html {
-    frame(title, sought, &html! { (EXPLORER.with(health::warning)) (body) })
+    let warning = SITE.with(|site| health::warning(site.backend.health().status, site.is_limited));
+    frame(title, sought, &html! { (warning) (body) })
 }
 
 /// Renders a page that the browser keeps up to date, and withdraws if the node stops responding.
 pub(crate) fn live_page(title: &str, parts: &Html) -> Response {
-    let health = EXPLORER.with(|explorer| health::verdict(&explorer.backend.health()));
+    let health = SITE.with(|site| health::verdict(&site.backend.health()));
     let body = html! {
         h1 { (title) }
         div data-live { section #health aria-label="Health" { (health) } (parts) }
@@ -50,7 +60,7 @@ pub(crate) fn live_page(title: &str, parts: &Html) -> Response {
 
 /// Puts the HTML head, the search box, the menu and the footer around `body`.
 fn frame(title: &str, sought: &str, body: &Html) -> Html {
-    let explorer = EXPLORER.get();
+    let site = SITE.get();
     html! {
         (DOCTYPE)
         // The script uses the node's clock to show how long ago something happened.
@@ -71,7 +81,7 @@ fn frame(title: &str, sought: &str, body: &Html) -> Html {
                 }
                 header {
                     a.brand href="/explorer" { "Quorate" }
-                    @if !explorer.is_limited {
+                    @if !site.is_limited {
                         form role="search" action="/explorer/search" method="get" {
                             input type="search" name="q" value=(sought) required maxlength="128" autocomplete="off"
                                 spellcheck="false" aria-label="Search"
@@ -79,7 +89,7 @@ fn frame(title: &str, sought: &str, body: &Html) -> Html {
                             button { "Search" }
                         }
                     }
-                    (navigation::menu(&explorer, title))
+                    (navigation::menu(site.is_limited, site.has_private_data, title))
                 }
                 main #main { (body) }
                 footer { "This node serves the explorer from its own copy of the ledger. All times are in UTC." }

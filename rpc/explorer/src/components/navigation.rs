@@ -1,6 +1,5 @@
 //! The menu, with one group for people who follow payments and one for operators.
 
-use crate::context::Explorer;
 use maud::{Html, html};
 
 /// The entry that appears only on a chain with private data (records that only some organisations store).
@@ -39,14 +38,14 @@ const OPERATIONS: Group = (
 const OWN_ACCOUNTS: Group = ("Ledger", &[("Your accounts", "/explorer")]);
 
 /// Renders the menu, and highlights the entry with the title `current`.
-pub(crate) fn menu(explorer: &Explorer, current: &str) -> Html {
-    let groups: &[Group] = if explorer.is_limited { &[OWN_ACCOUNTS] } else { &[LEDGER, OPERATIONS] };
+pub(crate) fn menu(is_limited: bool, has_private_data: bool, current: &str) -> Html {
+    let groups: &[Group] = if is_limited { &[OWN_ACCOUNTS] } else { &[LEDGER, OPERATIONS] };
     html! {
         details.fold.menu { summary { "Menu" } }
         nav aria-label="Explorer" { @for (group, places) in groups {
             div role="group" aria-label=(group) {
                 span aria-hidden="true" { (group) }
-                ul { @for (name, path) in *places { @if *name != COLLECTIONS || explorer.has_private_data() {
+                ul { @for (name, path) in *places { @if *name != COLLECTIONS || has_private_data {
                     li { a href=(path) aria-current=[(*name == current).then_some("page")] { (name) } }
                 } } }
             }

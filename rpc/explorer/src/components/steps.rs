@@ -10,8 +10,9 @@ use maud::{Html, html};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, KeyedPayment, is_unique_marker, keyed_payments,
 };
+use quorate_types::contracts::EthereumTransaction;
 use quorate_types::receipt::Event;
-use quorate_types::{AccountId, Instruction, Step, TransactionBody};
+use quorate_types::{AccountId, Address, Instruction, Step, TransactionBody};
 
 /// Steps with their positions in the transaction.
 type Numbered<'a> = Vec<(usize, &'a Step)>;
@@ -130,6 +131,16 @@ impl<'a> Steps<'a> {
             }
         }
     }
+}
+
+/// Returns the contract address that a step calls, and the input.
+pub(crate) fn call_of(step: &Step) -> Option<(Address, &[u8])> {
+    let input = match &step.instruction {
+        Instruction::Ethereum { raw, .. } => EthereumTransaction::decode(raw).ok()?.input,
+        Instruction::CallContract { input, .. } => input,
+        _ => return None,
+    };
+    Some((step.instruction.called_address()?, input))
 }
 
 /// Returns the sponsor of a transaction that has the form of a payment request: a deadline, and then only steps of that sponsor.

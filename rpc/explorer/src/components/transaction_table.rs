@@ -5,12 +5,8 @@ use crate::components::formatting::{block_link, count, memo, moment, reference_l
 use crate::components::instructions_and_events::{CONDITION, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
-use crate::components::steps::Steps;
+use crate::components::steps::{Steps, call_of};
 use crate::components::{actions, decoded};
-use crate::context::Explorer;
-use crate::contract_data::history::call_of;
-use crate::decoder::Decoder;
-use crate::error::ExplorerError;
 use maud::{Html, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::idempotency::IdempotencyKey;
@@ -86,6 +82,11 @@ impl Summary {
         self.kinds = steps.kinds();
         self.first_reference = steps.first_reference();
         self.call = steps.first_effect().and_then(call_of).map(|(to, input)| (to, input.to_vec()));
+    }
+
+    /// Returns the contract that the transaction calls first.
+    pub(crate) fn contract(&self) -> Option<Address> {
+        self.call.as_ref().map(|(to, _)| *to)
     }
 
     /// Shows the reason why the transaction failed, and the amounts that it would have moved.
@@ -294,23 +295,6 @@ pub(crate) fn unmoved_amounts(labels: &Labels<'_>, requested: &[Movement]) -> Ht
             div.void { (movements(labels, requested)) }
         }
     }
-}
-
-/// Shows a list of [`transactions`], and names their contract calls with the published ABIs.
-pub(crate) async fn decoded(
-    explorer: &Explorer,
-    caption: &'static str,
-    viewpoint: Option<AccountId>,
-    summaries: Vec<Summary>,
-) -> Result<Html, ExplorerError> {
-    let contracts: Vec<_> = summaries.iter().filter_map(|summary| Some(summary.call.as_ref()?.0)).collect();
-    // A limited visitor may not read publications.
-    let decoder = if explorer.is_limited || contracts.is_empty() {
-        Decoder::default()
-    } else {
-        explorer.listed_abis.decoder(explorer, contracts).await
-    };
-    explorer.render_decoded(decoder, move |labels| transactions(labels, caption, viewpoint, summaries)).await
 }
 
 /// Shows a list of transactions. With a `viewpoint`, it shows directions and counterparties for that account.

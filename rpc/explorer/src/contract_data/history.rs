@@ -47,16 +47,6 @@ pub(crate) fn target(step: &Step) -> Option<Address> {
     step.instruction.called_address()
 }
 
-/// Returns the contract address that a step calls, and the input.
-pub(crate) fn call_of(step: &Step) -> Option<(Address, &[u8])> {
-    let input = match &step.instruction {
-        Instruction::Ethereum { raw, .. } => EthereumTransaction::decode(raw).ok()?.input,
-        Instruction::CallContract { input, .. } => input,
-        _ => return None,
-    };
-    Some((target(step)?, input))
-}
-
 /// Reads the receipts of search results, within [`READ_BYTES_MAX`].
 #[derive(Default)]
 pub(crate) struct Receipts {

@@ -2,11 +2,9 @@
 
 use super::publications::{Finder, first_distinct};
 use crate::context::Explorer;
-use crate::decoder::{Attached, Decoder};
+use crate::decoder::{Decoder, KnownAbis};
 use quorate_types::Address;
-use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
-use tokio::sync::Mutex;
 use tokio::time::timeout;
 
 /// The time after which the ABIs are looked up again.
@@ -14,41 +12,27 @@ const LIFETIME: Duration = Duration::from_secs(10);
 /// The number of lookups after which they start anew, because each can add the ABIs of a whole page.
 const LOOKUPS: usize = 8;
 
-#[derive(Default)]
-pub(crate) struct ListedAbis(Mutex<Known>);
-
-#[derive(Default)]
-struct Known {
-    since: Option<Instant>,
-    lookups: usize,
-    /// The contracts that were looked up, whether or not they have an ABI.
-    asked: BTreeSet<Address>,
-    abis: Vec<(Address, Attached)>,
-}
-
-impl ListedAbis {
-    /// Returns a decoder for these contracts. Other lists wait for a while if it looks some up.
-    pub(crate) async fn decoder(&self, explorer: &Explorer, contracts: Vec<Address>) -> Decoder {
-        let Ok(mut known) = timeout(explorer.config.search_time, self.0.lock()).await else {
-            return Decoder::default();
-        };
-        let contracts = first_distinct(contracts);
-        let is_full =
-            known.lookups == LOOKUPS && contracts.iter().any(|contract| !known.asked.contains(contract));
-        if is_full || known.since.is_none_or(|since| since.elapsed() > LIFETIME) {
-            *known = Known { since: Some(Instant::now()), ..Known::default() };
-        }
-        let new: Vec<_> = contracts.into_iter().filter(|contract| !known.asked.contains(contract)).collect();
-        if !new.is_empty() {
-            let lookup = Finder::new(explorer, None).decoder(new.clone(), Vec::new());
-            // A list must not wait for an index that is behind.
-            let found = timeout(explorer.config.search_time, lookup).await.unwrap_or_default();
-            known.lookups += 1;
-            known.asked.extend(new);
-            known.abis.extend(found.abis);
-        }
-        let mut decoder = Decoder::default();
-        decoder.abis.clone_from(&known.abis);
-        decoder
+/// Returns a decoder for these contracts. Other lists wait for a while if it looks some up.
+pub(crate) async fn decoder(explorer: &Explorer, contracts: Vec<Address>) -> Decoder {
+    let Ok(mut known) = timeout(explorer.config.search_time, explorer.listed_abis.lock()).await else {
+        return Decoder::default();
+    };
+    let contracts = first_distinct(contracts);
+    let is_full =
+        known.lookups == LOOKUPS && contracts.iter().any(|contract| !known.asked.contains(contract));
+    if is_full || known.since.is_none_or(|since| since.elapsed() > LIFETIME) {
+        *known = KnownAbis { since: Some(Instant::now()), ..KnownAbis::default() };
     }
+    let new: Vec<_> = contracts.into_iter().filter(|contract| !known.asked.contains(contract)).collect();
+    if !new.is_empty() {
+        let lookup = Finder::new(explorer, None).decoder(new.clone(), Vec::new());
+        // A list must not wait for an index that is behind.
+        let found = timeout(explorer.config.search_time, lookup).await.unwrap_or_default();
+        known.lookups += 1;
+        known.asked.extend(new);
+        known.abis.extend(found.abis);
+    }
+    let mut decoder = Decoder::default();
+    decoder.abis.clone_from(&known.abis);
+    decoder
 }

@@ -17,7 +17,7 @@ use crate::context::{CHART_INTERVALS, Explorer};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
-use crate::pages::{account_tokens, hold_list};
+use crate::pages::{hold_list, token_balances};
 use crate::pages::{shared_folder, transaction_list, verify};
 use crate::usual_asset::usual_asset;
 use axum::extract::State;
@@ -62,7 +62,7 @@ pub(crate) async fn page(
     let may_hold_tokens = address.wallet_address().is_some() || answer.value.balances.is_empty();
     let shows_present = filters.cursor().is_none() && !filters.has_any(&["at", "height"]);
     let tokens = if may_hold_tokens && shows_present {
-        account_tokens::preview(&explorer, address).await
+        token_balances::preview(&explorer, address).await
     } else {
         html! {}
     };

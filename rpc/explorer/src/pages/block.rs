@@ -5,10 +5,11 @@
 use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, count, full, short, time, validator};
 use crate::components::layout;
-use crate::components::transaction_table::{self, Summary};
+use crate::components::transaction_table::Summary;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::Segment;
+use crate::pages::transaction_list::decoded;
 use crate::pages::{epochs, verify};
 use axum::extract::State;
 use maud::{Html, html};
@@ -121,8 +122,7 @@ async fn transactions(explorer: &Explorer, committed: Arc<CommittedBlock>) -> Re
         Ok((0..).zip(pairs).take(TRANSACTIONS_MAX).map(summary).collect())
     };
     let summaries = explorer.read(summarise).await?;
-    let table =
-        transaction_table::decoded(explorer, "Transactions in execution order", None, summaries).await?;
+    let table = decoded(explorer, "Transactions in execution order", None, summaries).await?;
     Ok(html! {
         (table)
         @if total > TRANSACTIONS_MAX {

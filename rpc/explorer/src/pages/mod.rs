@@ -32,6 +32,7 @@ pub(crate) mod search_results;
 pub(crate) mod send_transfer;
 pub(crate) mod shared_folder;
 pub(crate) mod statement;
+mod token_balances;
 pub(crate) mod transaction;
 pub(crate) mod transaction_list;
 pub(crate) mod uncommitted_transaction;

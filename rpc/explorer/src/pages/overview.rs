@@ -9,11 +9,11 @@ use crate::components::formatting::{count, full, looked_from, moment, validator,
 use crate::components::health::voting;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, part, table, text};
-use crate::components::transaction_table::{self, Summary};
+use crate::components::transaction_table::Summary;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
-use crate::latest_transactions::latest_transactions;
 use crate::pages::previous_chain;
+use crate::pages::transaction_list::decoded;
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
@@ -126,9 +126,10 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
 }
 
 async fn transactions(explorer: &Explorer) -> Result<Html, ExplorerError> {
-    let latest = latest_transactions(explorer).await?;
+    let (empty, time) = (Arc::clone(&explorer.empty_blocks), explorer.config.search_time);
+    let latest = explorer.read(move |reader| empty.latest_transactions(reader, time)).await?;
     let summaries = latest.found.iter().map(Summary::from).collect();
-    let table = transaction_table::decoded(explorer, "Transactions, newest first", None, summaries).await?;
+    let table = decoded(explorer, "Transactions, newest first", None, summaries).await?;
     Ok(html! {
         @if !latest.found.is_empty() { (table) }
         @if !latest.is_complete {

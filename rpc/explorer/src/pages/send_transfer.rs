@@ -6,7 +6,8 @@ use crate::components::error_page::{PageError, notice};
 use crate::components::layout;
 use crate::config::DemoAccount;
 use crate::context::Explorer;
-use crate::demo_transfers::Order;
+use crate::demo_orders::Order;
+use crate::demo_transfers;
 use crate::error::ExplorerError;
 use axum::Form;
 use axum::extract::State;
@@ -33,7 +34,7 @@ fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
     let to = accounts(&explorer)?.last().map(|one| one.name.clone()).unwrap_or_default();
     let order =
-        Order { form: explorer.demo_transfers.new_form(), to, amount: "1".to_owned(), ..Order::default() };
+        Order { form: explorer.demo_orders.new_form(), to, amount: "1".to_owned(), ..Order::default() };
     Ok(form(&explorer, &order, &html! {}))
 }
 
@@ -45,7 +46,7 @@ pub(crate) async fn send(
     explorer.backend.check_may_submit(&request)?;
     accounts(&explorer)?;
     let mut order = order.map(|Form(order)| order).unwrap_or_default();
-    Ok(match explorer.demo_transfers.send(&explorer, &order).await {
+    Ok(match demo_transfers::send(&explorer, &order).await {
         Ok(id) => {
             timeout(COMMIT_WAIT, committed(&explorer, id)).await.ok();
             Redirect::to(&format!("/explorer/transactions/{id}")).into_response()
@@ -53,7 +54,7 @@ pub(crate) async fn send(
         Err(error) => {
             // Unless the form was wrong, sending it again must repeat the same transaction.
             if matches!(error, ExplorerError::BadParameters(_)) {
-                order.form = explorer.demo_transfers.new_form();
+                order.form = explorer.demo_orders.new_form();
             }
             (error.status(), form(&explorer, &order, &notice("Cannot send the transfer", &error)))
                 .into_response()

@@ -7,8 +7,10 @@ use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::looked_from;
 use crate::components::forms::{asset_field, form, missing_history, order_field, text_field};
 use crate::components::pager::Pager;
-use crate::components::transaction_table::{Summary, decoded};
+use crate::components::transaction_table::{Summary, transactions};
 use crate::context::{Explorer, PER_PAGE};
+use crate::contract_data::listed_abis;
+use crate::decoder::Decoder;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::filters::{Filters, PAGE, TRAIL};
@@ -251,6 +253,23 @@ async fn list(
         (false, _) => decoded(explorer, caption, viewpoint, summaries).await?,
     };
     Ok(html! { (table) (pager) })
+}
+
+/// Shows a table of transactions, and names their contract calls with the published ABIs.
+pub(super) async fn decoded(
+    explorer: &Explorer,
+    caption: &'static str,
+    viewpoint: Option<AccountId>,
+    summaries: Vec<Summary>,
+) -> Result<Html, ExplorerError> {
+    let contracts: Vec<_> = summaries.iter().filter_map(Summary::contract).collect();
+    // A limited visitor may not read publications.
+    let decoder = if explorer.is_limited || contracts.is_empty() {
+        Decoder::default()
+    } else {
+        listed_abis::decoder(explorer, contracts).await
+    };
+    explorer.render_decoded(decoder, move |labels| transactions(labels, caption, viewpoint, summaries)).await
 }
 
 /// Shows a page of the transactions that match a query of `tx_search`.

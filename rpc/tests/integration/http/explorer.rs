@@ -191,7 +191,7 @@ fn the_search_finds_heights_hashes_and_addresses() {
     assert!(long.contains(&"z".repeat(128)) && !long.contains(&"z".repeat(129)), "the first 128");
     page(&node, "/explorer/search?q=2", 404);
     page(&node, &format!("/explorer/search?q={}", "ee".repeat(32)), 404);
-    page(&node, "/explorer/search", 400);
+    page(&node, "/explorer/search", 404);
 }
 
 #[test]

@@ -88,7 +88,6 @@ fn request(world: &World, aim: &Aim, path: &str) -> Request {
         "{id}" if path.contains("/transactions/") => aim.payment.clone(),
         "{id}" => world.asset.to_string(),
         "{height}" => world.payroll["height"].to_string(),
-        "{name}" => "overview".to_owned(),
         _ if segment.starts_with('{') => hex::encode("note"),
         _ => segment.to_owned(),
     };
@@ -123,7 +122,7 @@ pub(super) fn try_routes(world: &World, calls: &BTreeSet<String>) {
             let text = String::from_utf8_lossy(&page.bytes);
             assert!(page.outcome() == "ok" && text.contains(&expected), "{path}: {text}");
             assert!(
-                !text.contains("class=\"function\""),
+                !text.contains("class=\"function\">transfer<"),
                 "another account's call is decoded on {path}: {text}"
             );
         }

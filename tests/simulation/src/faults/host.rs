@@ -31,7 +31,7 @@ impl Activity for WrongClock {
         for for_ms in durations(random, 3) {
             let for_ms = if random.chance(0.3) { LENGTH_MS } else { for_ms };
             let ahead_ms = random.pick(&[300, 1_900, 5_000, 90_000, 3_600_000]) * random.pick(&[-1, 1]);
-            let ahead_ms = if plan.validators().len() == 1 {
+            let ahead_ms = if plan.has_one_validator() {
                 ahead_ms.min(super::LONE_CLOCK_AHEAD.as_millis() as i64)
             } else {
                 ahead_ms

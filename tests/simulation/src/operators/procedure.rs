@@ -48,7 +48,7 @@ pub(crate) fn persist<T>(world: &World, procedure: &str, mut attempt: impl FnMut
             Err(error) => format!("{procedure} is not complete: {error}"),
         };
         let is_chain_ahead = error.contains("quota_spent")
-            && world.nodes().len() == 1
+            && world.plan.has_one_validator()
             && world.has_ever_suffered(&[Fault::Clock]);
         if plan_time() > calm + recovery::limit(world) + LONE_CLOCK_AHEAD * is_chain_ahead.into() {
             fail("procedure", error);

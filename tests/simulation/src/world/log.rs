@@ -124,8 +124,8 @@ impl Node {
     pub fn has_synced_state(&self, since: Duration) -> bool {
         // A node that crashes just before it reports the download loads that snapshot at its next start.
         let has_loaded = |line: String| {
-            let snapshot = line.split_once("fetching").map_or("", |(_, rest)| rest.trim_end());
-            self.logged(&format!("loading{snapshot}"), self.last_logged(FETCHING)).is_some()
+            let height = line.split(' ').find(|field| field.starts_with("height=")).unwrap_or("height=?");
+            self.logged(&format!("loading a state snapshot {height} "), self.last_logged(FETCHING)).is_some()
         };
         self.logged(STATE_SYNCED, since).is_some() || self.logged(FETCHING, since).is_some_and(has_loaded)
     }

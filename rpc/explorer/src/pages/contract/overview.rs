@@ -15,7 +15,7 @@ use crate::contract_data::publications::{Finder, Found};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
 use crate::filters::Filters;
-use crate::pages::{account, account_tokens, transaction_list, verify};
+use crate::pages::{account, token_balances, transaction_list, verify};
 use axum::extract::State;
 use axum::response::{IntoResponse, Redirect, Response};
 use maud::{Html, html};
@@ -59,7 +59,7 @@ pub(crate) async fn page(
 
 async fn summary(explorer: &Explorer, contract: Contract, filters: &Filters) -> Result<Html, ExplorerError> {
     let answer = explorer.backend.account(Account::new(contract.address.account())).await?;
-    let tokens = account_tokens::preview(explorer, contract.address.account()).await;
+    let tokens = token_balances::preview(explorer, contract.address.account()).await;
     let created = creation(explorer, contract.address).await.ok().flatten();
     let found = Finder::new(explorer, filters.parse("publisher")?).find_source(&contract).await;
     let source = filters.only(&["publisher"]).url(&format!("{}/source", contract_path(contract.address)));
