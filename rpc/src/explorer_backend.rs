@@ -254,8 +254,14 @@ impl Backend for ApiBackend {
         pending(self.api.clone().unconfirmed(call))
     }
 
-    fn proposal_warnings(&self, proposal: Instruction) -> Pending<'_, Vec<String>> {
-        pending(self.api.proposal_warnings(proposal))
+    fn proposal_warnings(
+        &self,
+        proposals: Vec<Instruction>,
+    ) -> Pending<'_, Vec<Result<Vec<String>, ExplorerError>>> {
+        pending(async {
+            let reviews = self.api.proposal_warnings(proposals).await?;
+            Ok(reviews.into_iter().map(|review| review.map_err(explorer_error)).collect())
+        })
     }
 
     fn evidence(&self) -> Pending<'_, Vec<EvidenceView>> {

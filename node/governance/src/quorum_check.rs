@@ -8,7 +8,7 @@ use quorate_consensus::roll_call::{Missing, Reply, roll_call};
 use quorate_platform::clock::now;
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::node::NetInfo;
-use quorate_rpc_client::types::proposals::can_decode;
+use quorate_rpc_client::types::proposals::{ValidatorReports, can_decode};
 use quorate_types::decision::APPROVAL_AHEAD_MS;
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;
@@ -17,10 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The validators and peers that one node can reach.
 pub struct Reachability {
-    /// The program version of each reachable validator, including the queried node, by identity key.
-    programs: BTreeMap<PublicKey, String>,
-    /// The identity keys of the validators that vote.
-    voting: BTreeSet<PublicKey>,
+    /// The release and the voting state of each validator.
+    pub reports: ValidatorReports,
     /// The latest clock reading of each voting validator, by identity key.
     clocks: BTreeMap<PublicKey, TimestampMs>,
     /// This machine's time at the start of the query.
@@ -33,14 +31,10 @@ impl Reachability {
     /// Queries the node for its peers and their program versions.
     pub fn ask(chain: &ChainState) -> Result<Self, GovernanceError> {
         let asked_at = now();
-        let (absent, peers) = (chain.node.health()?.absent, chain.node.ask(&NetInfo {})?.peers);
+        let absent = chain.node.health()?.absent;
+        let peers = chain.node.ask(&NetInfo {})?.peers;
+        let reports = ValidatorReports::new(&chain.set, &chain.status, &absent, &peers);
         let report = |seat: &Validator| peers.iter().find(|peer| peer.network == seat.network)?.said.as_ref();
-        let program = |(index, seat): (ValidatorIndex, &Validator)| {
-            let own = (chain.status.validator == Some(index)).then_some(&chain.status.version);
-            Some((seat.identity, own.or_else(|| Some(&report(seat)?.version))?.clone()))
-        };
-        let voting =
-            || chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
         let clock = |(index, seat): (ValidatorIndex, &Validator)| {
             let time = if chain.status.validator == Some(index) {
                 // The queried node has dated the arrival of each report.
@@ -51,33 +45,22 @@ impl Reachability {
             Some((seat.identity, time?))
         };
         Ok(Self {
-            programs: chain.set.seats().filter_map(program).collect(),
-            voting: voting().map(|(_, seat)| seat.identity).collect(),
-            clocks: voting().filter_map(clock).collect(),
+            clocks: chain.set.seats().filter(|(_, seat)| reports.votes(seat)).filter_map(clock).collect(),
+            reports,
             asked_at,
             peers: peers.iter().map(|peer| peer.network).collect(),
         })
     }
 
-    /// Checks whether a validator votes, as far as the node can tell.
-    pub fn votes(&self, seat: &Validator) -> bool {
-        self.voting.contains(&seat.identity)
-    }
-
-    /// Returns the program version of a validator, if it is reachable.
-    pub fn program(&self, seat: &Validator) -> Option<&str> {
-        self.programs.get(&seat.identity).map(String::as_str)
-    }
-
     /// Returns whether a current validator counts towards the quorum.
     pub fn reply(&self, seat: &Validator) -> Reply {
-        if self.program(seat).is_some() && self.votes(seat) { Reply::Up } else { Reply::Down }
+        if self.reports.program(seat).is_some() && self.reports.votes(seat) { Reply::Up } else { Reply::Down }
     }
 
     /// Explains why a validator does not count towards the quorum.
     pub fn why_not(&self, seat: &Validator) -> String {
         let name = &*seat.name;
-        match (self.program(seat), self.votes(seat)) {
+        match (self.reports.program(seat), self.reports.votes(seat)) {
             (None, true) => format!("{name} is not connected to the queried node"),
             (None, false) => format!("{name} is unreachable or does not vote"),
             (Some(_), false) => format!("{name} is running but does not vote"),
@@ -95,7 +78,7 @@ impl Reachability {
         next: &ValidatorSet,
         reply: impl Fn(&Validator) -> Reply,
     ) -> Result<(), String> {
-        let voters = present.validators().iter().filter(|seat| self.votes(seat)).count();
+        let voters = present.validators().iter().filter(|seat| self.reports.votes(seat)).count();
         let last_resort = if voters < present.quorum().q() {
             ". If a quorum is permanently lost, see docs/operating/disaster-recovery.md"
         } else {
@@ -165,7 +148,7 @@ impl Reachability {
         without: &[PublicKey],
     ) -> Result<(), String> {
         let is_upgrade = matches!(proposal, Instruction::SetParameters { rules, .. } if *rules > version);
-        let obstacle = |seat: &Validator| match self.program(seat) {
+        let obstacle = |seat: &Validator| match self.reports.program(seat) {
             Some(program) if can_decode(program, proposal.readable_since()) => None,
             Some(program) => Some(format!("{} runs release {}", shown(&seat.name), shown(program))),
             None => is_upgrade.then(|| format!("{} is not connected to the queried node", shown(&seat.name))),
@@ -227,8 +210,7 @@ mod tests {
 
     fn nobody() -> Reachability {
         Reachability {
-            programs: BTreeMap::new(),
-            voting: BTreeSet::new(),
+            reports: ValidatorReports::default(),
             clocks: BTreeMap::new(),
             asked_at: TimestampMs::ZERO,
             peers: BTreeSet::new(),
@@ -239,11 +221,11 @@ mod tests {
     fn a_validator_that_is_connected_but_does_not_vote_counts_as_down() {
         let present = validator_set(3);
         let identities = || present.validators().iter().map(|seat| seat.identity);
-        let heard = Reachability {
+        let reports = ValidatorReports {
             programs: identities().map(|identity| (identity, "0.4.0".to_owned())).collect(),
             voting: identities().filter(|identity| *identity != present.validators()[1].identity).collect(),
-            ..nobody()
         };
+        let heard = Reachability { reports, ..nobody() };
         let why = heard.check(&present, &validator_set(2), |seat| heard.reply(seat)).unwrap_err();
         assert!(
             why.starts_with("after the change, 2 of 2") && why.contains("validator-1 is running but"),
@@ -256,7 +238,8 @@ mod tests {
         let present = validator_set(4);
         for (voters, is_halted) in [(2, true), (3, false)] {
             let voting = present.validators().iter().take(voters).map(|seat| seat.identity).collect();
-            let heard = Reachability { voting, ..nobody() };
+            let reports = ValidatorReports { voting, ..ValidatorReports::default() };
+            let heard = Reachability { reports, ..nobody() };
             let why = heard.check(&present, &present, |_| Reply::Down).unwrap_err();
             assert_eq!(why.contains("disaster-recovery.md"), is_halted, "{why}");
         }
@@ -280,7 +263,8 @@ mod tests {
         let set = validator_set(4);
         let known = set.validators().iter().zip(releases).filter(|(_, release)| !release.is_empty());
         let programs = known.map(|(seat, release)| (seat.identity, release.to_owned())).collect();
-        let heard = Reachability { programs, ..nobody() };
+        let reports = ValidatorReports { programs, ..ValidatorReports::default() };
+        let heard = Reachability { reports, ..nobody() };
         let approval = Decision::Admin(AccountId([1; 32])).approve(
             ChainId([1; 32]),
             ValidatorIndex(0),

@@ -142,8 +142,11 @@ pub trait Backend: Send + Sync + 'static {
     /// Returns one page of the mempool, oldest transaction first.
     fn mempool(&self, call: UnconfirmedTxs) -> Pending<'_, UnconfirmedView>;
 
-    /// Returns the warnings that the commands print about a governance proposal.
-    fn proposal_warnings(&self, proposal: Instruction) -> Pending<'_, Vec<String>>;
+    /// Returns the warnings that the commands print about each of these governance proposals.
+    fn proposal_warnings(
+        &self,
+        proposals: Vec<Instruction>,
+    ) -> Pending<'_, Vec<Result<Vec<String>, ExplorerError>>>;
 
     /// Returns the stored evidence of double signing.
     fn evidence(&self) -> Pending<'_, Vec<EvidenceView>>;

@@ -5,11 +5,9 @@ use crate::errors::ApiError;
 use quorate_history::HistoryError;
 use quorate_ledger::Reader;
 use quorate_rpc_types::board::Source;
-use quorate_rpc_types::proposals::{Governance, ProposalsView, Subject};
+use quorate_rpc_types::proposals::{Governance, ProposalsView, Subject, ValidatorReports};
 use quorate_rpc_types::state::{After, StateCall};
 use quorate_types::Instruction;
-use quorate_types::decision::Decision;
-use quorate_types::validator::Validator;
 
 /// The ledger's latest state.
 struct Latest(Reader);
@@ -38,30 +36,26 @@ impl Api {
         .await
     }
 
-    /// Returns the warnings about a proposal, from the chain's state and from what this node knows of the validators.
-    pub(crate) async fn proposal_warnings(&self, proposal: Instruction) -> Result<Vec<String>, ApiError> {
-        let (status, peers, absent) = (self.status(), self.net_info().peers, self.health().absent);
+    /// Returns the warnings about each proposal, from the chain's state and from this node's knowledge of the validators. A proposal
+    /// that cannot be reviewed has an error of its own.
+    pub(crate) async fn proposal_warnings(
+        &self,
+        proposals: Vec<Instruction>,
+    ) -> Result<Vec<Result<Vec<String>, ApiError>>, ApiError> {
+        let status = self.status();
+        let absent = self.health().absent;
+        let peers = self.net_info().peers;
         let read = move |reader: &Reader| {
-            let Some(subject) = Subject::of(&proposal) else { return Ok(Vec::new()) };
             let state = Latest(reader.clone());
             let chain = Governance::read(&state, status.chain_id)?;
-            let index = |seat: &Validator| chain.set.seat_of(seat.identity).map(|(index, _)| index);
-            let votes = |seat: &Validator| absent.iter().all(|one| Some(one.validator) != index(seat));
-            let program = |seat: &Validator| {
-                let peer = peers.iter().find(|peer| peer.network == seat.network)?;
-                Some(peer.said.as_ref()?.version.clone())
+            let reports = || Ok(ValidatorReports::new(&chain.set, &status, &absent, &peers));
+            let review = |proposal: &Instruction| {
+                let Some(subject) = Subject::of(proposal) else { return Ok(Vec::new()) };
+                let mut warnings = chain.warnings(subject)?;
+                warnings.extend(chain.node_warnings(subject, reports)?);
+                Ok(warnings)
             };
-            let mut warnings = chain.warnings(subject)?;
-            match subject {
-                Subject::Decision(Decision::Parameters(_, version)) => {
-                    warnings.extend(chain.outdated_validators(version, &program));
-                }
-                Subject::Decision(Decision::Seat(change)) => {
-                    warnings.extend(chain.missing_quorum(change, &votes)?)
-                }
-                _ => {}
-            }
-            Ok(warnings)
+            Ok(proposals.iter().map(review).collect())
         };
         self.reads.run(read).await
     }

@@ -273,7 +273,7 @@ pub fn join(
         is_made: &is_made,
         next: &|chain| Ok(chain.after(seat_change(&Decided::of(chain, &files)?.instruction)?)?),
         // The queried node is the new validator's, so a validator counts only if it is connected to that node.
-        reply: &|heard, seat| match heard.program(seat) {
+        reply: &|heard, seat| match heard.reports.program(seat) {
             _ if *seat == card.validator => Reply::Up,
             None if !excused.contains(&seat.identity) => Reply::Deaf,
             _ => heard.reply(seat),

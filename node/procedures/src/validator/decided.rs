@@ -179,7 +179,8 @@ impl Decided {
         let (without, began) = (identities(chain, without)?, Instant::now());
         loop {
             let reachable = Reachability::ask(chain)?;
-            let is_any_unknown = chain.set.validators().iter().any(|seat| reachable.program(seat).is_none());
+            let is_any_unknown =
+                chain.set.validators().iter().any(|seat| reachable.reports.program(seat).is_none());
             match reachable.check_releases(&chain.set, chain.rules.version, &self.instruction, &without) {
                 // A node that has just started does not know its peers' releases yet.
                 Err(_) if is_any_unknown && began.elapsed() < LOOK_FOR => std::thread::sleep(5 * ASK_EVERY),

@@ -4,10 +4,9 @@ use super::approval::{Approved, Signed, read};
 use super::board::Poster;
 use super::decided::Decided;
 use super::posted::{as_file, read_board};
-use super::review::missing_quorum;
 use crate::error::{Error, reject};
 use crate::session::Session;
-use quorate_governance::ChainState;
+use quorate_governance::{ChainState, Reachability};
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
@@ -79,7 +78,9 @@ impl<'a> Posting<'a> {
         let obstacle = match subject {
             // Only the new validator can submit its admission, and `join` checks it.
             Subject::Decision(Decision::Seat(change)) if change.card.is_some() => None,
-            Subject::Decision(Decision::Seat(change)) => missing_quorum(change, self.chain)?,
+            Subject::Decision(Decision::Seat(change)) => {
+                self.chain.governance().missing_quorum(change, &Reachability::ask(self.chain)?.reports)?
+            }
             _ => decided.release_obstacle(self.chain, self.without)?,
         };
         obstacle.map_or(Ok(()), |why| {

@@ -223,7 +223,8 @@ fn hand_over(
     let mut erased: Option<Result<(), String>> = None;
     change::wait(user, || {
         erased = erased.take().or_else(|| erasure(home, old_keys, pin));
-        let is_done = erased.is_some() && Reachability::ask(&ChainState::ask(&after.node)?)?.votes(old);
+        let is_done =
+            erased.is_some() && Reachability::ask(&ChainState::ask(&after.node)?)?.reports.votes(old);
         let what =
             "the node to switch to the new keys and erase the old ones. If this takes long, check its log";
         Ok((!is_done).then(|| what.to_owned()))

@@ -52,11 +52,6 @@ pub(super) fn review<S: Source<Error: Into<Error>>>(
 /// the queried node.
 pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
     match subject {
-        Subject::Decision(Decision::Parameters(_, rules)) if rules > chain.rules.version => {
-            let heard = Reachability::ask(chain)?;
-            Ok(chain.governance().outdated_validators(rules, &|seat| heard.program(seat).map(str::to_owned)))
-        }
-        Subject::Decision(Decision::Seat(change)) => Ok(missing_quorum(change, chain)?.into_iter().collect()),
         Subject::Setting(Setting::Service(id)) if !chain.available_services()?.contains(&id) => {
             reject(format!(
                 "the node at {} does not have the service {id}, and would stop. Start it with a program that has this version, and \
@@ -64,7 +59,7 @@ pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<V
                 chain.node.url()
             ))
         }
-        _ => Ok(Vec::new()),
+        _ => Ok(chain.governance().node_warnings(subject, || Ok(Reachability::ask(chain)?.reports))?),
     }
 }
 
@@ -210,12 +205,6 @@ fn check_validator_change<S: Source<Error: Into<Error>>>(
         })?;
     }
     Ok(())
-}
-
-/// Returns a warning if too few validators would be voting after a validator set change.
-pub(super) fn missing_quorum(change: SeatChange<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
-    let heard = Reachability::ask(chain)?;
-    Ok(chain.governance().missing_quorum(change, &|seat| heard.votes(seat))?)
 }
 
 fn check_admin<S: Source<Error: Into<Error>>>(

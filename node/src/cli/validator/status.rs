@@ -23,7 +23,7 @@ fn columns<const N: usize>(lines: &[[String; N]]) -> String {
 }
 
 fn next_step(set: &ValidatorSet, heard: &Reachability) -> String {
-    match validator_names(set.validators().iter().filter(|seat| !heard.votes(seat))) {
+    match validator_names(set.validators().iter().filter(|seat| !heard.reports.votes(seat))) {
         nobody if nobody.is_empty() => {
             "All validators are voting. Rotate keys regularly with `quorate supervise` or `quorate validator renew`.".to_owned()
         }
@@ -53,7 +53,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     for (index, validator) in chain.set.seats() {
         let seat = chain.seat(validator.identity)?;
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
-        let (address, program) = (validator_address(&seat, &genesis), heard.program(validator));
+        let (address, program) = (validator_address(&seat, &genesis), heard.reports.program(validator));
         let [name, at, runs] = [&validator.name, &*address, program.unwrap_or("not connected")]
             .map(|text: &str| shown(text).to_string());
         lines.push([
@@ -62,12 +62,12 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
             at,
             age(made),
             runs,
-            if heard.votes(validator) { "yes" } else { "no" }.to_owned(),
+            if heard.reports.votes(validator) { "yes" } else { "no" }.to_owned(),
         ]);
         seats.push(json!({
             "index": index, "name": validator.name, "identity": validator.identity, "consensus": validator.consensus,
             "network": validator.network, "address": address, "taken_ms": taken, "keys_made_ms": made, "program": program,
-            "voting": heard.votes(validator),
+            "voting": heard.reports.votes(validator),
         }));
         oldest = oldest.min(made);
     }

@@ -12,11 +12,11 @@ use quorate_types::text::shown;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     let found = explorer.call_large(&ListProposals::default()).await?;
-    let mut sections = Vec::new();
-    for proposal in &found.proposals {
-        sections
-            .push(section(proposal, explorer.backend.proposal_warnings(proposal.instruction.clone()).await));
-    }
+    let instructions = found.proposals.iter().map(|proposal| proposal.instruction.clone()).collect();
+    let (warnings, failure) = match explorer.backend.proposal_warnings(instructions).await {
+        Ok(warnings) => (warnings, None),
+        Err(error) => (found.proposals.iter().map(|_| Ok(Vec::new())).collect(), Some(error)),
+    };
     let content = html! {
         h1 { "Proposals" }
         p {
@@ -28,8 +28,9 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageE
                 strong { "This list may be incomplete," } " because the board has more posts than a node examines."
             }
         }
+        @if let Some(error) = &failure { (notice("Cannot check the proposals for warnings", error)) }
         @if found.proposals.is_empty() { p { "No proposal is pending." } }
-        @for section in &sections { (section) }
+        @for (proposal, warnings) in found.proposals.iter().zip(warnings) { (section(proposal, warnings)) }
         p.neighbours { a href="/v1/proposals" { "JSON" } }
     };
     Ok(layout::page("Proposals", &content))

@@ -10,6 +10,7 @@ mod pending;
 mod subject;
 #[cfg(test)]
 mod tests;
+mod validator_reports;
 mod warnings;
 
 pub use compatibility::can_decode;
@@ -17,4 +18,5 @@ pub use effect::{Rows, describe_quorum, differences};
 pub use governance::Governance;
 pub use pending::{Effect, ListProposals, PendingProposal, ProposalsView, encode_post};
 pub use subject::{ID_DIGITS, Subject};
+pub use validator_reports::ValidatorReports;
 pub use warnings::{contract_warnings, slow_blocks};

@@ -1,6 +1,6 @@
 //! The warnings that the commands and the explorer show about a governance proposal.
 
-use super::{Governance, Subject, can_decode, describe_quorum};
+use super::{Governance, Subject, ValidatorReports, can_decode, describe_quorum};
 use crate::address::visible;
 use crate::board::Source;
 use crate::state::Account;
@@ -36,42 +36,55 @@ impl<S: Source> Governance<'_, S> {
         }
     }
 
-    /// Returns a warning for each validator that would stop if the chain moved to a protocol version. `program` gives the release
-    /// that a validator runs, if that is known.
-    pub fn outdated_validators(
+    /// Returns the warnings about a proposal that depend on the validators' nodes. It calls `reports` only if they matter.
+    ///
+    /// # Errors
+    /// Fails if `reports` does, or if a validator set change is impossible.
+    pub fn node_warnings(
         &self,
-        version: u16,
-        program: &dyn Fn(&Validator) -> Option<String>,
-    ) -> Vec<String> {
-        if version <= self.rules.version || version < 3 {
-            return Vec::new();
+        subject: Subject<'_>,
+        reports: impl FnOnce() -> Result<ValidatorReports, S::Error>,
+    ) -> Result<Vec<String>, S::Error> {
+        match subject {
+            Subject::Decision(Decision::Parameters(_, version)) if version > self.rules.version.max(2) => {
+                Ok(self.outdated_validators(version, &reports()?))
+            }
+            Subject::Decision(Decision::Seat(change)) => {
+                Ok(self.missing_quorum(change, &reports()?)?.into_iter().collect())
+            }
+            _ => Ok(Vec::new()),
         }
+    }
+
+    /// Returns a warning for each validator that would stop if the chain moved to a protocol version of 3 or later.
+    fn outdated_validators(&self, version: u16, reports: &ValidatorReports) -> Vec<String> {
         // See `Instruction::readable_since`.
         let (generation, release) = if version == 3 { (4, "0.5.0") } else { (5, "0.6.0") };
         let warning = |seat: &Validator| {
-            let program = program(seat).filter(|program| !can_decode(program, generation))?;
+            let program = reports.program(seat).filter(|program| !can_decode(program, generation))?;
             Some(format!(
                 "{} runs release {}, which does not support protocol version {version}. Upgrade it to {release} or later before the \
                  proposal is applied",
                 shown(&seat.name),
-                shown(&program)
+                shown(program)
             ))
         };
         self.set.validators().iter().filter_map(warning).collect()
     }
 
-    /// Returns a warning if too few validators would be voting after a validator set change. `votes` says whether one votes now.
+    /// Returns a warning if too few validators would be voting after a validator set change.
     ///
     /// # Errors
     /// Fails if the change is impossible.
     pub fn missing_quorum(
         &self,
         change: SeatChange<'_>,
-        votes: &dyn Fn(&Validator) -> bool,
+        reports: &ValidatorReports,
     ) -> Result<Option<String>, S::Error> {
         let next = self.after(change)?;
         let staying = next.validators().iter().filter(|seat| self.set.validators().contains(seat));
-        let not_voting: Vec<_> = staying.filter(|seat| !votes(seat)).map(|seat| &*seat.name).collect();
+        let not_voting: Vec<_> =
+            staying.filter(|seat| !reports.votes(seat)).map(|seat| &*seat.name).collect();
         let size = next.quorum();
         Ok((size.n() - not_voting.len() < size.q()).then(|| {
             format!(
@@ -189,7 +202,8 @@ fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = Str
 /// Returns a warning if executing a full block may take a large part of the time-out.
 #[must_use]
 pub fn slow_blocks(parameters: &Parameters) -> Option<String> {
-    let (work, advised) = (parameters.block_work_max, parameters.block_work_advised());
+    let work = parameters.block_work_max;
+    let advised = parameters.block_work_advised();
     (work > advised).then(|| {
         format!(
             "a full block (block_work_max = {work}) may not execute within the timeout of {} ms \
