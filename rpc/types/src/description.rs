@@ -48,7 +48,7 @@ impl AssetLabel {
     /// Shows an amount of the asset with its symbol, such as `5.25 EUR`. A symbol that is not a plain word is quoted.
     #[must_use]
     pub fn amount(&self, units: Amount) -> String {
-        format!("{} {}", units.with_decimals(self.decimals.min(DECIMALS_MAX)), symbol(&self.symbol))
+        amount_with_symbol(units, self.decimals, &self.symbol, look_alike_note)
     }
 }
 
@@ -247,11 +247,21 @@ fn is_deadline(step: &Step) -> bool {
     }
 }
 
-/// Quotes a symbol unless it is a plain word, so that it cannot pass for a part of the number or the sentence.
+/// Shows an amount with a symbol, such as `5.25 EUR`. A symbol that is not a plain word is quoted, and followed by its `note`.
+#[must_use]
+pub fn amount_with_symbol(units: Amount, decimals: u8, symbol: &str, note: fn(&str) -> String) -> String {
+    format!("{} {}", units.with_decimals(decimals.min(DECIMALS_MAX)), symbol_with_note(symbol, note))
+}
+
 fn symbol(text: &str) -> String {
+    symbol_with_note(text, look_alike_note)
+}
+
+/// Quotes a symbol unless it is a plain word, so that it cannot pass for a part of the number or the sentence.
+fn symbol_with_note(text: &str, note: fn(&str) -> String) -> String {
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
         && text.chars().all(|c| c.is_ascii_alphanumeric());
-    if is_word { text.to_owned() } else { quoted(text.as_bytes()) + &look_alike_note(text) }
+    if is_word { text.to_owned() } else { quoted(text.as_bytes()) + &note(text) }
 }
 
 /// Shows bytes as quoted text in which quotes and invisible characters are escaped, or else in hexadecimal.

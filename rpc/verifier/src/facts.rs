@@ -3,8 +3,10 @@
 use quorate_rpc_types::SavedProof;
 use quorate_rpc_types::address::{ADDRESS_FIELDS, visible};
 use quorate_rpc_types::block::{BlockCall, TransactionAnswer, Tx};
+use quorate_rpc_types::description::{AssetLabel, amount_with_symbol};
 use quorate_rpc_types::json::parse;
 use quorate_rpc_types::movements::{Movement, display_text};
+use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::proof::LightClient;
 use quorate_types::text::shown;
@@ -45,9 +47,9 @@ pub(crate) fn fields(saved: &SavedProof, value: &Value, mut assets: Assets) -> V
     fields
 }
 
-/// The assets whose proofs are valid, and those that amounts have needed in vain.
+/// The assets with a valid proof, and the ids of those that an amount names without one.
 pub(crate) struct Assets {
-    proven: Vec<Value>,
+    proven: Vec<AssetLabel>,
     unknown: Vec<AssetId>,
 }
 
@@ -56,7 +58,9 @@ impl Assets {
     pub(crate) fn verify(files: &str, trusted: &LightClient) -> Self {
         let verify = |file: &Value| {
             let saved = SavedProof::from_json(file.as_str()?).ok().filter(|saved| saved.method == "asset")?;
-            Some(saved.verify(trusted.clone()).ok()?.value)
+            let asset = saved.verify(trusted.clone()).ok()?.value;
+            let (symbol, decimals) = symbol_and_decimals(&asset)?;
+            Some(AssetLabel { issuer: parsed(&asset["issuer"])?, symbol: Text::new(symbol).ok()?, decimals })
         };
         let files = parse(files).unwrap_or_default();
         Self {
@@ -70,16 +74,14 @@ impl Assets {
         if asset == AssetId::NATIVE {
             return format!("{amount} {NATIVE_SYMBOL}");
         }
-        let proven = self.proven.iter().find(|view| parsed(&view["id"]) == Some(asset));
-        let known = proven.and_then(|view| {
-            Some(format!("{} issued by {}", with_symbol(amount, view)?, visible(parsed(&view["issuer"])?)))
-        });
-        known.unwrap_or_else(|| {
-            if !self.unknown.contains(&asset) {
-                self.unknown.push(asset);
-            }
-            format!("{amount} smallest units of the asset {asset}")
-        })
+        if let Some(label) = self.proven.iter().find(|label| label.id() == asset) {
+            let amount = with_symbol(amount, &label.symbol, label.decimals);
+            return format!("{amount} issued by {}", visible(label.issuer));
+        }
+        if !self.unknown.contains(&asset) {
+            self.unknown.push(asset);
+        }
+        format!("{amount} smallest units of the asset {asset}")
     }
 }
 
@@ -87,19 +89,15 @@ fn parsed<T: std::str::FromStr>(value: &Value) -> Option<T> {
     value.as_str()?.parse().ok()
 }
 
-/// Writes an amount with the symbol and the decimals of an asset, or of the instruction that creates one.
-fn with_symbol(amount: Amount, asset: &Value) -> Option<String> {
-    let symbol = asset["symbol"].as_str()?;
-    let number = amount.with_decimals(asset["decimals"].as_u64()?.try_into().ok()?);
-    // Any other symbol could pass for a part of the number, or for another symbol.
-    let is_word =
-        symbol.starts_with(char::is_alphabetic) && symbol.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    let note = if symbol.is_ascii() { "" } else { " (not ASCII)" };
-    Some(if is_word {
-        format!("{number} {symbol}")
-    } else {
-        format!("{number} {}{note}", shown(&asset["symbol"].to_string()))
-    })
+/// Reads the symbol and the decimals of an asset, or of the instruction that creates one.
+fn symbol_and_decimals(asset: &Value) -> Option<(&str, u8)> {
+    Some((asset["symbol"].as_str()?, asset["decimals"].as_u64()?.try_into().ok()?))
+}
+
+/// Writes an amount with its symbol. It marks every symbol beyond ASCII, because the tables of look-alikes are too large for a page.
+fn with_symbol(amount: Amount, symbol: &str, decimals: u8) -> String {
+    let note = |symbol: &str| if symbol.is_ascii() { "" } else { " (not ASCII)" }.to_owned();
+    amount_with_symbol(amount, decimals, symbol, note)
 }
 
 fn fact(label: &str, value: impl Into<Value>) -> Value {
@@ -116,12 +114,11 @@ fn transaction(saved: &SavedProof, value: &Value) -> Option<TransactionAnswer> {
 fn transaction_facts(answer: &TransactionAnswer, value: &Value, assets: &mut Assets) -> Value {
     let error = answer.committed.receipt.error;
     let result = error.map_or_else(|| "Success".to_owned(), |error| format!("Failed: {error}"));
-    let (label, movements) = match answer.transaction.body_without_chain() {
-        Some(body) if error.is_some() => ("Requested, and not moved", Movement::requested(&body)),
-        _ => ("Moved", answer.movements()),
-    };
     let mut facts = vec![fact("Result", result)];
-    facts.extend(listed(&movements, |_, movement| fact(label, movement_facts(movement, assets))));
+    for (label, movements) in [("Moved", answer.movements()), ("Requested, and not moved", answer.unmoved())]
+    {
+        facts.extend(listed(&movements, |_, movement| fact(label, movement_facts(movement, assets))));
+    }
     facts.push(fact("Time", answer.timestamp_ms.utc()));
     facts.push(fact("Transaction", words("", &value["transaction"], value, assets)));
     facts.push(fact("Events", words("", &value["receipt"]["events"], value, assets)));
@@ -192,9 +189,10 @@ fn known_text(name: &str, value: &Value, object: &Value, assets: &mut Assets) ->
     let has = |field| object.get(field).is_some();
     if AMOUNT_FIELDS.contains(&name) {
         let amount = Amount(parsed(value)?);
-        return Some(match parsed(&object["asset"]) {
-            Some(asset) => assets.amount(amount, asset),
-            None => with_symbol(amount, object).unwrap_or_else(|| format!("{amount} smallest units")),
+        return Some(match (parsed(&object["asset"]), symbol_and_decimals(object)) {
+            (Some(asset), _) => assets.amount(amount, asset),
+            (None, Some((symbol, decimals))) => with_symbol(amount, symbol, decimals),
+            (None, None) => format!("{amount} smallest units"),
         });
     }
     if ADDRESS_FIELDS.contains(&name) || PARTY_FIELDS.contains(&name) || (name == "key" && has("weight")) {
@@ -222,10 +220,7 @@ mod tests {
             ("EUR ", r#"0.5 "EUR ""#),
             ("\u{415}UR", "0.5 \"\u{415}UR\" (not ASCII)"),
         ] {
-            assert_eq!(
-                with_symbol(Amount(5), &json!({ "symbol": symbol, "decimals": 1 })).unwrap(),
-                expected
-            );
+            assert_eq!(with_symbol(Amount(5), symbol, 1), expected);
         }
     }
 

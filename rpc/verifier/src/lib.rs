@@ -45,6 +45,7 @@ use serde_json::{Map, Value, json};
 /// | `trusted` | `pin` and `known` are valid | the latest known epoch, as a trusted checkpoint |
 /// | `known` | a valid proof added validator sets | a text to store and to pass as `known` next time |
 /// | `ended` | a valid proof's epoch is known to have ended | that epoch |
+/// | `unsigned` | the trusted validators have not signed the block, as in a proof of another chain | `true` |
 /// | `forked` | the file is fork evidence or contradicts `known` | the finding, with `valid` set to false |
 /// | `evidence` | the file contradicts `known` | the text of a fork evidence file |
 ///
@@ -71,7 +72,7 @@ pub fn verify(saved: &[u8], genesis: &[u8], pin: &str, known: &str, wanted: Want
     Value::Object(answer.0).to_string()
 }
 
-/// What the user has supplied for reading a proven value. Each can be empty.
+/// Optional inputs that help to decode a proven value. An empty text stands for a missing input.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Wanted<'a> {
     /// The text of solc's storage layout.
@@ -88,6 +89,14 @@ struct Answer(Map<String, Value>);
 impl Answer {
     fn set(&mut self, name: &str, value: Value) {
         self.0.insert(name.to_owned(), value);
+    }
+
+    /// Returns the reason why a file proves nothing, and records whether the trusted validators' signatures are missing.
+    fn explain(&mut self, error: &Unproven) -> String {
+        if matches!(error, Unproven::Proof(ProofError::Certificate(_))) {
+            self.set("unsigned", true.into());
+        }
+        reason::of(error)
     }
 
     fn trusts(&mut self, trusted: &LightClient) {
@@ -144,7 +153,7 @@ fn judge(
             answer.set("evidence", format!("{:#}\n", json!(fork)).into());
             return Err(show_fork(&fork, trusted, answer));
         }
-        verified => verified.map_err(|error| reason::of(&error))?,
+        verified => verified.map_err(|error| answer.explain(&error))?,
     };
     if trusted.epoch() > before {
         answer.trusts(&trusted);
@@ -188,6 +197,6 @@ fn show_fork(fork: &SavedFork, trusted: LightClient, answer: &mut Answer) -> Str
             answer.set("forked", json!(forked));
             fork_in_words(&forked)
         }
-        Err(error) => reason::of(&error),
+        Err(error) => answer.explain(&error),
     }
 }

@@ -1,6 +1,7 @@
 //! The movements that a pending or failed transaction asks for.
 
 use super::Movement;
+use crate::block::TransactionAnswer;
 use crate::idempotency::keyed_payments;
 use quorate_types::contracts::EthereumTransaction;
 use quorate_types::state::asset_id;
@@ -20,6 +21,15 @@ impl Movement {
             Some(movement)
         };
         body.instructions.iter().enumerate().filter_map(requested).collect()
+    }
+}
+
+impl TransactionAnswer {
+    /// Returns the amounts that a failed transaction asked for. The list is empty if the transaction succeeded.
+    #[must_use]
+    pub fn unmoved(&self) -> Vec<Movement> {
+        let body = self.committed.receipt.error.and_then(|_| self.transaction.body_without_chain());
+        body.as_ref().map(Movement::requested).unwrap_or_default()
     }
 }
 
@@ -47,6 +57,7 @@ fn requested_by(actor: AccountId, instruction: &Instruction) -> Option<Movement>
         _ => return None,
     };
     // The payee of a call is an Ethereum address, which may stand for a native account.
-    movement.contract = instruction.called_address().is_some();
+    movement.contract =
+        matches!(instruction, Instruction::CallContract { .. } | Instruction::Ethereum { .. });
     Some(movement)
 }

@@ -238,6 +238,7 @@ fn the_genesis_document_of_another_chain_proves_nothing() {
     let other = genesis("Other Chain");
     let said = judge(saved.as_bytes(), other.to_json().unwrap().as_bytes());
     assert_eq!((&said["valid"], &said["chain_id"]), (&json!(false), &json!(other.chain_id())));
+    assert_eq!(said["unsigned"], true);
     assert!(
         said["reason"].as_str().unwrap().contains("not signed by the validators of this chain"),
         "{said}"
