@@ -43,14 +43,14 @@ tests/sdk/go.sh "$work"
 echo "== Java package"
 tests/sdk/java.sh "$work"
 
-echo "== Inbox page"
-(
-    tools=$PWD/rpc/sdk/typescript
-    cd rpc/inbox/page
-    "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .
-    "$tools/node_modules/.bin/tsc"
-    cd ../../../tests/browser
-    "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .
-)
+echo "== Scripts of the inbox and the explorer"
+tools=$PWD/rpc/sdk/typescript
+for directory in rpc/inbox/page rpc/explorer/assets/views tests/browser; do
+    (
+        cd "$directory"
+        "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .
+        if [ -f tsconfig.json ]; then "$tools/node_modules/.bin/tsc"; fi
+    )
+done
 
 QUORATE_PROGRAM=$program QUORATE_SDK_WORK=$work pytest tests/sdk --quiet --durations 5 "$@"

@@ -22,9 +22,15 @@ pub(crate) static STYLE: LazyLock<Asset> = LazyLock::new(|| {
 });
 pub(crate) static LIVE: LazyLock<Asset> =
     LazyLock::new(|| Asset::new("live.js", SCRIPTS, include_bytes!("../assets/live.js")));
-/// The script of the verification page.
-pub(crate) static VERIFY: LazyLock<Asset> =
-    LazyLock::new(|| Asset::new("verify.js", SCRIPTS, include_bytes!("../assets/verify.js")));
+/// The script of the verification page, after the views that it calls.
+pub(crate) static VERIFY: LazyLock<Asset> = LazyLock::new(|| {
+    let script = concat!(
+        include_str!("../assets/views/text.js"),
+        include_str!("../assets/views/verdicts.js"),
+        include_str!("../assets/verify.js"),
+    );
+    Asset::new("verify.js", SCRIPTS, script.as_bytes())
+});
 /// The JavaScript wrapper through which the verification page calls the WebAssembly verifier.
 pub(crate) static VERIFIER: LazyLock<Asset> =
     LazyLock::new(|| Asset::new("verifier.js", SCRIPTS, include_bytes!("../assets/verifier.js")));

@@ -51,14 +51,11 @@ fn a_visitor_verifies_disclosures() {
 #[test]
 #[ignore = "needs Chromium and axe-core: tests/run browser"]
 fn the_page_escapes_text_as_the_node_does() {
-    // The page's script exports nothing, so this runs only the part that defines `visible`.
-    let script = include_str!("../../../../rpc/explorer/assets/verify.js");
-    let start = script.find("const ESCAPES").unwrap();
-    let definitions = &script[start..script.find("// Converts a hexadecimal address").unwrap()];
+    let script = include_str!("../../../../rpc/explorer/assets/views/text.js");
     let cases: Vec<Value> = serde_json::from_str(include_str!("../../../vectors/shown_text.json")).unwrap();
     let browser = Browser::start();
     for case in cases {
-        let shown = browser.run(&format!("{definitions} return visible({});", case["text"]));
+        let shown = browser.run(&format!("{script} return quorateText.visible({});", case["text"]));
         assert_eq!(&shown, case.get("shown").unwrap_or(&case["text"]), "{}", case["name"]);
     }
 }

@@ -52,7 +52,9 @@ fn a_failed_payment_and_a_balance_are_verified_in_words() {
     let mut scene = Scene::single();
     let asset = scene.create_asset("EUR");
     let failed = scene.failed_payment(asset).id();
-    let (browser, payer, payee) = (&scene.browser, scene.wallets[0].address(), scene.wallets[1].address());
+    let browser = &scene.browser;
+    let payer = scene.wallets[0].address();
+    let payee = scene.wallets[1].address();
     scene.trust_the_node();
     scene.verify(&format!("tx?id={failed}"));
     let shown = browser.wait_for_text("main", "20.00 EUR");
@@ -116,8 +118,14 @@ fn a_fresh_devnet_is_told_apart_from_a_changed_file() {
     scene.wallets = scene.devnet.wallets();
     let paid = scene.transfer(b"").id();
     scene.verify(&format!("tx?id={paid}"));
-    let verdict = scene.browser.wait_for_text("#verdict", "✗");
-    assert!(verdict.contains("another chain than") && !verdict.contains("was changed"), "{verdict}");
+    let blames_the_chain = |source: &str| {
+        scene.browser.wait_for_text("#verdict", source);
+        let verdict = scene.browser.wait_for_text("#verdict", "✗");
+        assert!(verdict.contains("another chain than") && !verdict.contains("was changed"), "{verdict}");
+    };
+    blames_the_chain("Proof from this node");
+    scene.browser.fill("#proof", &scene.save(&format!("/explorer/proofs/tx?id={paid}"), "payment.json"));
+    blames_the_chain("payment.json");
     scene.browser.click(TRUST);
     scene.browser.wait_for_text("#verdict", "✓ Verified");
 }
@@ -178,7 +186,8 @@ fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
     let mut scene = Scene::new();
     scene.transfer(NAUGHTY);
     scene.transfer(b"rent\nMay");
-    let (browser, payee) = (&scene.browser, scene.wallets[1].address());
+    let browser = &scene.browser;
+    let payee = scene.wallets[1].address();
     scene.open(&format!("/explorer/accounts/{payee}/statement"));
     let name = format!("statement-{:.16}-UNIT", payee.bech32m());
     let proof = browser.download("a[href^='/explorer/proofs/']", &format!("{name}-proof.json"));
