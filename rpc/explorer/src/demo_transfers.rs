@@ -79,7 +79,8 @@ async fn sign(explorer: &Explorer, order: &Order) -> Result<Transaction, Explore
     let amount = amount::read(&order.amount, Some(&Unit::native())).map_err(|error| bad("amount", error))?;
     let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo };
     check_spendable(&step).map_err(|cause| bad("to", cause))?;
-    let (chain, account) = (explorer.reader().chain(), AccountId::from(from.key.public()));
+    let chain = explorer.reader().chain();
+    let account = AccountId::from(from.key.public());
     let nonce = explorer.call(&PendingNonce { address: account }).await?.pending_nonce;
     let body =
         TransactionBody::new(chain, account, nonce, vec![step]).map_err(|error| bad("transaction", error))?;

@@ -111,7 +111,7 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
 async fn serve(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
     let limited = explorer.backend.limited_to(request.extensions());
     let site = layout::Site {
-        backend: Arc::clone(&explorer.backend),
+        backend: Arc::clone(limited.as_ref().unwrap_or(&explorer.backend)),
         is_limited: limited.is_some(),
         has_private_data: explorer.has_private_data(),
     };

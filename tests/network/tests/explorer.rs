@@ -71,14 +71,16 @@ impl Scene {
     fn create_asset(&mut self, symbol: &str) -> AssetId {
         let symbol = Text::new(symbol).unwrap();
         let asset = asset_id(self.wallets[0].address(), &symbol);
-        let (supply, rules) = (Amount(10_000), AssetRules::default());
+        let supply = Amount(10_000);
+        let rules = AssetRules::default();
         self.commit(vec![Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply }]);
         asset
     }
 
     /// Commits a payment of 20.00 that fails, because the transaction then pays more than there is.
     fn failed_payment(&mut self, asset: AssetId) -> Transaction {
-        let (to, memo) = (self.wallets[1].address(), Bytes::new(b"rent".to_vec()).unwrap());
+        let to = self.wallets[1].address();
+        let memo = Bytes::new(b"rent".to_vec()).unwrap();
         let pay = |amount| Instruction::Transfer { to, asset, amount: Amount(amount), memo: memo.clone() };
         self.commit(vec![pay(2_000), pay(9_000)])
     }

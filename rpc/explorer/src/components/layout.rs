@@ -6,9 +6,10 @@ use crate::static_files;
 use axum::http::header::CACHE_CONTROL;
 use axum::response::{IntoResponse, Response};
 use maud::{DOCTYPE, Html, html};
+use quorate_rpc_types::node::Health;
 use std::sync::Arc;
 
-/// What the frame of every page must know of the node and the visitor.
+/// The node and the visitor's rights, which decide the menu and the health warning of every page.
 #[derive(Clone)]
 pub(crate) struct Site {
     pub(crate) backend: Arc<dyn Backend>,
@@ -36,7 +37,7 @@ pub(crate) fn metadata(title: &str) -> Html {
     }
 }
 
-/// Renders a complete page around `body`. It starts with a warning if this node's chain stands still.
+/// Renders a complete page around `body`. It starts with a warning if this node commits no blocks.
 pub(crate) fn page(title: &str, body: &Html) -> Html {
     search_page(title, "", body)
 }
@@ -49,10 +50,14 @@ pub(crate) fn search_page(title: &str, sought: &str, body: &Html) -> Html {
 
 /// Renders a page that the browser keeps up to date, and withdraws if the node stops responding.
 pub(crate) fn live_page(title: &str, parts: &Html) -> Response {
-    let health = SITE.with(|site| health::verdict(&site.backend.health()));
+    live_page_with_health(title, &SITE.with(|site| site.backend.health()), parts)
+}
+
+/// Renders a [`live_page`] with the health report on which its parts are based.
+pub(crate) fn live_page_with_health(title: &str, health: &Health, parts: &Html) -> Response {
     let body = html! {
         h1 { (title) }
-        div data-live { section #health aria-label="Health" { (health) } (parts) }
+        div data-live { section #health aria-label="Health" { (health::verdict(health)) } (parts) }
     };
     // The back button must not bring back an old state as if it were new.
     ([(CACHE_CONTROL, "no-store")], frame(title, "", &body)).into_response()

@@ -135,12 +135,14 @@ impl<'a> Steps<'a> {
 
 /// Returns the contract address that a step calls, and the input.
 pub(crate) fn call_of(step: &Step) -> Option<(Address, &[u8])> {
-    let input = match &step.instruction {
-        Instruction::Ethereum { raw, .. } => EthereumTransaction::decode(raw).ok()?.input,
-        Instruction::CallContract { input, .. } => input,
-        _ => return None,
-    };
-    Some((step.instruction.called_address()?, input))
+    match &step.instruction {
+        Instruction::Ethereum { raw, .. } => {
+            let inner = EthereumTransaction::decode(raw).ok()?;
+            Some((inner.to?, inner.input))
+        }
+        Instruction::CallContract { address, input, .. } => Some((*address, input)),
+        _ => None,
+    }
 }
 
 /// Returns the sponsor of a transaction that has the form of a payment request: a deadline, and then only steps of that sponsor.

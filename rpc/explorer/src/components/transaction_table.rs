@@ -49,6 +49,14 @@ pub(crate) struct Summary {
 impl Summary {
     /// Summarises a pending transaction with the transfers, mints and burns that it requests.
     pub(crate) fn pending(transaction: &TransactionView) -> Self {
+        let body = transaction.body_without_chain();
+        Self {
+            movements: body.as_ref().map(Movement::requested).unwrap_or_default(),
+            ..Self::without_movements(transaction, body.as_ref())
+        }
+    }
+
+    fn without_movements(transaction: &TransactionView, body: Option<&TransactionBody>) -> Self {
         let steps = &transaction.instructions;
         let digest = |step: &Step| match step.instruction {
             Instruction::AnchorDocument { digest, .. } => Some(digest),
@@ -68,9 +76,8 @@ impl Summary {
             documents: steps.iter().filter_map(digest).collect(),
             actions: Vec::new(),
         };
-        if let Some(body) = transaction.body_without_chain() {
-            summary.read_steps(&body);
-            summary.movements = Movement::requested(&body);
+        if let Some(body) = body {
+            summary.read_steps(body);
         }
         summary
     }
@@ -90,9 +97,10 @@ impl Summary {
     }
 
     /// Shows the reason why the transaction failed, and the amounts that it would have moved.
-    pub(crate) fn read_failure(&mut self, body: &TransactionBody, error: ExecutionError) {
+    pub(crate) fn set_failure(&mut self, error: ExecutionError, requested: Vec<Movement>) {
         self.error = Some(error);
-        self.movements = Movement::requested(body);
+        self.movements = requested;
+        self.documents.clear();
     }
 
     /// Removes the movements with other references, if any has this one.
@@ -194,15 +202,14 @@ impl Summary {
 impl From<&TransactionAnswer> for Summary {
     fn from(answer: &TransactionAnswer) -> Self {
         let receipt = &answer.committed.receipt;
-        let mut summary = Self::pending(&answer.transaction);
+        let body = answer.transaction.body_without_chain();
+        let mut summary = Self::without_movements(&answer.transaction, body.as_ref());
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
-        summary.error = receipt.error;
         summary.actions.extend(answer.actions());
-        if receipt.status == Outcome::Success {
-            summary.movements = answer.movements();
-        } else {
-            summary.documents.clear();
+        match receipt.error {
+            Some(error) => summary.set_failure(error, answer.unmoved()),
+            None => summary.movements = answer.movements(),
         }
         summary
     }

@@ -46,7 +46,7 @@ async fn parts(explorer: &Explorer, page: u32) -> Result<Html, ExplorerError> {
     let pager = Pager::by_position(u64::from(page - 1) * per_page, per_page, waiting.total as u64, url);
     let body = html! {
         p { "This node's mempool holds " (count(waiting.total, "pending transaction")) "." }
-        @if !waiting.transactions.is_empty() { (table) }
+        (table)
         (pager)
         p.neighbours { a href="/v1/mempool" { "JSON" } }
     };

@@ -30,27 +30,25 @@ const BLOCKS_MAX: u64 = 10;
 const SIGNED_MAX: usize = 50;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
-    Ok(layout::live_page("Overview", &parts(&explorer).await?))
-}
-
-async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let (tip, blocks) = latest(explorer.reader())?;
     let sets =
         explorer.backend.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
-    let transactions = section("Cannot load the transactions", transactions(explorer).await);
+    let transactions = section("Cannot load the transactions", transactions(&explorer).await);
     let labels = explorer.labels();
-    let (status, health) = (explorer.backend.status(&tip), explorer.backend.health());
-    Ok(html! {
+    let status = explorer.backend.status(&tip);
+    let health = explorer.backend.health();
+    let parts = html! {
         div #notes { @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
             p.badge.warn { (with_commands(note)) }
         } }
         @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
         (part("transactions", "Latest transactions", &transactions))
-        (part("now", "Current activity", &figures(explorer, &status)))
-        (part("validators", "Validators", &validators(explorer, &health, &tip, &labels)))
+        (part("now", "Current activity", &figures(&explorer, &status)))
+        (part("validators", "Validators", &validators(&explorer, &health, &tip, &labels)))
         (part("blocks", "Latest blocks", &block_table::blocks(&blocks, &sets)))
         (part("node", "This node", &node(&status, &tip)))
-    })
+    };
+    Ok(layout::live_page_with_health("Overview", &health, &parts))
 }
 
 /// Reads the tip and the latest blocks, newest first.
@@ -126,12 +124,13 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
 }
 
 async fn transactions(explorer: &Explorer) -> Result<Html, ExplorerError> {
-    let (empty, time) = (Arc::clone(&explorer.empty_blocks), explorer.config.search_time);
+    let empty = Arc::clone(&explorer.empty_blocks);
+    let time = explorer.config.search_time;
     let latest = explorer.read(move |reader| empty.latest_transactions(reader, time)).await?;
     let summaries = latest.found.iter().map(Summary::from).collect();
     let table = decoded(explorer, "Transactions, newest first", None, summaries).await?;
     Ok(html! {
-        @if !latest.found.is_empty() { (table) }
+        (table)
         @if !latest.is_complete {
             p.note { "The node is still searching its older blocks for transactions." }
         } @else if latest.found.is_empty() {

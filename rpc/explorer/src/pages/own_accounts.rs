@@ -19,7 +19,6 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::block::{TransactionAnswer, Tx};
-use quorate_rpc_types::movements::Movement;
 use quorate_rpc_types::state::Account;
 use quorate_types::AccountId;
 use quorate_types::state::AccountStatus;
@@ -81,8 +80,6 @@ pub(crate) async fn transaction(
 fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Html {
     let committed = &answer.committed;
     let moved = answer.movements();
-    let failed = answer.transaction.body_without_chain().filter(|_| committed.receipt.error.is_some());
-    let unmoved = failed.as_ref().map(Movement::requested).unwrap_or_default();
     let outcome = html! {
         @if let Some(error) = committed.receipt.error { span.bad { "✗ failed: " (error) } }
         @else { span.ok { "✓ success" } }
@@ -98,7 +95,7 @@ fn describe(labels: &Labels<'_>, answer: &TransactionAnswer) -> Html {
             ("Sender", labels.account(answer.transaction.account)),
         ]))
         @if !moved.is_empty() { (movements(labels, &moved)) }
-        (unmoved_amounts(labels, &unmoved))
+        (unmoved_amounts(labels, &answer.unmoved()))
         (actions)
         p.note { "This page shows only the parts of the transaction that concern your accounts." }
     }

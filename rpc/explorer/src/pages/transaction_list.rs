@@ -199,7 +199,8 @@ pub(crate) async fn results(
     viewpoint: Option<AccountId>,
 ) -> Html {
     let shown = async {
-        let (kept, is_limited) = (filters.clone(), explorer.is_limited);
+        let kept = filters.clone();
+        let is_limited = explorer.is_limited;
         let may_read = move |row: &TransactionRow| !is_limited || viewpoint == Some(row.sender);
         let read = move |reader: &Reader| {
             Ok(page.items.iter().map(|row| summary(reader, &kept, row, may_read(row))).collect())
@@ -223,7 +224,7 @@ fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow, may_read: b
     {
         summary.read_steps(record.transaction.body());
         if let ReceiptStatus::Failed { error, .. } = record.receipt.status {
-            summary.read_failure(record.transaction.body(), error);
+            summary.set_failure(error, Movement::requested(record.transaction.body()));
         }
     }
     if let Some(wanted) = filters.get("reference") {
@@ -255,13 +256,16 @@ async fn list(
     Ok(html! { (table) (pager) })
 }
 
-/// Shows a table of transactions, and names their contract calls with the published ABIs.
+/// Shows a table of transactions, if there are any, and names their contract calls with the published ABIs.
 pub(super) async fn decoded(
     explorer: &Explorer,
     caption: &'static str,
     viewpoint: Option<AccountId>,
     summaries: Vec<Summary>,
 ) -> Result<Html, ExplorerError> {
+    if summaries.is_empty() {
+        return Ok(html! {});
+    }
     let contracts: Vec<_> = summaries.iter().filter_map(Summary::contract).collect();
     // A limited visitor may not read publications.
     let decoder = if explorer.is_limited || contracts.is_empty() {

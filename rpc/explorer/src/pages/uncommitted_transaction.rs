@@ -40,7 +40,7 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
     rows.extend(body.as_ref().map(|body| ("Valid until", expiry(body.valid_until))));
     let requested = body.as_ref().map(Movement::requested).unwrap_or_default();
     let content = html! {
-        p #outcome class=(class) { strong { (title) } ": " (with_commands(&status.message)) }
+        p class=(class) { strong { (title) } ": " (with_commands(&status.message)) }
         @if !requested.is_empty() {
             h2 { "Amounts requested" }
             (movements(&labels, &requested))

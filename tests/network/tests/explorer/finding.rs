@@ -100,7 +100,8 @@ fn a_failed_transfer_shows_its_payee_amount_and_reason() {
 #[ignore = "needs Chromium and axe-core: tests/run browser"]
 fn a_mistake_keeps_the_form_and_is_explained_in_plain_words() {
     let scene = Scene::single();
-    let (browser, account) = (&scene.browser, scene.wallets[0].address());
+    let browser = &scene.browser;
+    let account = scene.wallets[0].address();
     scene.search("nothing like this");
     assert_eq!(browser.value("input[type=search]"), "nothing like this");
     scene.open("/explorer/send");
@@ -167,7 +168,8 @@ fn a_phone_shows_the_holders_and_the_downloads_without_scrolling() {
 #[ignore = "needs Chromium and axe-core: tests/run browser"]
 fn the_statements_of_two_assets_have_different_names() {
     let mut scene = Scene::single();
-    let (euro, account) = (scene.create_asset("EUR"), scene.wallets[0].address());
+    let euro = scene.create_asset("EUR");
+    let account = scene.wallets[0].address();
     for (asset, name) in
         [(euro, format!("EUR-{:.8}", euro.to_string())), (AssetId::NATIVE, "UNIT".to_owned())]
     {
@@ -183,7 +185,8 @@ fn the_statements_of_two_assets_have_different_names() {
 fn a_long_printed_statement_has_its_closing_date_and_totals() {
     const PAYMENTS: usize = 1_010;
     let mut scene = Scene::single();
-    let (node, payee) = (scene.devnet.node(0), scene.wallets[1].address());
+    let node = scene.devnet.node(0);
+    let payee = scene.wallets[1].address();
     for number in 1..=PAYMENTS {
         if number % 10 == 0 {
             let memo = Bytes::default();

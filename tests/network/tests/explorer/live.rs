@@ -39,7 +39,8 @@ fn no_live_page_keeps_a_claim_when_its_connection_breaks() {
     let payee = scene.wallets[1].address();
     let pending = scene.wallets[0].transfer(payee, 1);
     scene.devnet.node(0).ask(&BroadcastTxSync { tx: hex::encode(pending.bytes()) }).unwrap();
-    let (browser, wire) = (&scene.browser, Wire::to(&scene.devnet));
+    let browser = &scene.browser;
+    let wire = Wire::to(&scene.devnet);
     let claims = [
         ("", "Healthy"),
         ("/validators", "voting"),

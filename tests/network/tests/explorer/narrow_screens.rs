@@ -109,7 +109,8 @@ fn payments(tour: &mut Tour, scene: &mut Scene) {
     let [payer, payee] = [0, 1].map(|index| scene.wallets[index].address());
     let organisation = OrganisationId(scene.wallets[1].key.public().0);
     let symbol = Text::new(wide(16)).unwrap();
-    let (asset, key) = (asset_id(payer, &symbol), Bytes::new(wide(128).into_bytes()).unwrap());
+    let asset = asset_id(payer, &symbol);
+    let key = Bytes::new(wide(128).into_bytes()).unwrap();
     let rules = AssetRules { mint: true, burn: true, freeze: true };
     let most = Amount(u128::MAX);
     let setup = scene.commit(vec![
@@ -126,7 +127,8 @@ fn payments(tour: &mut Tour, scene: &mut Scene) {
             value: Bytes::new(wide(16_384).into_bytes()).unwrap(),
         },
     ]);
-    let (amount, memo) = (Amount(u128::MAX / 3 * 2), Bytes::new(wide(256).into_bytes()).unwrap());
+    let amount = Amount(u128::MAX / 3 * 2);
+    let memo = Bytes::new(wide(256).into_bytes()).unwrap();
     let member = quorate_types::AccountId([9; 32]);
     let pay = Instruction::Transfer { to: member, asset, amount, memo };
     let failed = scene.commit(vec![pay.clone(), pay]).id();
@@ -145,7 +147,9 @@ fn payments(tour: &mut Tour, scene: &mut Scene) {
     let pending = scene.wallets[1].transfer(payer, u128::MAX);
     scene.devnet.node(0).ask(&BroadcastTxSync { tx: hex::encode(pending.bytes()) }).unwrap();
 
-    let (setup, pending, key) = (setup.id(), pending.id(), hex::encode(&*key));
+    let setup = setup.id();
+    let pending = pending.id();
+    let key = hex::encode(&*key);
     let paths = format!(
         "?page=1 /blocks /blocks/latest /blocks/1 /transactions /transactions/{setup} /transactions/{failed} /transactions/{paid}
          /transactions/{pending} /accounts /accounts/{payer} /accounts/{payee} /accounts/{member}?asset={asset}
@@ -216,7 +220,8 @@ fn records_and_files(tour: &mut Tour, scene: &Scene) {
 }
 
 fn errors(tour: &mut Tour, scene: &Scene) {
-    let (long, account) = (wide(300), scene.wallets[0].address());
+    let long = wide(300);
+    let account = scene.wallets[0].address();
     for path in [
         format!("/{long}"),
         format!("/search?q={long}"),
@@ -244,7 +249,8 @@ fn holds_and_a_previous_chain(tour: &mut Tour) {
     tour.visit_all(&scene, &paths);
 
     scene.devnet.stop();
-    let (rpc, p2p) = (scene.devnet.base_port, scene.devnet.base_port + 1);
+    let rpc = scene.devnet.base_port;
+    let p2p = scene.devnet.base_port + 1;
     for line in [
         "validator seal --home @net/validator-0 --out @old.seal".to_owned(),
         format!("keys new --home @new --name {} --address 127.0.0.1:{p2p}", wide(64)),

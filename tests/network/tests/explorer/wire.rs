@@ -30,7 +30,8 @@ impl Wire {
         let listener = TcpListener::bind(("127.0.0.1", devnet.spare_port(0))).unwrap();
         let root = format!("http://{}", listener.local_addr().unwrap());
         let wire = Self { root, fault: Arc::new(Mutex::new(Fault::None)) };
-        let (fault, target) = (Arc::downgrade(&wire.fault), devnet.base_port);
+        let fault = Arc::downgrade(&wire.fault);
+        let target = devnet.base_port;
         thread::spawn(move || {
             for client in listener.incoming().flatten().take_while(|_| fault.strong_count() > 0) {
                 let Ok(server) = TcpStream::connect(("127.0.0.1", target)) else { continue };
