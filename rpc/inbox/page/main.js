@@ -37,11 +37,17 @@ let list = "awaiting";
  */
 let cards = new Map();
 /**
- * The result of the last action on each request, and the situation that it describes. These requests stay in the open list.
+ * The result of the last action on each request, and the situation that it describes.
  *
  * @type {Map<string, Result & { situation: string }>}
  */
 const results = new Map();
+/**
+ * The requests that the approver has acted on. They stay in the displayed list, whatever their state.
+ *
+ * @type {Set<string>}
+ */
+const kept = new Set();
 let refreshes = Promise.resolve();
 let pendingRefreshes = 0;
 /** Whether the token is yet to be stored. A wrong one must not reach the other tabs. */
@@ -75,8 +81,14 @@ function showResult(id, result) {
   const review = withRivals(queue.shown()).find((shown) => shown.review.id === id)?.review;
   if (!review) return report(`Request ${shortId(id)}: ${result.text}`, result.style);
   results.set(id, { ...result, situation: situationOf(review) });
+  kept.add(id);
   showQueue();
   if (!document.querySelector("dialog[open]")) cards.get(id)?.node.querySelector("output")?.focus();
+}
+
+function clearResults() {
+  results.clear();
+  kept.clear();
 }
 
 /** @param {Shown} shown */
@@ -93,7 +105,8 @@ function cardOf(shown) {
   const context = { queue, viewer, sign: signOne, report: showResult, recheck: () => refresh(true) };
   const node = card(shown.review, viewer, result, (action) => {
     part("notice").textContent = "";
-    results.set(shown.review.id, { text: "", style: "", situation: "" });
+    results.delete(shown.review.id);
+    kept.add(shown.review.id);
     new ActionDialog(action, shown, context).open();
   });
   return { content, node };
@@ -119,7 +132,7 @@ function showQueue() {
   for (const name of Object.keys(EMPTY_LISTS)) part(`tab-${name}`).ariaCurrent = name === list ? "page" : null;
   const isKnown = part("verified").textContent && !part("failure").textContent;
   for (const name of ["awaiting", "others"]) part(`count-${name}`).textContent = isKnown ? `${requestsIn(name).length}` : "?";
-  const requests = all.filter(({ review }) => results.has(review.id) || listOf(review, identity?.key ?? "") === list);
+  const requests = all.filter(({ review }) => kept.has(review.id) || listOf(review, identity?.key ?? "") === list);
   if (list !== "finished") requests.sort((a, b) => a.review.expires_ms - b.review.expires_ms || a.review.id.localeCompare(b.review.id));
   showCards(requests);
   const empty = list === "awaiting" && !identity ? "Choose your key to see what awaits you." : EMPTY_LISTS[list];
@@ -210,7 +223,7 @@ function useToken(token) {
 /** @param {Identity | null} chosen */
 function useIdentity(chosen) {
   identity = chosen;
-  results.clear();
+  clearResults();
   if (chosen) localStorage.setItem(STORED.identity, JSON.stringify(chosen));
   else localStorage.removeItem(STORED.identity);
   part("choose-key").hidden = chosen !== null;
@@ -239,7 +252,7 @@ function followFragment() {
     history.replaceState(null, "", location.pathname);
     useToken(new URLSearchParams(fragment.replaceAll("+", "%2B")).get("token") ?? "");
   }
-  results.clear();
+  clearResults();
   list = fragment === "others" || fragment === "finished" ? fragment : "awaiting";
   if (list === "finished" && queue.olderWanted === 0) {
     queue.olderWanted = OLDER_STEP;
@@ -289,7 +302,7 @@ function connectControls() {
     location.reload();
   });
   on("refresh", () => {
-    results.clear();
+    clearResults();
     if (!part("inbox").ariaBusy) refresh(true);
   });
   on("older", () => {

@@ -82,15 +82,26 @@ export function withRivals(requests) {
 }
 
 /**
+ * Checks whether a request must be loaded at the next refresh, because it is new, has changed or has expired.
+ *
  * @param {Entry | undefined} entry
  * @param {string} version The version that the board lists.
- * @param {number} height The block with which an open request must have been compared.
  */
-function isDue(entry, version, height) {
+function hasChanged(entry, version) {
   if (entry?.version !== version) return true;
   const review = entry.shown?.review;
-  if (!review || entry.problem) return height > 0;
-  return isOpen(review) && (review.height < height || review.expires_ms <= Date.now());
+  return !!review && !entry.problem && isOpen(review) && review.expires_ms <= Date.now();
+}
+
+/**
+ * Checks whether a request's last check has failed, or was made before a block that may have changed its state.
+ *
+ * @param {Entry | undefined} entry
+ * @param {number} height
+ */
+function isBehind(entry, height) {
+  const review = entry?.shown?.review;
+  return !review || !!entry.problem || (isOpen(review) && review.height < height);
 }
 
 export class Queue {
@@ -147,8 +158,11 @@ export class Queue {
     // A payment, a withdrawal or a cancellation changes the chain, but not the request's file.
     const startedMs = Date.now();
     const isRested = isForced || startedMs >= this.#restUntilMs;
-    const height = isForced ? Infinity : isRested ? block.height : 0;
-    const due = listed.filter(({ id, version }) => isDue(this.#entries.get(id), version, height));
+    const due = listed.filter(({ id, version }) => {
+      const entry = this.#entries.get(id);
+      if (isForced && entry?.shown && isOpen(entry.shown.review)) return true;
+      return hasChanged(entry, version) || (isRested && isBehind(entry, block.height));
+    });
     const loader = async () => {
       for (let next = due.shift(); next; next = due.shift()) await this.#load(next);
     };
