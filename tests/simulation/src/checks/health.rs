@@ -1,6 +1,6 @@
 //! Compares the health reports and the readiness probe with what has really happened to the nodes.
 
-use super::{access, damage_reports, observations, recovery};
+use super::{access, damage_reports, observations, pages, recovery};
 use crate::Result;
 use crate::faults::damage::{JOURNAL, STORE};
 use crate::operators::damaged_node::SET_ASIDE;
@@ -17,7 +17,7 @@ use std::time::Duration;
 /// The milliseconds between two questions, each of which goes to the next node.
 pub(crate) const INTERVAL_MS: u64 = 200;
 /// The time within which a node's condition cannot change and change back.
-const INSTANT: Duration = Duration::from_millis(20);
+pub(super) const INSTANT: Duration = Duration::from_millis(20);
 /// The time in which a node must notice that a validator is down. A dead link takes up to 8 seconds.
 const NOTICE_LIMIT: Duration = Duration::from_secs(10);
 /// The number of blocks that a ready node may lack.
@@ -73,6 +73,9 @@ impl Watch {
             fail("false-alarm", format_args!("{} warns: {note}", node.name));
         }
         check_absent(world, node, &health, &self.silent, asked);
+        if before != Some(health.status) {
+            pages::check(node, &health, asked);
+        }
     }
 }
 

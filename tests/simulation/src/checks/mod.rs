@@ -12,6 +12,7 @@ pub mod history;
 pub(crate) mod ledgers;
 pub mod model;
 pub mod observations;
+mod pages;
 pub(crate) mod proposals;
 pub(crate) mod questions;
 pub mod recovery;
