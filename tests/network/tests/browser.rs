@@ -2,6 +2,7 @@
 
 use crate::program::{DEADLINE, wait_for};
 use fantoccini::elements::Element;
+use fantoccini::key::Key;
 use fantoccini::wd::WindowHandle;
 use fantoccini::{Client, ClientBuilder, Locator};
 use serde_json::{Value, json};
@@ -180,8 +181,10 @@ impl Browser {
         self.runtime.block_on(self.find(css).click()).unwrap();
     }
 
+    /// Types into a field. A line break presses Enter, which Firefox's driver would not do by itself.
     pub(crate) fn fill(&self, css: &str, text: &str) {
-        self.runtime.block_on(self.find(css).send_keys(text)).unwrap();
+        let keys = text.replace('\n', &Key::Enter);
+        self.runtime.block_on(self.find(css).send_keys(&keys)).unwrap();
     }
 
     /// Clicks a download link, waits for the file `name`, and returns its path.

@@ -4,7 +4,7 @@ use super::wire::{Fault, Wire};
 use super::{NAUGHTY, Scene};
 use crate::browser::{PHONE, WIDE};
 use crate::light::Theft;
-use crate::program::{assert_says, succeed};
+use crate::program::{assert_says, succeed, wait_until};
 use serde_json::Value;
 
 /// The button that trusts the node's genesis document.
@@ -262,6 +262,9 @@ fn the_browser_keeps_what_it_has_learnt_and_holds_to_a_pin() {
     ] {
         browser.run("document.getElementById('epoch').value = ''");
         browser.fill("#epoch", &format!("{typed}\n"));
+        wait_until("the browser has saved the checkpoint", || {
+            browser.run(&format!("return Object.values(localStorage).includes({typed:?})")) == true
+        });
         verify(file, verdict);
     }
     verify(new, "✓ Verified");
