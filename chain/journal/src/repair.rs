@@ -169,6 +169,18 @@ impl SegmentRepair {
         lacks
     }
 
+    /// Returns whether the segment's header or a neighbour shows its sequence numbers. Otherwise the repair cannot finish.
+    #[must_use]
+    pub const fn can_number_records(&self) -> bool {
+        self.first_sequence.is_some() || self.end_sequence.is_some()
+    }
+
+    /// Returns whether the segment has lost its header, and its predecessor is pruned or damaged too.
+    #[must_use]
+    pub const fn follows_gap(&self) -> bool {
+        self.first_sequence.is_none()
+    }
+
     /// Returns whether it is certain that each of the segment's records is intact or has been [required](Self::require).
     #[must_use]
     pub fn knows_all_records(&self) -> bool {

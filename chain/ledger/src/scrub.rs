@@ -195,8 +195,9 @@ impl Scrub {
         place: BlockPlace,
     ) -> Result<(Block, CommitRecord), LedgerError> {
         let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
-        let commit = read_commit(&self.shared.journal, place.commit)?;
+        // The body is the earlier record, so its error shows how many of the journal's first segments are missing.
         let block = read_body(&self.shared.journal, place.body)?;
+        let commit = read_commit(&self.shared.journal, place.commit)?;
         if block.hash() != place.hash || commit.block != place.hash || commit.height != height {
             return Err(damaged("the journal holds a different block than the index expects"));
         }

@@ -210,7 +210,7 @@ impl Backfill {
         pace: Pace<'_>,
     ) -> Result<BackfillStep, LedgerError> {
         let enough = self.reader.tip().validators.quorum().one_honest();
-        let step = self.advance(Witnesses { peers, enough, fetch: outcome }, fetch, pace);
+        let step = self.advance(Witnesses::new(peers, enough, outcome), fetch, pace);
         if step.is_err() {
             self.report_obstacle("its own disk or ledger has failed, and its log gives the cause");
         }
@@ -303,7 +303,7 @@ impl Backfill {
         else {
             return Ok(None);
         };
-        for peer in 0..witnesses.peers {
+        for peer in 0..witnesses.order.len() {
             rest(pace)?;
             let Some((block, path, certificate)) = fetch(peer, self.next.height).into_iter().next() else {
                 continue;

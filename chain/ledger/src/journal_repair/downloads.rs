@@ -60,8 +60,7 @@ pub(super) struct Downloads<'a> {
 
 impl<'a> Downloads<'a> {
     pub(super) fn new(reader: &'a Reader, peers: usize, fetch: Fetch<'a>, outcome: FetchOutcome<'a>) -> Self {
-        let witnesses =
-            Witnesses { peers, enough: reader.tip().validators.quorum().one_honest(), fetch: outcome };
+        let witnesses = Witnesses::new(peers, reader.tip().validators.quorum().one_honest(), outcome);
         Self { reader, peers, fetch, peer: 0, received: VecDeque::new(), witnesses }
     }
 

@@ -86,7 +86,7 @@ pub(super) fn blocks(
 }
 
 /// Returns the first kept block whose commit is in segment `number` or later, or else the height above `tip`.
-fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
+pub(super) fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
     let (mut low, mut high) = (shared.shelf.first(), tip.next());
     while low < high {
         let middle = Height(low.0.midpoint(high.0));

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A damaged commit's receipts and state changes come from executing its block again, or from other validators if the state
-//! before the block is pruned. Every record keeps its position, so the state store does not change.
+//! before the block is pruned or lies behind other damage. Every record keeps its position, so the state store does not change.
 //!
 //! | file | content |
 //! | --- | --- |
@@ -131,7 +131,10 @@ impl JournalRepair {
         };
         let mut first_obstacle = None;
         self.shared.log_journal_damage();
-        for segment in segments {
+        // Segments are repaired in ascending order. Missing ones without an intact predecessor wait for their successors.
+        let mut pending: Vec<_> = segments.iter().rev().collect();
+        let mut waiting: Vec<&u64> = Vec::new();
+        while let Some(segment) = pending.pop() {
             // An attempt that only repeats a failed one is not logged.
             if before.is_none() {
                 tracing::info!(segment, "repairing a damaged journal segment from the peers");
@@ -142,9 +145,11 @@ impl JournalRepair {
                     tracing::info!(segment, "repaired a damaged journal segment");
                     // Further damage in this segment then counts as new.
                     self.shared.log_journal_damage();
+                    pending.extend(waiting.pop_if(|earlier| **earlier == segment - 1));
                 }
                 Err(_) if pace().is_break() => return,
                 Err(_) if *segment < self.shared.journal.first().segment => {}
+                Err(Obstacle::NeedsSuccessor) => waiting.push(segment),
                 Err(obstacle) => first_obstacle = first_obstacle.or(Some((segment, obstacle))),
             }
         }
@@ -181,12 +186,21 @@ impl JournalRepair {
         let belongs =
             |position, kind, payload: &[u8]| missing::belongs(&self.shared, position, kind, payload);
         let mut segment = self.repairer.begin(number, &belongs, pace)?;
+        if !segment.can_number_records() {
+            return Err(Obstacle::NeedsSuccessor);
+        }
         let missing = missing::blocks(&self.shared, number, &mut segment, pace)?;
         if missing.is_empty() && self.shared.journal.check_segment(number).is_ok() {
             return Ok(());
         }
+        // Restoring a state would be in vain if it had to be followed through a gap.
+        let mut lowest = Height::ZERO;
+        if segment.follows_gap() {
+            lowest =
+                missing::first_committed_from(&self.shared, number, self.shared.tip().height)?.previous();
+        }
         let last_executed = missing.iter().rfind(|block| block.lacks_commit).map(|block| block.height);
-        let last_executed = last_executed.filter(|height| states.can_execute(*height));
+        let last_executed = last_executed.filter(|height| states.can_execute(lowest, *height));
         let state_bytes = last_executed.map_or(0, |_| states.disk_bytes_needed());
         let segment_bytes = self.shared.options.segments.segment_bytes;
         let copy_bytes = segment.copy_bytes().max(segment_bytes);
@@ -202,14 +216,14 @@ impl JournalRepair {
         on_start();
         for block in &missing {
             // The state changes of a block whose body is damaged cannot be read for a later execution.
-            let is_executed = Some(block.height) <= last_executed && states.can_execute(block.height);
+            let is_executed = Some(block.height) <= last_executed && states.can_execute(lowest, block.height);
             let states = is_executed.then_some(&mut *states);
             self.restore(block, &mut segment, downloads, states, pace)?;
         }
         Ok(segment.finish(CHANGES, pace)?)
     }
 
-    /// Supplies the records of one block. The block is executed if there are `states`.
+    /// Supplies the records of one block. The block is executed if there are `states`, and they reach it.
     fn restore(
         &self,
         missing: &Missing,
@@ -224,12 +238,16 @@ impl JournalRepair {
             segment.supply(missing.place.body, BODY, &encode(&copy.block))?;
         }
         let certified = copy.certified_result();
-        let outcome = match states {
-            Some(states) => states.execute(&copy.block, certified, pace)?,
-            None if missing.lacks_commit => {
+        let executed = match states {
+            Some(states) => states.execute(&copy.block, certified, pace),
+            None => Err(Obstacle::NoState(height)),
+        };
+        let outcome = match executed {
+            Err(obstacle) if obstacle.is_lack_of_state() && !missing.lacks_commit => return Ok(()),
+            Err(obstacle) if obstacle.is_lack_of_state() => {
                 downloads.witnesses.outcome(height, certified, pace)?.ok_or(Obstacle::NoState(height))?
             }
-            None => return Ok(()),
+            executed => executed?,
         };
         while missing.lacks_commit && !commit_layout::supply(&self.shared, segment, missing, &copy, &outcome)?
         {

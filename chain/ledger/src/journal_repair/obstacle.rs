@@ -14,9 +14,9 @@ pub(super) enum Obstacle {
     )]
     Unavailable(Height),
     #[error(
-        "the receipts of block {0} cannot be computed again, because this node has pruned the state before it, and \
-         too few validators have supplied them. Validators of release 0.6.0 do not. Wait until the block is pruned, or \
-         replace the ledger"
+        "the receipts of block {0} cannot be computed again, because this node has pruned the state before it or \
+         lost earlier blocks, and too few validators have supplied them. Validators of release 0.6.0 do not. Wait until \
+         the block is pruned, or replace the ledger"
     )]
     NoState(Height),
     #[error(
@@ -29,6 +29,8 @@ pub(super) enum Obstacle {
          a program that also has {1}, or replace the ledger"
     )]
     NoService(Height, ServiceId),
+    #[error("the next segment of the journal must be repaired first")]
+    NeedsSuccessor,
     #[error("the repair needs {0} MiB of free disk space, including twice disk_reserve_bytes")]
     DiskSpace(u64),
     #[error(transparent)]
@@ -36,6 +38,14 @@ pub(super) enum Obstacle {
 }
 
 impl Obstacle {
+    /// Returns whether a block cannot be executed because the state before it is pruned, or depends on a damaged record.
+    pub(super) fn is_lack_of_state(&self) -> bool {
+        match self {
+            Self::Failed(LedgerError::Journal(error)) => error.is_damage(),
+            obstacle => matches!(obstacle, Self::NoState(_)),
+        }
+    }
+
     /// Returns a description that omits the node's file paths.
     pub(super) fn for_clients(&self) -> String {
         match self {

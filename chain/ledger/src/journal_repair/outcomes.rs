@@ -1,4 +1,4 @@
-//! Obtains a block's receipts and state changes from peers, if the state before the block is pruned (R70).
+//! Obtains a block's receipts and state changes from peers, if the state before the block cannot be restored (R70).
 //!
 //! The certified result proves the receipts. Only the earlier state could prove the changes, so f + 1 validators must send
 //! the same bytes. One of them is honest, which also bounds the length of the download.
@@ -25,13 +25,18 @@ pub(super) struct Outcome {
 
 /// The validators that are asked for outcomes.
 pub(super) struct Witnesses<'a> {
-    pub(super) peers: usize,
+    /// The peers in the order in which they are asked. One that fails goes last, so that each block does not wait for it again.
+    pub(super) order: Vec<usize>,
     /// The number of validators among which one is honest.
     pub(super) enough: usize,
-    pub(super) fetch: FetchOutcome<'a>,
+    fetch: FetchOutcome<'a>,
 }
 
-impl Witnesses<'_> {
+impl<'a> Witnesses<'a> {
+    pub(super) fn new(peers: usize, enough: usize, fetch: FetchOutcome<'a>) -> Self {
+        Self { order: (0..peers).collect(), enough, fetch }
+    }
+
     /// Returns the outcome of a block whose result has the hash `certified`, or `None` if too few validators agree on one.
     pub(super) fn outcome(
         &mut self,
@@ -40,9 +45,12 @@ impl Witnesses<'_> {
         pace: Pace<'_>,
     ) -> Result<Option<Outcome>, LedgerError> {
         let mut senders = BTreeMap::<_, Vec<_>>::new();
-        for peer in 0..self.peers {
+        for peer in self.order.clone() {
             rest(pace)?;
-            let Some(first) = (self.fetch)(peer, height, 0) else { continue };
+            let Some(first) = (self.fetch)(peer, height, 0) else {
+                self.order.sort_by_key(|other| *other == peer);
+                continue;
+            };
             let agreeing = senders.entry((first.digest, first.total_bytes)).or_default();
             agreeing.push((peer, first));
             if agreeing.len() < self.enough {
@@ -96,7 +104,7 @@ mod tests {
         assert_eq!(first.bytes.len(), PART_BYTES_MAX);
         let other = vec![8; whole.len()];
         let fetch = &mut |peer: usize, _, offset| OutcomePart::of([&whole, &other][peer], offset);
-        let mut witnesses = Witnesses { peers: 2, enough: 1, fetch };
+        let mut witnesses = Witnesses::new(2, 1, fetch);
         let mut download =
             |peer| witnesses.download(peer, Height(1), &first, &mut || ControlFlow::Continue(())).unwrap();
         assert!(download(0).is_some_and(|found| found == whole));

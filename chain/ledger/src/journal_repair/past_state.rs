@@ -32,7 +32,7 @@ const BATCH_BYTES: usize = 8 * 1024 * 1024;
 /// Estimated memory of a collected change in addition to its value, in bytes.
 const CHANGE_BYTES: usize = 96;
 
-/// Executes old blocks in ascending order of height. Dropping it deletes the temporary store.
+/// Executes old blocks, which is fastest in ascending order of height. Dropping it deletes the temporary store.
 pub(super) struct PastStates<'a> {
     shared: &'a Shared,
     reader: &'a Reader,
@@ -56,11 +56,11 @@ impl<'a> PastStates<'a> {
         if self.state.is_some() { 0 } else { self.shared.store.database_bytes() }
     }
 
-    /// Returns whether the ledger has a state from which the block at `height` can be reached.
-    pub(super) fn can_execute(&self, height: Height) -> bool {
+    /// Returns whether the ledger has a state at `lowest` or above, from which the block at `height` can be reached.
+    pub(super) fn can_execute(&self, lowest: Height, height: Height) -> bool {
         let shelf = &self.shared.shelf;
-        (self.genesis.is_some() && !shelf.is_pruned())
-            || shelf.good().iter().any(|snapshot| snapshot.id.height < height)
+        (lowest == Height::ZERO && self.genesis.is_some() && !shelf.is_pruned())
+            || shelf.good().iter().any(|snapshot| (lowest..height).contains(&snapshot.id.height))
     }
 
     /// Executes a committed block, and checks that its result has the hash `certified`.
@@ -72,7 +72,7 @@ impl<'a> PastStates<'a> {
     ) -> Result<Outcome, Obstacle> {
         let (shared, reader, height) = (self.shared, self.reader, block.header.height);
         let state = self.state_below(height, pace)?;
-        // After damage in an earlier block, the state stays usable, so that further segments fail without a delay.
+        // After damage in an earlier block, the state stays usable, so that it is not restored again for each block.
         let state = self.state.insert(state);
         while state.height.next() < height {
             state.follow_journal(shared, pace)?;

@@ -380,6 +380,37 @@ fn r70_a_pruned_ledger_takes_an_old_commit_from_enough_validators_that_agree() {
 }
 
 #[test]
+fn one_attempt_repairs_the_missing_first_segments_of_a_pruned_ledger() {
+    let node = pruned();
+    let peer = Node::new(3, false);
+    // A snapshot lies among the lost blocks, so the later ones can be executed only after the earlier ones are back.
+    let snapshot = node.opened.reader.shelf().good()[0].id.height;
+    let lost = node.opened.ledger.journal.first().segment..node.place(TIP).body.segment;
+    assert!(
+        lost.start > 1 && node.place(snapshot.0 + 1).commit.segment + 1 < lost.end,
+        "{lost:?} {snapshot}"
+    );
+    let mut node =
+        node.restart(|data| lost.for_each(|number| fs::remove_file(segment(data, number)).unwrap()));
+    node.scrub();
+    let obstacle = node.repair(&[]).obstacle.unwrap();
+    assert!(obstacle.starts_with("no connected peer has supplied"), "{obstacle}");
+    let obstacle = node.repair(&[&|from| peer.blocks(from)]).obstacle.unwrap();
+    assert!(obstacle.contains("too few validators"), "{obstacle}");
+
+    let segments = node.opened.ledger.release_damaged_segments().unwrap();
+    let mut timeouts = 0;
+    let outcome = &mut |validator, height, offset| {
+        timeouts += usize::from(validator == 0);
+        peer.opened.reader.outcome_part(height, offset).filter(|_| validator != 0)
+    };
+    node.service().repair(&segments, 3, &mut |_, from| peer.blocks(from), outcome, &mut go_on);
+    assert_eq!(node.opened.reader.journal_damage(), JournalDamage::default());
+    assert_eq!(timeouts, 1, "a silent validator is not asked for each block");
+    node.assert_whole(&peer);
+}
+
+#[test]
 fn a_pruned_ledger_without_peers_commits_and_knows_its_losses_when_its_directory_is_deleted() {
     let mut node = pruned();
     let first = node.opened.reader.first_block();
