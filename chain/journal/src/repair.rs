@@ -175,12 +175,6 @@ impl SegmentRepair {
         self.first_sequence.is_some() || self.end_sequence.is_some()
     }
 
-    /// Returns whether the segment has lost its header, and its predecessor is pruned or damaged too.
-    #[must_use]
-    pub const fn follows_gap(&self) -> bool {
-        self.first_sequence.is_none()
-    }
-
     /// Returns whether it is certain that each of the segment's records is intact or has been [required](Self::require).
     #[must_use]
     pub fn knows_all_records(&self) -> bool {

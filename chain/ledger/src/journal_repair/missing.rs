@@ -85,8 +85,17 @@ pub(super) fn blocks(
     Ok(missing)
 }
 
+/// Returns the height below which restoring a state for segment `number` is in vain, because the last commit before it is damaged.
+pub(super) fn lowest_usable_state(shared: &Shared, number: u64) -> Result<Height, LedgerError> {
+    let last = first_committed_from(shared, number, shared.tip().height)?.previous();
+    match shared.read_block(last, |place| read_commit_of(&shared.journal, place.hash, place.commit)) {
+        Err(LedgerError::Journal(error)) if error.is_damage() => Ok(last),
+        _ => Ok(Height::ZERO),
+    }
+}
+
 /// Returns the first kept block whose commit is in segment `number` or later, or else the height above `tip`.
-pub(super) fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
+fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
     let (mut low, mut high) = (shared.shelf.first(), tip.next());
     while low < high {
         let middle = Height(low.0.midpoint(high.0));

@@ -193,12 +193,7 @@ impl JournalRepair {
         if missing.is_empty() && self.shared.journal.check_segment(number).is_ok() {
             return Ok(());
         }
-        // Restoring a state would be in vain if it had to be followed through a gap.
-        let mut lowest = Height::ZERO;
-        if segment.follows_gap() {
-            lowest =
-                missing::first_committed_from(&self.shared, number, self.shared.tip().height)?.previous();
-        }
+        let lowest = missing::lowest_usable_state(&self.shared, number)?;
         let last_executed = missing.iter().rfind(|block| block.lacks_commit).map(|block| block.height);
         let last_executed = last_executed.filter(|height| states.can_execute(lowest, *height));
         let state_bytes = last_executed.map_or(0, |_| states.disk_bytes_needed());
@@ -245,7 +240,7 @@ impl JournalRepair {
         let outcome = match executed {
             Err(obstacle) if obstacle.is_lack_of_state() && !missing.lacks_commit => return Ok(()),
             Err(obstacle) if obstacle.is_lack_of_state() => {
-                downloads.witnesses.outcome(height, certified, pace)?.ok_or(Obstacle::NoState(height))?
+                downloads.witnesses.outcome(height, certified, pace)?.ok_or(obstacle)?
             }
             executed => executed?,
         };
