@@ -85,13 +85,19 @@ pub(super) fn blocks(
     Ok(missing)
 }
 
-/// Returns the height below which restoring a state for segment `number` is in vain, because the last commit before it is damaged.
+/// Returns the height below which restoring a state for segment `number` is in vain, because the last commit before it is known to
+/// be damaged. New damage is left for the execution to report.
 pub(super) fn lowest_usable_state(shared: &Shared, number: u64) -> Result<Height, LedgerError> {
     let last = first_committed_from(shared, number, shared.tip().height)?.previous();
-    match shared.read_block(last, |place| read_commit_of(&shared.journal, place.hash, place.commit)) {
-        Err(LedgerError::Journal(error)) if error.is_damage() => Ok(last),
-        _ => Ok(Height::ZERO),
-    }
+    let damaged = shared.journal.damaged_segments();
+    let is_lost = shared.block_place(last)?.is_some_and(|place| {
+        damaged.contains(&place.commit.segment)
+            && matches!(
+                read_commit_of(&shared.journal, place.hash, place.commit),
+                Err(LedgerError::Journal(error)) if error.is_damage()
+            )
+    });
+    Ok(if is_lost { last } else { Height::ZERO })
 }
 
 /// Returns the first kept block whose commit is in segment `number` or later, or else the height above `tip`.

@@ -59,7 +59,8 @@ impl<'a> PastStates<'a> {
     /// Returns whether the ledger has a state at `lowest` or above, from which the block at `height` can be reached.
     pub(super) fn can_execute(&self, lowest: Height, height: Height) -> bool {
         let shelf = &self.shared.shelf;
-        (lowest == Height::ZERO && self.genesis.is_some() && !shelf.is_pruned())
+        self.state.as_ref().is_some_and(|state| (lowest..height).contains(&state.height))
+            || (lowest == Height::ZERO && self.genesis.is_some() && !shelf.is_pruned())
             || shelf.good().iter().any(|snapshot| (lowest..height).contains(&snapshot.id.height))
     }
 
