@@ -42,6 +42,10 @@ impl Watch {
         let nodes = world.nodes();
         let node = nodes[self.turn % nodes.len()];
         node.collect_incidents();
+        // No validator votes during a view change, which lasts for as long as too many nodes are down.
+        if nodes.iter().any(|node| node.down_since().is_some()) {
+            self.silent.clear();
+        }
         let silent = self.silent.remove(&node.name);
         let is_up = node.down_since().is_none();
         if is_up {
@@ -181,7 +185,7 @@ fn check_absent(
             && !node.has_ever_suffered(&[Fault::Reconfigured, Fault::Cloned])
     };
     let mut down = world.nodes();
-    // No validator votes during a view change, which faults can prolong.
+    // Faults can prolong a view change too.
     let is_calm =
         down.iter().all(|other| other.down_since().is_none() && other.faults_since(since).is_empty());
     let silent_since = |other: &Node| silent.get(&other.name).copied().filter(|_| is_calm);
