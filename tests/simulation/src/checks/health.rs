@@ -42,7 +42,7 @@ impl Watch {
         let nodes = world.nodes();
         let node = nodes[self.turn % nodes.len()];
         node.collect_incidents();
-        // No validator votes during a view change, which lasts for as long as too many nodes are down.
+        // An outage can prolong a view change, in which nobody votes, and a node that returns needs time to notice a silent one.
         if nodes.iter().any(|node| node.down_since().is_some()) {
             self.silent.clear();
         }

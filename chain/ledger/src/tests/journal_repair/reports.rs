@@ -97,3 +97,19 @@ fn a_scrub_resumes_after_a_restart_and_remembers_the_damage() {
     while node.opened.ledger.scrub().unwrap() {}
     assert_eq!(node.opened.reader.scrub().height, Height(TIP));
 }
+
+#[test]
+fn damage_that_a_repair_is_first_to_meet_is_not_blamed_on_the_validators() {
+    let mut node = Node::new(3, false);
+    let peer = Node::new(3, false);
+    let starts_segment =
+        |height: &u64| node.place(*height).commit.segment > node.place(height - 1).commit.segment;
+    let height = (3..TIP).find(starts_segment).unwrap();
+    flip(node.data.path(), node.place(height - 1).commit);
+    flip(node.data.path(), node.place(height).commit);
+    node.opened.ledger.shared.journal.check_segment(node.place(height).commit.segment).unwrap_err();
+    let obstacle = node.repair(&[&|from| peer.blocks(from)]).obstacle.unwrap();
+    assert!(obstacle.starts_with("the last attempt has failed"), "{obstacle}");
+    assert_eq!(node.repair(&[&|from| peer.blocks(from)]), JournalDamage::default());
+    node.assert_whole(&peer);
+}
