@@ -53,7 +53,8 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     for (index, validator) in chain.set.seats() {
         let seat = chain.seat(validator.identity)?;
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
-        let (address, program) = (validator_address(&seat, &genesis), heard.reports.program(validator));
+        let address = validator_address(&seat, &genesis);
+        let program = heard.reports.program(validator);
         let [name, at, runs] = [&validator.name, &*address, program.unwrap_or("not connected")]
             .map(|text: &str| shown(text).to_string());
         lines.push([
